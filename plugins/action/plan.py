@@ -17,8 +17,11 @@ from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_di
 from ..plugin_utils._pipeline.changes.proxy_unit import render_proxy_unit
 from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run
-from ..plugin_utils._pipeline.plan_run import evaluate_spec_again, fail_all_hosts, plan_run
+from ..plugin_utils._pipeline.plan_run import evaluate_spec_again, fail_all_hosts, is_postponed, plan_run
 from ..plugin_utils._pipeline.releases.choose_releases import collect_release_answers
+from ..plugin_utils._planner.plan import CONVERGE
+from ..plugin_utils._reports.protection import Protection, assess_clusters, encode_protection, format_protection
+from ..plugin_utils._reports.status.collect import CaAccess
 
 
 class ActionModule(Action):
@@ -51,12 +54,16 @@ class ActionModule(Action):
         if arguments["client_installed"]:
             clusters = variables[arguments["plans"]].get("clusters_with_new_client", ())
             run = run._replace(clusters_with_new_client=tuple(clusters))
+        # Planning may write new CAs, so the findings come first.
+        reports = _assess_protection(run) if run.operation == CONVERGE and previous is None else []
         result = plan_run(
             run,
             previous,
             client_installed=arguments["client_installed"],
             has_tried_fallbacks=arguments["users_read"] and "users_fallbacks" in variables[arguments["plans"]],
         )
+        if reports and not is_postponed(result):
+            result = _with_findings(result, reports)
         if result.get("msg"):
             show(result["msg"])
         return {**result, "release_answers": answers} if answers else result
@@ -91,3 +98,16 @@ def _find_continued_result(arguments: Result, variables: Result) -> Result:
     continues = any(arguments[name] for name in ("again", "client_installed", "users_read", "releases_found"))
     result: Result = variables[arguments["plans"]] if continues else {}
     return result
+
+
+def _assess_protection(run: Run) -> list[Protection]:
+    """Return the protection of each cluster, as it is before the run changes anything."""
+    paths = {host.known.host: str(host.spec.get("tls_dir") or "") for host in run.hosts if host.spec}
+    return assess_clusters(run.hosts, run.variables, CaAccess(paths.__getitem__, run.open_directory))
+
+
+def _with_findings(result: Result, reports: list[Protection]) -> Result:
+    """Return the result of planning with the findings as data, and as text after the plans."""
+    changed = {change["cluster"] for change in result["changes"]}
+    texts = [format_protection(report, result["msg"], has_changes=report.cluster in changed) for report in reports]
+    return {**result, **encode_protection(reports), "msg": "\n".join(filter(None, [result["msg"], *texts]))}

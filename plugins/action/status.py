@@ -14,7 +14,9 @@ from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.inventory_dir import inventory_sources, move_out_of_inventory
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter
-from ..plugin_utils._reports.status.collect import build_cluster_statuses
+from ..plugin_utils._controller_state.tls.directory import open_ca_directory
+from ..plugin_utils._reports.protection import describe_failure
+from ..plugin_utils._reports.status.collect import CaAccess, build_cluster_statuses
 from ..plugin_utils._reports.status.table import format_status
 
 
@@ -30,7 +32,11 @@ class ActionModule(Action):
         The status ``file`` is not written here, but is moved if Ansible would parse its legacy path as an inventory.
         """
         variables_of = make_variables_getter(self._task, self._templar, variables["hostvars"])
-        clusters = build_cluster_statuses([str(host) for host in arguments["hosts"]], variables, variables_of)
+        cas = CaAccess(
+            lambda host: str(variables_of(host).get("etcd_tls_dir") or ""),
+            lambda host, path: open_ca_directory(self._loader, self._templar, variables_of(host), path),
+        )
+        clusters = build_cluster_statuses([str(host) for host in arguments["hosts"]], variables, variables_of, cas)
         text = "\n\n".join(format_status(cluster, time.time()) for cluster in clusters)
         show(text)
         paths = {os.path.expanduser(arguments["file"]): "etcd_status_file"} if arguments["file"] else {}
@@ -39,5 +45,6 @@ class ActionModule(Action):
             "changed": False,
             "msg": text,
             "clusters": [encode(cluster) for cluster in clusters],
+            "failure": describe_failure(clusters) if arguments["report_failure"] else "",
             **({"warnings": warnings} if warnings else {}),
         }

@@ -18,6 +18,9 @@ description:
   - C(changes) lists what the plans of the run have announced, also with C(--check). Each entry has the C(cluster), a
     stable C(code), the C(subject) that changes, its C(hosts), a C(description), C(certain) (V(false) if only the real
     run can find out whether anything changes) and C(removes_protection).
+  - C(findings) lists the findings about protection that C(quorum.etcd.status) has reported, or that
+    C(quorum.etcd.site) has found before its changes. Each entry has the C(cluster), a stable C(code), the C(subject),
+    a C(reason) and a C(remedy). C(not_checked) lists what could not be checked, with C(cluster) and C(description).
   - C(mixed) has an entry for each cluster name whose hosts belong to several etcd clusters, as found by
     C(quorum.etcd.status). The entry lists those clusters, each with its C(hosts) and its C(id), which is empty if it is
     unknown.
@@ -47,7 +50,7 @@ from ansible.plugins.callback import CallbackBase
 
 from ..module_utils._machine.files import remove_file, write_atomically
 from ..plugin_utils._ansible.compat import command_line_option, read_task_outcome
-from ..plugin_utils._reports.outcome import find_mixed_clusters, summarize_run
+from ..plugin_utils._reports.outcome import extract_protection, find_mixed_clusters, summarize_run
 
 _FILE_MODE = 0o644
 _PLANNING_ACTIONS = ("quorum.etcd.plan", "quorum.etcd.dns_changes")
@@ -68,6 +71,7 @@ class CallbackModule(CallbackBase):
         self._failures: dict[str, t.Mapping[str, t.Any]] = {}
         self._mixed: dict[str, list[dict[str, t.Any]]] = {}
         self._changes: list[t.Mapping[str, t.Any]] = []
+        self._protection: dict[str, list[t.Mapping[str, t.Any]]] = {"findings": [], "not_checked": []}
         remove_file(self._path)
 
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
@@ -77,16 +81,19 @@ class CallbackModule(CallbackBase):
             self._failures[outcome.host] = outcome.result
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        """Record the changes of each plan, and the mixed clusters of the last ``quorum.etcd.status``."""
+        """Record the changes and findings of each plan, and the findings and mixed clusters of a status."""
         outcome = read_task_outcome(result)
         if outcome.action == "quorum.etcd.status":
             self._mixed = find_mixed_clusters(outcome.result)
         elif outcome.action in _PLANNING_ACTIONS:
             self._changes += outcome.result.get("changes", ())
+        if outcome.action in ("quorum.etcd.status", "quorum.etcd.plan"):
+            for key, entries in extract_protection(outcome.result).items():
+                self._protection[key] += [entry for entry in entries if entry not in self._protection[key]]
 
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """Write the run's summary, the mixed clusters and the current time to the outcome file, atomically as JSON."""
         check_mode = bool(command_line_option("check"))
         content = summarize_run(stats, self._failures, self._changes, check_mode=check_mode)
-        content.update(mixed=self._mixed, time=time.time())
+        content.update(self._protection, mixed=self._mixed, time=time.time())
         write_atomically(self._path, json.dumps(content, indent=2) + "\n", _FILE_MODE)

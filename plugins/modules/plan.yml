@@ -142,6 +142,22 @@ RETURN:
         description: ufw opens 2380/tcp
         certain: true
         removes_protection: false
+  findings:
+    description:
+      - The findings about protection before the changes, as in the file that the callback
+        P(quorum.etcd.outcome#callback) writes.
+    returned: for the first plan of a convergence
+    type: list
+    elements: dict
+    version_added: 1.3.0
+    sample: []
+  not_checked:
+    description: What could not be checked for RV(findings), as in the same file.
+    returned: for the first plan of a convergence
+    type: list
+    elements: dict
+    version_added: 1.3.0
+    sample: []
   number:
     description: The number of earlier plans in this run that this plan continues.
     returned: success

@@ -126,6 +126,11 @@ options:
     type: bool
     version_added: 1.3.0
     default: false
+  check_start_files:
+    description: Whether to make the checks of O(check_start), except that no test container is started.
+    type: bool
+    version_added: 1.3.0
+    default: false
   users:
     description:
       - If set, the module also reads whether authentication is enabled, and these etcd users, see RV(server.accounts).
@@ -848,6 +853,16 @@ server:
           description: Whether the last scheduled backup has failed.
           type: bool
           sample: false
+        failed_at:
+          description: When the failed backup started, in seconds since the epoch. V(0) if that is unknown.
+          type: float
+          version_added: 1.3.0
+          sample: 0.0
+        scheduled_at:
+          description: When the schedule was last changed, in seconds since the epoch. V(0) without a schedule.
+          type: float
+          version_added: 1.3.0
+          sample: 1797523200.0
         problem:
           description: Why the snapshots on this host are unknown, such as a network share that does not answer.
           type: str
@@ -871,6 +886,11 @@ server:
           type: str
           version_added: 1.1.0
           sample: ""
+        not_stored_at:
+          description: The time of that failure, in seconds since the epoch. V(0) without a failure.
+          type: float
+          version_added: 1.3.0
+          sample: 0.0
         identity:
           description: The identity of the cluster that the backups belong to.
           type: dict
@@ -1098,6 +1118,41 @@ server:
           description: The bytes that are allocated for the WAL files in the directory.
           type: int
           sample: 128000000
+    auth_enabled:
+      description:
+        - Whether authentication is enabled.
+        - V(null) if that is unknown. A server is only asked if it accepts clients from the network without a
+          certificate.
+      type: bool
+      version_added: 1.3.0
+      sample: true
+    repository:
+      description:
+        - What this host's backups have last found in the restic repository. The module itself does not contact the
+          repository. V(null) if the host has no such record.
+      type: dict
+      version_added: 1.3.0
+      contains:
+        location:
+          description: The value of C(RESTIC_REPOSITORY) without credentials, or of C(RESTIC_REPOSITORY_FILE).
+          type: str
+          sample: s3:https://s3.example.com/etcd
+        cluster_id:
+          description: The ID of the cluster whose backups were looked for.
+          type: str
+          sample: 2ae5f1c40c3ad4e5
+        checked:
+          description: The time of the record, in seconds since the epoch.
+          type: float
+          sample: 1797523265.0
+        snapshot_time:
+          description: When the latest stored snapshot was taken. V(0) if the repository has no snapshot of the cluster.
+          type: float
+          sample: 1797523200.0
+        restorable_until:
+          description: The time of the latest state that the stored snapshot and WAL archive can restore.
+          type: float
+          sample: 1797523260.0
     schedule:
       description:
         - The backup schedule that is installed for the instance. V(null) if there is no schedule.
@@ -1186,7 +1241,8 @@ server:
           type: bool
           sample: false
     obstacles:
-      description: With O(check_start=true), the proven reasons why the running server would not start again.
+      description:
+        - With O(check_start) or O(check_start_files), the proven reasons why the running server would not start again.
       type: list
       elements: dict
       version_added: 1.3.0
@@ -1818,10 +1874,11 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     if observed.process is None and len(servers) == 1 and servers[0].keeper is not None:
         service_found = dataclasses.replace(observed.service, keeper=servers[0].keeper)
         observed = dataclasses.replace(observed, service=service_found)
-    if params["check_start"]:
-        from ..module_utils._instance.restartability import observe_obstacles  # imported late: few runs need it
+    if params["check_start"] or params["check_start_files"]:
+        from ..module_utils._instance.restartability import observe_obstacles  # imported late: not all runs need it
 
-        observed = dataclasses.replace(observed, obstacles=observe_obstacles(instance, observed, run))
+        obstacles = observe_obstacles(instance, observed, run, tests_engine=params["check_start"])
+        observed = dataclasses.replace(observed, obstacles=obstacles)
     if params["users"] is not None:
         observed = dataclasses.replace(observed, accounts=read_users(module, instance, observed))
     warnings = []
@@ -1889,6 +1946,7 @@ def main() -> None:
         "ports": {"type": "list", "elements": "int", "default": []},
         "verify_ports": {"type": "bool", "default": False},
         "check_start": {"type": "bool", "default": False},
+        "check_start_files": {"type": "bool", "default": False},
         "users": {"type": "list", "elements": "dict", "options": user},
         "users_endpoints": {"type": "list", "elements": "str", "default": []},
         "python_requirements": {"type": "list", "elements": "str"},

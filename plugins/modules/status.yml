@@ -24,6 +24,11 @@ DOCUMENTATION:
         - The file on the controller in which the status is going to be saved. The module warns if Ansible would read
           that file as an inventory.
       type: str
+    report_failure:
+      description: Whether to return RV(failure). The module itself does not fail, so that the status can be saved.
+      type: bool
+      default: false
+      version_added: 1.3.0
   author:
     - The quorum.etcd authors (@quorum-etcd)
   seealso:
@@ -38,6 +43,14 @@ RETURN:
     returned: success
     type: str
     sample: "cluster etcd (cdf818194e3a8c32): 3 of 3 healthy"
+  failure:
+    description:
+      - With O(report_failure=true), a message that names the clusters that are not known to be healthy, or that have
+        findings about protection. Otherwise empty.
+    returned: success
+    type: str
+    version_added: 1.3.0
+    sample: "The cluster etcd needs attention: backup-overdue."
   clusters:
     description: The clusters, in the order of their first hosts.
     returned: success
@@ -78,9 +91,7 @@ RETURN:
         sample: []
       findings:
         description:
-          - The problems that make the cluster slow or will stop it, with the most urgent problem first.
-          - They include failed connections between members, servers that would not start again, and data that is in
-            memory or on a disk with too little free space.
+          - The problems that leave the cluster unprotected or make it slow, with the most urgent problem first.
         type: list
         elements: dict
         contains:
@@ -101,6 +112,37 @@ RETURN:
             description: A suggestion for how to fix the problem.
             type: str
             sample: Give etcd a faster disk, or one of its own.
+      accepted_findings:
+        description: The findings that C(etcd_accepted_findings) keeps out of RV(clusters[].findings).
+        type: list
+        elements: dict
+        version_added: 1.3.0
+        sample: []
+      not_checked:
+        description: What could not be checked, each with the reason.
+        type: list
+        elements: str
+        version_added: 1.3.0
+        sample: ["the CA keys, because this run has no vault password"]
+      has_no_data:
+        description: Whether all hosts were observed, and none of them has a server or data.
+        type: bool
+        version_added: 1.3.0
+        sample: false
+      stored:
+        description:
+          - The time of the latest state that is proven to be restorable from the restic repository alone, in seconds
+            since the epoch. V(0) without such a proof.
+        type: float
+        sample: 1790003600.0
+      repository:
+        description:
+          - The evidence for RV(clusters[].stored). V(null) if no repository is known.
+          - C(proof) is the latest C(server.repository) of M(quorum.etcd.server_info), or V(null). C(doubt) says why the
+            repository counts as not checked, or is empty.
+        type: dict
+        version_added: 1.3.0
+        sample: {"proof": null, "doubt": "no upload has verified it yet"}
       alarms:
         description:
           - The types of the active alarms, V(NOSPACE) or V(CORRUPT). The cluster rejects writes while an alarm is
@@ -136,7 +178,7 @@ RETURN:
         version_added: 1.1.0
         sample: []
       backup_failed:
-        description: Hosts whose last scheduled snapshot failed.
+        description: Hosts whose last scheduled snapshot failed, unless another member has taken that snapshot.
         type: list
         elements: str
         sample: []

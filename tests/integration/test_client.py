@@ -388,7 +388,9 @@ def test_logins_and_permissions_are_checked_and_tokens_are_renewed(
     root = to(server, user="root", password="secret-r")
     reader = to(server, user="reader", password="secret-u")
     assert root.put(b"k", b"before"), "credentials are harmless while users are off"
+    assert (anyone.is_auth_enabled(), root.is_auth_enabled()) == (False, False)
     _switch_users_on(anyone)
+    assert (anyone.is_auth_enabled(), root.is_auth_enabled()) == (True, True)
 
     assert anyone.healthy() == (True, "")
     observed = check_endpoint(anyone)

@@ -66,7 +66,7 @@ def test_one_member_takes_the_snapshot_of_a_period(cluster: Cluster) -> None:
     host = next(cluster.host(name) for name, files in backups(cluster).items() if files)
     host.run(f"printf x | dd of=$(ls {PLACE}/*.db) bs=1 seek=5000 conv=notrunc")
     damaged = cluster.play("quorum.etcd.status").output
-    assert "DAMAGED BACKUPS" in damaged
+    assert "[backup-damaged]" in damaged
     assert "backup: none yet" in damaged
     host.run(f"rm {PLACE}/*")
 

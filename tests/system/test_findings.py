@@ -67,10 +67,10 @@ def slow_disk(host: Host, writes: int) -> t.Iterator[str]:
 
 
 def codes(run: Run) -> list[tuple[str, str]]:
-    """Return the code and subject of each finding. CPU findings are omitted, because the machine may really be busy."""
+    """Return the code and subject of each finding. The machine may really be busy, and the cluster is open."""
     (clusters,) = [result.result["clusters"] for result in run.results if result.action == "status"]
     findings = [(finding["code"], finding["subject"]) for finding in clusters[0]["findings"]]
-    return [finding for finding in findings if finding[0] != "processors-busy"]
+    return [finding for finding in findings if finding[0] not in ("processors-busy", "open-to-anyone")]
 
 
 @needs_limits
@@ -164,5 +164,6 @@ def test_a_move_to_a_small_disk_in_memory_is_carried_out_with_warnings(named: Cl
     assert "[disk-space-low]" in planned
     assert threats(named.play(STATUS)) == [("data-in-memory", "etcd2"), ("disk-space-low", "etcd2")]
     del named.members["etcd2"]["etcd_data_dir"]
-    assert "[data-in-memory]" not in named.site().output
+    plan, _findings = named.site().output.split("findings before the changes")
+    assert "[data-in-memory]" not in plan
     assert threats(named.play(STATUS)) == []

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.tests.system.s3_server import (
 pytestmark = soak
 
 BACKUP, RESTORE, STATUS = "quorum.etcd.backup", "quorum.etcd.restore", "quorum.etcd.status"
-NOT_STORED = "NOT STORED IN THE REPOSITORY"
+NOT_STORED = "[backup-not-stored]"
 MIB = 1 << 20
 DAY_SECONDS = 86400
 
@@ -126,7 +126,7 @@ def test_a_key_that_may_not_write_fails_the_backup_but_can_restore(cluster: Clus
     assert any("revision" in step.result for step in test_restore.changes)
 
     use_key(cluster, s3, FULL_ACCESS)
-    assert "Access Denied" not in cluster.site().output
+    assert "Backups cannot be stored" not in cluster.site().output
     assert snapshot_name(cluster.play(BACKUP)) in s3.snapshot_names()
     assert NOT_STORED not in cluster.play(STATUS).output
 

@@ -132,7 +132,11 @@ PARTS = (
     _system_part(
         "ansible", "other versions of ansible-core, ansible-runner, earlier releases", ["ansible", "released", "runner"]
     ),
-    _system_part("backups", "backups, also to S3", ["backup", "formats", "history", "new_machines", "s3", "sandbox"]),
+    _system_part(
+        "backups",
+        "backups, also to S3",
+        ["backup", "formats", "history", "new_machines", "protection", "s3", "sandbox"],
+    ),
     _system_part(
         "restores",
         "restores and lost data",

@@ -44,7 +44,7 @@ GROUPS = {
     "etcd": {
         "The cluster": "",
         "For one run, with -e": (
-            "allow_|auth_new_|destroy|history_|inventory_file|reboot|remove_|replace_members|restore|status_file|stop|"
+            "allow_|auth_new_|destroy|history_|inventory_file|reboot|remove_|replace_members|restore|status_|stop|"
             "tls_new_|usage_|switchover_|failover_"
         ),
         "Addresses and ports": "address|client_port|firewall|listen_|peer_port|verify_ports",
@@ -60,6 +60,7 @@ GROUPS = {
 
 # The variables whose values a guide explains. The page links to the guide instead of repeating the values.
 GUIDES = {
+    "etcd_accepted_findings": "protection.md#accept-a-finding",
     "etcd_discovery_protocol": "discovery.md",
     "etcd_install": "releases.md#use-an-installed-binary-or-a-package",
     "etcd_proxy_kind": "../roles/proxy/README.md",

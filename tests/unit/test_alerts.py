@@ -25,28 +25,14 @@ LIMITS = {
     "history-kept": {finding.MAX_HISTORY_REVISIONS},
     "open-files-high": {finding.MAX_OPEN_FILES_SHARE},
 }
-# Members have no metrics for these.
-UNMEASURED = {
-    "peer-name-unresolved",
-    "peer-unreachable",
-    "peer-tls-failed",
-    "start-blocked",
-    "data-in-memory",
-    "disk-space-low",
-    "data-in-volume",
-    "memory-high",
-    "package-scripts",
-    "processors-busy",
-    "clock-differs",
-    "settings-differ",
-    "peer-address-missing",
-}
+# Members have no metrics for these findings about performance.
+UNMEASURED = {"memory-high", "processors-busy", "clock-differs", "settings-differ"}
 
 
 def test_each_measured_finding_has_an_alert_with_its_limit_and_remedy() -> None:
     (group,) = yaml.safe_load((FILES / "etcd.rules.yml").read_text())["groups"]
     alerts = {rule["labels"]["finding"]: rule for rule in group["rules"] if "finding" in rule["labels"]}
-    assert set(alerts) == set(KINDS) - UNMEASURED
+    assert set(alerts) == finding.PERFORMANCE_CODES - UNMEASURED
     for code, alert in alerts.items():
         assert {float(limit) for limit in re.findall(r"> ([\d.]+)", alert["expr"])} == LIMITS.get(code, {1})
         assert alert["annotations"]["summary"].endswith(f": {KINDS[code].problem}.")

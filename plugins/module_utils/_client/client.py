@@ -14,10 +14,10 @@ import dataclasses
 import re
 import typing as t
 
-from .._core.errors import InvalidInput, OtherCluster, Rejected
+from .._core.errors import ClientError, InvalidInput, OtherCluster, Rejected
 from .._core.model import Alarm, Member, Space, Status, Versions
 from .auto import AutoTransport, grpc_transport
-from .gateway import GatewayTransport, not_etcd_error, parse_json_object
+from .gateway import AUTHENTICATION_OFF, WRONG_PASSWORD, GatewayTransport, not_etcd_error, parse_json_object
 from .key_range import KeyRange
 from .transport import Connection, Transport
 
@@ -442,6 +442,21 @@ class Client:
         return len(self._read("Lease/LeaseLeases", {}, timeout).get("leases", ()))
 
     # --- users and roles ---
+
+    def is_auth_enabled(self, *, timeout: float = 6.0) -> bool:
+        """Return whether authentication is enabled. This needs no credentials, and works with every etcd version.
+
+        :raises ClientError: the server cannot tell, for example because it is a learner.
+        """
+        try:
+            self._read("Auth/Authenticate", {"name": "", "password": ""}, timeout)
+        except ClientError as error:
+            reason = error.details.get("reason", "")
+            if AUTHENTICATION_OFF in reason:
+                return False
+            if WRONG_PASSWORD not in reason:
+                raise
+        return True
 
     def read_auth(self, call: str, request: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
         """Make a call that reads users or roles, such as ``UserGet``.

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Define the findings, which report what makes a cluster slow or will stop it.
+"""Define the findings, which report what leaves a cluster unprotected or makes it slow.
 
 This module contains their thresholds, their messages and the types of their measurements. It does no I/O.
 """
@@ -39,8 +39,15 @@ class Kind(t.NamedTuple):
     remedy: str
 
 
+_RENEW_CERTIFICATES = "Run quorum.etcd.site, or replace the certificate if it is your own."
+
 # The most urgent kind comes first.
 KINDS = {
+    "certificate-expired": Kind("a certificate has expired", _RENEW_CERTIFICATES),
+    "open-to-anyone": Kind(
+        "anyone on the network can read and write all keys",
+        "Require client certificates with etcd_tls, beginning with the value optional, or set etcd_auth to true.",
+    ),
     "peer-name-unresolved": Kind("the name of a peer has no address", link_remedy(UNRESOLVED)),
     "peer-unreachable": Kind("new connections to a peer fail", link_remedy(UNREACHABLE)),
     "peer-tls-failed": Kind(
@@ -61,6 +68,38 @@ KINDS = {
     "data-in-volume": Kind(
         "a container engine could delete the data",
         "Set etcd_data_dir to a directory outside its volumes, such as /var/lib/etcd, and run quorum.etcd.site.",
+    ),
+    "backup-not-stored": Kind(
+        "the last upload to the repository failed",
+        "Correct etcd_backup_restic and run quorum.etcd.site, or repair the repository. The host's next upload tries "
+        "again.",
+    ),
+    "repository-no-snapshot": Kind("nothing can be restored from the repository", "Run quorum.etcd.backup."),
+    "backup-stopped": Kind("scheduled backups are not running", "Run quorum.etcd.site."),
+    "backup-failed": Kind(
+        "the last scheduled backup failed", "Remove the cause, and start that unit again with systemctl."
+    ),
+    "backup-damaged": Kind("a snapshot is damaged", "Remove the file, and run quorum.etcd.backup."),
+    "backup-overdue": Kind(
+        "the backups on the hosts are overdue", "Remove the cause that the journals of the backup units show."
+    ),
+    "repository-overdue": Kind(
+        "the backups in the repository are overdue", "Remove the cause that the journals of the backup units show."
+    ),
+    "ca-key-locked": Kind(
+        "no certificate can be issued or renewed",
+        "Run ansible-vault rekey on these files while you still know the previous vault password.",
+    ),
+    "certificate-expiring": Kind("a certificate expires soon", _RENEW_CERTIFICATES),
+    "ca-rotation-unfinished": Kind(
+        "a CA rotation is unfinished",
+        "Once all applications have new certificates, remove any previous-ca.crt there, and run quorum.etcd.site.",
+    ),
+    "release-has-bugs": Kind(
+        "the etcd release has a known serious bug", "Set etcd_version to that release, and run quorum.etcd.site."
+    ),
+    "tls-setting-ineffective": Kind(
+        "TLS settings have no effect", "Use https in these URLs, or remove the settings from etcd_settings."
     ),
     "open-files-high": Kind(
         "the server is close to its limit of open files",
@@ -97,9 +136,18 @@ KINDS = {
 }
 
 
+# Only the status measures the members. All other kinds are about protection, and every run of site reports them too.
+PERFORMANCE_CODES = frozenset(
+    {
+        *("open-files-high", "memory-high", "processors-busy", "disk-slow", "network-slow", "leader-unstable"),
+        *("member-lags", "clock-differs", "history-kept", "versions-differ", "settings-differ"),
+    }
+)
+
+
 @dataclasses.dataclass(frozen=True)
 class Finding:
-    """Something that makes a cluster slow, or will stop it.
+    """Something that leaves a cluster unprotected, or makes it slow.
 
     ``code`` is stable and documented. ``subject`` is the name of a member or cluster.
     """

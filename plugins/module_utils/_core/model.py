@@ -18,7 +18,7 @@ import types
 import typing as t
 
 from .accounts import ObservedAccounts
-from .backup_schedule import ObservedSchedule
+from .backup_schedule import ObservedSchedule, RepositoryProof
 from .clients import ObservedClients
 from .identity import Identity
 from .links import ObservedLink
@@ -520,9 +520,12 @@ class ObservedBackup:
     scheduled: bool = False
     current: bool = False
     failed: bool = False
+    failed_at: float = 0.0
+    scheduled_at: float = 0.0
     foreign_units: t.Tuple[str, ...] = ()
     stored: float = 0.0
     not_stored: str = ""
+    not_stored_at: float = 0.0
     problem: str = ""
     identity: Identity = dataclasses.field(default_factory=Identity)
     branches: t.Tuple[str, ...] = ()
@@ -625,6 +628,8 @@ class ObservedHost:
     obstacles: t.Tuple[ObservedObstacle, ...] = ()
     accounts: t.Optional[ObservedAccounts] = None
     schedule: t.Optional[ObservedSchedule] = None
+    repository: t.Optional[RepositoryProof] = None
+    auth_enabled: t.Optional[bool] = None
     has_restic: bool = False
     container_engines: t.Tuple[str, ...] = ()
     proxy: t.Optional[ObservedProxy] = None

@@ -24,7 +24,7 @@ from .._backup.installed_schedule import InstalledSchedule
 from .._client.client import Client
 from .._client.cluster import check_endpoint
 from .._client.transport import local_url
-from .._core.backup_schedule import ObservedSchedule
+from .._core.backup_schedule import ObservedSchedule, RepositoryProof
 from .._core.choices import CONTAINER_ENGINES
 from .._core.clients import ObservedClients
 from .._core.errors import DataError, QuorumError
@@ -52,6 +52,7 @@ from .._core.model import (
 )
 from .._core.settings import environment as _environment
 from .._core.settings.data_directories import DataDirectories
+from .._core.settings.exposure import list_open_client_urls
 from .._core.settings.flags import variable_for_flag
 from .._core.settings.unit import has_fencing, is_managed_stateless_unit
 from .._core.version import Version
@@ -68,7 +69,7 @@ from .._deployment.unsafe_paths import InstancePaths, find_unsafe_paths, has_tru
 from .._machine import policy as _policy
 from .._machine import process as _process
 from .._machine import system as _system
-from .._machine.files import list_directory, list_directory_strict
+from .._machine.files import list_directory, list_directory_strict, modification_time
 from .._machine.mounts import is_below, missing_mounts, unmounted_parent
 from .._machine.service_user import Owner
 from .._machine.unresponsive import Unresponsive, read_in_child
@@ -114,8 +115,8 @@ class _Backups(t.NamedTuple):
     """The content of the backup directory.
 
     ``own``, ``parts`` and ``others`` are the fields of ``backups.Summaries``. ``stored`` and ``not_stored`` are the
-    status of the last upload to off-site storage, as in ``ObservedBackup``. ``problem`` is the reason why the content
-    is unknown, if it could not be read.
+    status of the last upload to off-site storage, as in ``ObservedBackup``, and so is ``not_stored_at``. ``problem`` is
+    the reason why the content is unknown, if it could not be read.
     """
 
     own: ObservedBackup | None = None
@@ -124,6 +125,8 @@ class _Backups(t.NamedTuple):
     stored: float = 0.0
     not_stored: str = ""
     problem: str = ""
+    not_stored_at: float = 0.0
+    proof: RepositoryProof | None = None
 
 
 def observe(
@@ -246,6 +249,8 @@ def observe(
         clock=time.time(),
         backup=_observe_backup(instance, run, backup, backups, schedule) if backup else None,
         schedule=schedule,
+        repository=backups.proof,
+        auth_enabled=_observe_authentication(process, local, connect) if process and local else None,
         has_restic=any(map(os.path.exists, _RESTIC_PATHS)),
         other_backups=backups.others,
         backup_parts=backups.parts,
@@ -427,15 +432,23 @@ def _read_backups(instance: Instance, wanted: BackupQuery, data: ObservedData) -
 
 def _read_backup_files(instance: Instance, wanted: BackupQuery, data: ObservedData, problem: str) -> _Backups:
     """Summarize the files in the backup directory in a child process, and add the directory's ``problem``."""
-    from .._backup.snapshot.stored_note import note_path, read_store_outcome
+    from .._backup.snapshot.stored_note import note_path, read_proof, read_store_outcome
     from .._core.lineage import Trace
     from .backups import summarize_backups
 
     def read() -> _Backups:
         own = Trace(Identity(data.ids), data.branches, data.restored)
         kept = summarize_backups(wanted.directory, wanted.cluster, own, verifies=wanted.verifies, moment=wanted.moment)
-        note = read_store_outcome(note_path(wanted.directory, wanted.cluster, instance.config_dir))
-        return _Backups(kept.own, kept.parts, kept.others, note.time, note.problem, problem)
+        note = note_path(wanted.directory, wanted.cluster, instance.config_dir)
+        outcome = read_store_outcome(note)
+        return _Backups(
+            *kept,
+            stored=outcome.time,
+            not_stored=outcome.problem,
+            problem=problem,
+            not_stored_at=modification_time(note) if outcome.problem else 0.0,
+            proof=read_proof(note),
+        )
 
     return read_in_child(wanted.directory, read)
 
@@ -471,14 +484,18 @@ def _observe_backup(
         is_current = not compared.differences
     else:
         is_current = schedule.exists and schedule.digest() == wanted.digest
+    has_failed = schedule.exists and schedule.has_failed()
     return dataclasses.replace(
         backups.own or ObservedBackup(),
         stored=backups.stored,
         not_stored=backups.not_stored,
+        not_stored_at=backups.not_stored_at,
         problem=backups.problem,
         scheduled=schedule.exists,
         current=is_current,
-        failed=schedule.exists and schedule.has_failed(),
+        failed=has_failed,
+        failed_at=schedule.read_last_start() if has_failed else 0.0,
+        scheduled_at=schedule.read_change_time(),
         foreign_units=foreign_units,
     )
 
@@ -698,6 +715,17 @@ def _observe_local(process: ObservedProcess, connect: t.Callable[[str], Client])
         return ObservedEndpoint(endpoint=endpoint, healthy=False, problem=str(error), denied=True)
     with contextlib.closing(client):
         return check_after_reconnect(functools.partial(check_endpoint, client, peers=True), process)
+
+
+def _observe_authentication(
+    process: ObservedProcess, local: ObservedEndpoint, connect: t.Callable[[str], Client]
+) -> bool | None:
+    """Ask a healthy server whether authentication is enabled, if nothing else keeps strangers out."""
+    if not local.healthy or not list_open_client_urls(process.environment):
+        return None
+    with contextlib.suppress(QuorumError), contextlib.closing(connect(local.endpoint)) as client:
+        return client.is_auth_enabled()
+    return None
 
 
 def _observe_links(

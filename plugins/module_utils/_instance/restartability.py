@@ -16,8 +16,13 @@ from .instance import Instance, build_files
 from .start_check.obstacles import NextStart, find_start_obstacles
 
 
-def observe_obstacles(instance: Instance, observed: ObservedHost, run: RunCommand) -> tuple[ObservedObstacle, ...]:
-    """Return why a running server would not start again if no run changed its files, as after a crash or a reboot."""
+def observe_obstacles(
+    instance: Instance, observed: ObservedHost, run: RunCommand, *, tests_engine: bool = True
+) -> tuple[ObservedObstacle, ...]:
+    """Return why a running server would not start again if no run changed its files, as after a crash or a reboot.
+
+    :param tests_engine: whether to start a test container for a server in a container.
+    """
     process, unit = observed.process, observed.files.unit or ""
     if process is None or not process.environment:
         return ()
@@ -26,7 +31,7 @@ def observe_obstacles(instance: Instance, observed: ObservedHost, run: RunComman
     except DataError:  # only root may read the instance's files
         return ()
     starts = [NextStart(process.environment, unit, release, process, after_reboot=True)]
-    if in_container(unit) and observed.files.environment is not None:
+    if tests_engine and in_container(unit) and observed.files.environment is not None:
         # A reboot may repair the container engine, but a restart after a crash needs the engine as it is now.
         starts.append(dataclasses.replace(starts[0], after_reboot=False))
     owner = Owner.current() if instance.deployment == "procfile" else Owner.named(instance.owner)

@@ -12,6 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.model import ValidationError
+from ...module_utils._core.settings.flags import variable_for_flag
 from .errors import make_validation_error
 from .parse import is_off
 from .settings.settings import Settings
@@ -87,6 +88,17 @@ def check_tls_settings_take_effect(specs: Specs) -> list[ValidationError]:
         ValidationError(f"{', '.join(hosts)}: etcd_settings", error.problem, error.remedy)
         for error, hosts in hosts_by_error.items()
     ]
+
+
+def list_ineffective_settings(environment: t.Mapping[str, str]) -> dict[str, list[str]]:
+    """Return the TLS settings that have no effect in a server's environment, by the setting with their port's URLs."""
+    ineffective = {}
+    for port in _PORTS:
+        settings = {name: environment.get(variable_for_flag(name)) for name in (*port.listeners, *port.protections)}
+        protections = _list_enabled(settings, port.protections)
+        if protections and not any(_is_https(url) for name in port.listeners for url in str_list(settings[name])):
+            ineffective[port.listeners[0]] = protections
+    return ineffective
 
 
 def _check_managed_member(spec: MemberSpec) -> t.Iterator[ValidationError]:

@@ -104,6 +104,7 @@ class MemberSpec:
     listen_address: str = ""
     firewall: bool = False
     verify_ports: bool = True
+    accepted_findings: tuple[str, ...] = ()
     proxy_kind: str = "gateway"
     discovery_protocol: str = ""
     discovery_hosts: tuple[str, ...] = ()

@@ -84,6 +84,8 @@ def _build_options(request: ObservationRequest, known: t.Mapping[str, t.Any], *,
     options = {
         **server_info_options(wanted, installs_client=request.installs_client),
         **({"verify_backup": True, "performance": True, "check_start": True} if request.for_status else {}),
+        # Only the main entry point installs the client, and only that entry point reports findings.
+        **({"check_start_files": True} if request.installs_client else {}),
         **request.module_options,
     }
     return with_secrets(options, known, request.restic)

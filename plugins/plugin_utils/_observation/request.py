@@ -23,9 +23,9 @@ _ACTION_OPTIONS = (
     "for_status",
     *("reads_users", "users_fallback"),
 )
-# What a status also needs: the fields that identify a member, whose name may depend on the version, and the variables
-# that the status tasks use in their options.
-_STATUS_FIELDS = ("cluster", "version", "name")
+# What a status also needs: the fields that identify a member, whose name may depend on the version, the accepted
+# findings, and the variables that the status tasks use in their options.
+_STATUS_FIELDS = ("cluster", "version", "name", "accepted_findings")
 _STATUS_VARIABLES = (
     "__etcd_hosts",
     "__etcd_restic",

@@ -256,6 +256,8 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *note_unread_users(cluster, cluster_plan),
         *list_client_notes(cluster, cluster_plan, desired, run.variables, secured.client_ca),
     ]
+    accepted = set.intersection(*(set(spec.accepted_findings) for spec in specs))
+    notes = [note for note in notes if not any(note.endswith(f"[{code}]") for code in accepted)]
     if run.operation == FAILOVER and cluster.round and cluster.absent:
         notes.append("once the lost data center is back, quorum.etcd.site makes it the standby")
     if cluster.operation == CONVERGE and specs[0].backup_every:
@@ -292,6 +294,8 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     done = format_final_summary(cluster, desired, cluster_plan, run.variables) if has_summary else ""
     changes += tuple(list_step_changes(shown, desired, cluster.observed))
     planned = _make_cluster_plan(cluster, text, hosts, changes, done, proxies=cluster_plan.proxies)
+    if "tls-setting-ineffective" in accepted:
+        return planned
     return planned._replace(warnings=warn_of_ineffective_tls_settings(cluster))
 
 

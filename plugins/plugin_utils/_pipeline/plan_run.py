@@ -103,6 +103,11 @@ def plan_run(
     }
 
 
+def is_postponed(result: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a result of ``plan_run`` has no plans yet, because hosts must be observed again first."""
+    return _READ_HOST_PLAN not in result["tasks"]
+
+
 def _announce_clients(clusters: t.Mapping[str, t.Sequence[PlayHost]]) -> dict[str, t.Any]:
     """Return the part of the result that announces the installation of the gRPC client library."""
     texts, changes, names = [], [], []

@@ -8,6 +8,18 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._core.finding import PERFORMANCE_CODES
+
+
+def extract_protection(result: t.Mapping[str, t.Any]) -> dict[str, list[t.Mapping[str, t.Any]]]:
+    """Return the keys ``findings`` and ``not_checked`` of the outcome, from the result of a plan or a status."""
+    findings, not_checked = list(result.get("findings", ())), list(result.get("not_checked", ()))
+    for cluster in result.get("clusters", ()):
+        own = [found for found in cluster["findings"] if found["code"] not in PERFORMANCE_CODES]
+        findings += [{"cluster": cluster["name"], **found} for found in own]
+        not_checked += [{"cluster": cluster["name"], "description": text} for text in cluster["not_checked"]]
+    return {"findings": findings, "not_checked": not_checked}
+
 
 def find_mixed_clusters(result: t.Mapping[str, t.Any]) -> dict[str, list[dict[str, t.Any]]]:
     """Map each cluster name in a status result whose hosts belong to several etcd clusters to those clusters."""

@@ -117,6 +117,9 @@ etcd_former_data_dir: ""
 etcd_user: "{{ __etcd_users[etcd_deployment] }}"
 etcd_group: "{{ etcd_user }}"
 
+# The codes of findings that status and site do not report
+etcd_accepted_findings: []
+
 # Timeouts, in seconds
 etcd_gate_timeout: 60
 etcd_start_timeout: 120
@@ -159,6 +162,7 @@ etcd_destroy_data: false
 # The playbooks adopt, status and usage
 etcd_inventory_file: ""
 etcd_status_file: ""
+etcd_status_fail: false
 etcd_usage_snapshot: ""
 
 # The playbook history

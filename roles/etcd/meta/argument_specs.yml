@@ -648,6 +648,48 @@ argument_specs:
             can be in any format that O(etcd_restore) accepts. The variable only works as an extra variable (C(-e)).
         type: str
         default: ""
+      etcd_accepted_findings:
+        description:
+          - The codes of the findings that you accept. They are not reported, and do not fail the status.
+          - A finding about the whole cluster is only accepted if all of its hosts list the code.
+        type: list
+        elements: str
+        default: []
+        choices:
+          - backup-damaged
+          - backup-failed
+          - backup-not-stored
+          - backup-overdue
+          - backup-stopped
+          - ca-key-locked
+          - ca-rotation-unfinished
+          - certificate-expired
+          - certificate-expiring
+          - clock-differs
+          - data-in-memory
+          - data-in-volume
+          - disk-slow
+          - disk-space-low
+          - history-kept
+          - leader-unstable
+          - member-lags
+          - memory-high
+          - network-slow
+          - open-files-high
+          - open-to-anyone
+          - package-scripts
+          - peer-address-missing
+          - peer-name-unresolved
+          - peer-tls-failed
+          - peer-unreachable
+          - processors-busy
+          - release-has-bugs
+          - repository-no-snapshot
+          - repository-overdue
+          - settings-differ
+          - start-blocked
+          - tls-setting-ineffective
+          - versions-differ
       etcd_gate_timeout:
         description:
           - How long to wait before stopping a member until the cluster keeps its quorum without that member, in
@@ -867,3 +909,9 @@ argument_specs:
         description: A file on the controller to write the status to, as JSON. If it is empty, none is written.
         type: str
         default: ""
+      etcd_status_fail:
+        description:
+          - Whether the status fails if a cluster is unhealthy or has a finding about protection. The status file is
+            written first.
+        type: bool
+        default: false

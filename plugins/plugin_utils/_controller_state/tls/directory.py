@@ -546,6 +546,19 @@ class Directory:
         except AnsibleError as error:
             raise make_fatal_error("etcd_tls_dir/encrypted", file=self._display_name(name)) from error
 
+    def is_locked(self, name: str) -> bool:
+        """Return whether a file is encrypted, and none of the run's vault passwords decrypts it.
+
+        :raises InvalidInput: the file cannot be read.
+        """
+        data = self._read_bytes(name)
+        try:
+            if data and is_vault_data(data):
+                self._vault.decrypt(data)
+        except AnsibleError:
+            return True
+        return False
+
     def _read_bytes(self, name: str) -> bytes | None:
         """Return a file's raw bytes, without decryption, or ``None`` if the file is missing.
 

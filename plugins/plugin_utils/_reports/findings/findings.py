@@ -12,7 +12,6 @@ import itertools
 import math
 import typing as t
 
-from ....module_utils._core.address import url_host
 from ....module_utils._core.duration import DAY_SECONDS, duration_text
 from ....module_utils._core.finding import (
     LEADER_CHANGES_PER_HOUR,
@@ -34,10 +33,8 @@ from ....module_utils._core.finding import (
     write_latency_limit,
 )
 from ....module_utils._core.model import ObservedHost, format_size
-from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.version import Version
-from ..._controller_state.tls.source_addresses import rejected_source_addresses
 from ..._desired.settings.settings import effective_value, environment_variable
 
 # --- Prometheus histograms ---
@@ -206,17 +203,6 @@ def _check_open_files(server: Server) -> str:
     )
 
 
-def _check_volume(server: Server) -> str:
-    """Return "`volume prune` deletes PATH" if the server's data is in a container volume, or else an empty string."""
-    volume = containing_volume(server.host.data.path)
-    return f"`volume prune` deletes {volume}" if volume else ""
-
-
-def _check_package(server: Server) -> str:
-    """Return "PACKAGE is installed" if an etcd package's scripts can affect the server, or else an empty string."""
-    return f"{server.host.files.package} is installed" if server.host.files.package else ""
-
-
 def _check_memory(server: Server) -> str:
     """Describe the memory usage if it exceeds ``MAX_MEMORY_SHARE`` of the limit, or else return an empty string."""
     used, limit = server.performance.memory_used, server.performance.memory_limit
@@ -260,15 +246,6 @@ def _check_write_latency(server: Server, writes: str, series: str, limit: float)
             ever.total, f"{writes} since the start {duration_text(server.age)} ago", ever.percentile, limit
         )
     return ""
-
-
-def _check_source_addresses(servers: t.Sequence[Server]) -> _Evidence:
-    """Yield ``peer-address-missing`` for each member that connects from an address that its certificate lacks."""
-    urls = [url for server in servers for url in server.configured("initial-advertise-peer-urls").split(",") if url]
-    for server in servers:
-        rejected = rejected_source_addresses(server.host, map(url_host, urls))
-        if rejected:
-            yield "peer-address-missing", server.name, f"its certificate lacks the source address {', '.join(rejected)}"
 
 
 def _check_network(servers: t.Sequence[Server]) -> _Evidence:
@@ -397,15 +374,12 @@ def _differences(texts: t.Mapping[str, str], meanings: t.Mapping[str, str]) -> s
 
 # The checks of a single server, by finding code, and then the checks that compare servers.
 _SERVER_CHECKS = {
-    "data-in-volume": _check_volume,
     "open-files-high": _check_open_files,
     "memory-high": _check_memory,
     "processors-busy": _check_cpu_wait,
-    "package-scripts": _check_package,
     "disk-slow": _check_disk,
 }
 _CLUSTER_CHECKS = (
-    _check_source_addresses,
     _check_network,
     _check_leader_changes,
     _check_lag,

@@ -9,9 +9,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._core.address import url_host
 from ....module_utils._core.finding import Finding, finding
 from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.storage import Storage, diagnose_storage
+from ..._controller_state.tls.source_addresses import rejected_source_addresses
 
 
 def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
@@ -23,6 +26,22 @@ def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Fi
             yield dataclasses.replace(found, remedy=f"{obstacle.remedy} {found.remedy}")
         if host.data.initialised:
             yield from diagnose_storage(name, _present_storage(host, database_bytes))
+            volume = containing_volume(host.data.path)
+            if volume:
+                yield finding("data-in-volume", name, f"`volume prune` deletes {volume}")
+        if host.files.package:
+            yield finding("package-scripts", name, f"{host.files.package} is installed")
+    yield from _diagnose_source_addresses(hosts)
+
+
+def _diagnose_source_addresses(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
+    """Yield ``peer-address-missing`` for each member that connects from an address that its certificate lacks."""
+    advertised = [host.running.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "") for _name, host in hosts]
+    addresses = [url_host(url) for urls in advertised for url in urls.split(",") if url]
+    for name, host in hosts:
+        rejected = ", ".join(rejected_source_addresses(host, addresses))
+        if rejected:
+            yield finding("peer-address-missing", name, f"its certificate lacks the source address {rejected}")
 
 
 def _present_storage(host: ObservedHost, database_bytes: int) -> Storage:

@@ -9,35 +9,79 @@ from __future__ import annotations
 import functools
 import typing as t
 
+from ansible.errors import AnsibleError
+
+from ....module_utils._core.identity import known_ids
 from ..._ansible.hosts import PlayHost, VariablesOf, play_hosts
 from ..._ansible.inventory_addresses import find_hosts_by_address
-from .status import ClusterStatus, cluster_status
+from ..._controller_state.ownership_evidence import NamedCluster
+from ..._controller_state.tls.directory import Directory
+from ..._controller_state.tls.inspection import CaState, has_managed_certificates, inspect_cas
+from ..._desired.variables import cluster_id_history
+from .status import ClusterStatus, ControllerFacts, cluster_status
+
+
+class CaAccess(t.NamedTuple):
+    """The access to CA directories. Both functions take an inventory host, whose variables they use."""
+
+    read_path: t.Callable[[str], str]
+    open_directory: t.Callable[[str, str], Directory]
 
 
 def build_cluster_statuses(
     hosts: t.Sequence[str],
     variables: t.Mapping[str, t.Any],
     variables_of: VariablesOf | None = None,
+    cas: CaAccess | None = None,
 ) -> tuple[ClusterStatus, ...]:
     """Group ``hosts`` by cluster name, and return each cluster's status, in the order of the clusters' first hosts.
 
-    A cluster is left out if none of its hosts is in the play.
-
     :param variables_of: returns the variables of a host. The default reads ``hostvars``.
     """
+    clusters = group_selected_clusters(play_hosts(hosts, variables, variables_of, for_status=True), variables)
+    return tuple(build_status(name, members, variables, cas) for name, members in clusters.items())
+
+
+def group_selected_clusters(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> dict[str, list[PlayHost]]:
+    """Group hosts by cluster name. A cluster is left out if none of its hosts is in the play."""
     selected = set(map(str, variables["ansible_play_hosts_all"]))
     clusters: dict[str, list[PlayHost]] = {}
-    for play_host in play_hosts(hosts, variables, variables_of, for_status=True):
-        clusters.setdefault(play_host.known.cluster, []).append(play_host)
-    return tuple(
-        cluster_status(
-            name,
-            {host.known.host: host.observed for host in members if host.observed is not None},
-            {host.known.host: host.absent for host in members if host.observed is None},
-            {host.known.host: host.known.name for host in members},
-            {host.known.host: host.performance for host in members if host.performance is not None},
-            functools.partial(find_hosts_by_address, variables),
-        )
-        for name, members in clusters.items()
-        if any(host.known.host in selected for host in members)
+    for host in hosts:
+        clusters.setdefault(host.known.cluster, []).append(host)
+    return {name: members for name, members in clusters.items() if any(host.known.host in selected for host in members)}
+
+
+def build_status(
+    name: str, members: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any], cas: CaAccess | None
+) -> ClusterStatus:
+    """Return the status of the hosts that share a cluster name."""
+    accepted = {host.known.host: host.spec.get("accepted_findings") or () for host in members if host.spec}
+    return cluster_status(
+        name,
+        {host.known.host: host.observed for host in members if host.observed is not None},
+        {host.known.host: host.absent for host in members if host.observed is None},
+        {host.known.host: host.known.name for host in members},
+        {host.known.host: host.performance for host in members if host.performance is not None},
+        functools.partial(find_hosts_by_address, variables),
+        ControllerFacts(accepted, _inspect_cluster_cas(name, members, cas) if cas is not None else None),
     )
+
+
+def _inspect_cluster_cas(name: str, members: t.Sequence[PlayHost], cas: CaAccess) -> CaState | None:
+    """Return the state of the cluster's CA directory, or ``None`` if no member has the collection's certificates."""
+    managed = {
+        host.known.host: host.observed for host in members if host.observed and has_managed_certificates(host.observed)
+    }
+    cluster = NamedCluster(known_ids(cluster_id_history(managed.values())), cluster=name)
+    state, tried = None, set()
+    for host in managed:  # hosts of several inventories have different default directories
+        try:
+            path = cas.read_path(host)
+            if path not in tried:
+                tried.add(path)
+                state = inspect_cas(path, cluster, managed.values(), functools.partial(cas.open_directory, host))
+        except AnsibleError:  # the message could quote etcd_tls_authorities
+            state = CaState("etcd_tls_dir or etcd_tls_authorities cannot be evaluated")
+        if state is not None and not state.problem:
+            break
+    return state

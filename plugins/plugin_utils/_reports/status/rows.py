@@ -104,6 +104,13 @@ def why_unobservable(observed: ObservedHost) -> str:
     return HIDDEN if observed.data.problem and (runs or not by_unit) else ""
 
 
+def is_empty(observed: ObservedHost) -> bool:
+    """Return whether a host certainly has neither a server nor data. An unmounted disk may hide data."""
+    data = observed.data
+    is_unknown = data.problem or data.missing_mounts or data.moves or data.other_files or why_unobservable(observed)
+    return observed.process is None and observed.local is None and data.state == "absent" and not is_unknown
+
+
 def observed_row(
     host: str, name: str, observed: ObservedHost, member: Member | None, view: ServersView, cluster: str
 ) -> Row:
@@ -189,6 +196,8 @@ def _why_down(observed: ObservedHost) -> str:
         return f"its server has not started yet: systemd waits for {describe_awaited_units(service.queued_behind)}"
     if observed.data.damage:
         return f"its server is not running: its data is damaged or outdated ({service.error or observed.data.damage})"
+    if is_empty(observed) and not service.error:
+        return "its server is not running, and it has no data"
     return "its server is not running" + (f" (etcd logged: {service.error})" if service.error else "")
 
 

@@ -13,10 +13,11 @@ import typing as t
 from ....module_utils._cluster.health import combine_endpoints
 from ....module_utils._cluster.quorum import listed_members, quorum
 from ....module_utils._core.duration import HOUR_SECONDS
-from ....module_utils._core.finding import Finding, ObservedPerformance, sort_by_urgency
+from ....module_utils._core.finding import Finding, ObservedPerformance
 from ....module_utils._core.identity import Identity, known_ids
 from ....module_utils._core.model import Member, ObservedHost, Space
 from ....module_utils._data_directory.catching_up import is_term_of_healthy_member, rejection_text
+from ..._controller_state.tls.inspection import CaState
 from ..._desired.variables import cluster_id_history, observed_cluster_id
 from ..._pipeline.cluster_history import (
     OwnBackups,
@@ -30,11 +31,17 @@ from ..._planner.clients.connected import NameAddresses, name_no_addresses
 from ..._planner.datacenters.lost_members import describe_lost, describe_problems, find_lost_members
 from ..._planner.hosts.split import label_clusters
 from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
+from ..findings.access import diagnose_access
+from ..findings.backups import BackupEvidence, Repository, assess_repository, diagnose_backups, list_failed_members
+from ..findings.backups import Member as BackupMember
+from ..findings.certificates import diagnose_cas, diagnose_expiry
+from ..findings.diagnosis import NotChecked, Results, sort_results
 from ..findings.findings import APPLIED, Server, diagnose_cluster
 from ..findings.hosts import diagnose_hosts
 from ..findings.links import FailedConnection, Peer, diagnose_links, explain_isolation, find_failed_connections
+from ..findings.releases import diagnose_releases
 from .clients import summarize_clients
-from .rows import Row, find_member, observed_row, unobserved_row, why_unobservable
+from .rows import Row, find_member, is_empty, observed_row, unobserved_row, why_unobservable
 
 _MAX_SHOWN_CHANGES = 3
 
@@ -66,6 +73,18 @@ class ClusterChange:
 
 
 @dataclasses.dataclass(frozen=True)
+class ControllerFacts:
+    """What the controller knows about a cluster, besides the observations of its hosts.
+
+    :ivar accepted: the codes in ``etcd_accepted_findings``, by inventory host.
+    :ivar cas: the state of the CA directory, or ``None`` if the collection does not manage the certificates.
+    """
+
+    accepted: t.Mapping[str, t.Container[str]] = dataclasses.field(default_factory=dict)
+    cas: CaState | None = None
+
+
+@dataclasses.dataclass(frozen=True)
 class ClusterStatus:
     """The status of a cluster. Times are in seconds since the epoch.
 
@@ -74,18 +93,21 @@ class ClusterStatus:
     :ivar alarms: the kinds of active alarms, including the alarms of removed members.
     :ivar backup: the newest snapshot.
     :ivar other_backups: the number of snapshots on the hosts that belong to other clusters with this name.
-    :ivar backup_failed: the hosts whose last scheduled backup failed.
+    :ivar backup_failed: the hosts whose last scheduled backup failed, and was not taken by another member.
     :ivar backup_units: the backup unit of each of these hosts.
     :ivar damaged: the damaged snapshots that are newer than ``backup``.
     :ivar moments: the periods within which point-in-time recovery is possible.
     :ivar scheduled: some host has scheduled backups.
-    :ivar stored: when something was last stored in the restic repository.
+    :ivar stored: the time of the latest state that is proven to be restorable from the restic repository, or 0.
+    :ivar repository: the evidence for ``stored``, or ``None`` if no repository is known.
     :ivar not_stored: the hosts that cannot store backups in the repository, each with the reason.
     :ivar backups_unknown: the hosts whose backup directories do not respond, each with the reason.
     :ivar not_backed_up: warnings about data that no backup includes.
     :ivar fullest: the database that is closest to its quota.
     :ivar free: the bytes that defragmenting that database would free.
-    :ivar findings: what slows the cluster down or threatens to stop it.
+    :ivar findings: what leaves the cluster unprotected or slows it down, except for ``accepted_findings``.
+    :ivar not_checked: what the run could not check, each with the reason.
+    :ivar has_no_data: all hosts were observed, and none has a server or data.
     :ivar changes: the most recent changes, the newest first.
     :ivar reboots: the hosts that need a reboot, each with the reason.
     :ivar fencing: descriptions of the fenced members, and of what keeps fencing from working.
@@ -119,6 +141,10 @@ class ClusterStatus:
     parts: tuple[ClusterStatus, ...] = ()
     clients: str = ""
     not_backed_up: tuple[str, ...] = ()
+    repository: Repository | None = None
+    accepted_findings: tuple[Finding, ...] = ()
+    not_checked: tuple[str, ...] = ()
+    has_no_data: bool = False
 
 
 def _find_own_backups(observed: t.Mapping[str, ObservedHost], names: t.Iterable[str]) -> OwnBackups:
@@ -186,6 +212,7 @@ def cluster_status(
     names: t.Mapping[str, str],
     performance: t.Mapping[str, ObservedPerformance] | None = None,
     name_addresses: NameAddresses = name_no_addresses,
+    controller: ControllerFacts | None = None,
 ) -> ClusterStatus:
     """Build the status of the hosts that share one ``etcd_cluster_name``.
 
@@ -196,8 +223,8 @@ def cluster_status(
     :param names: the member name of each observed or absent host, by inventory name.
     :param performance: the measurements by inventory name, for the hosts that were measured.
     """
-    measured = performance or {}
-    whole = _single_cluster_status(name, observed, absent, names, measured, name_addresses)
+    measured, controller = performance or {}, controller or ControllerFacts()
+    whole = _single_cluster_status(name, observed, absent, names, measured, name_addresses, controller)
     found = _find_clusters(observed)
     if len(found) < 2:
         return whole
@@ -210,6 +237,7 @@ def cluster_status(
             {host: names[host] for host in hosts},
             measured,
             name_addresses,
+            controller,
         )
         others = {names[host] for host in names if host not in hosts}
         rows = tuple(
@@ -225,7 +253,10 @@ def cluster_status(
         quorum=None,
         rows=tuple(row for part in parts for row in part.rows),
         findings=tuple(finding for part in parts for finding in part.findings),
+        accepted_findings=tuple(finding for part in parts for finding in part.accepted_findings),
+        not_checked=tuple(dict.fromkeys(text for part in parts for text in part.not_checked)),
         backup=None,
+        repository=None,
         moments=(),
         stored=0.0,
         parts=tuple(parts),
@@ -284,6 +315,7 @@ def _single_cluster_status(
     names: t.Mapping[str, str],
     performance: t.Mapping[str, ObservedPerformance],
     name_addresses: NameAddresses,
+    controller: ControllerFacts,
 ) -> ClusterStatus:
     """Build the status of a single cluster: its rows, quorum, alarms, backups, findings and all other fields.
 
@@ -328,6 +360,20 @@ def _single_cluster_status(
     rows = [_with_isolation(row, peers, failures) for row in rows]
     fullest, free = max(_database_spaces(observed), key=lambda pair: pair[0].percent, default=(None, 0))
     lost = find_lost_members(observed.values())
+    evidence = BackupEvidence(
+        cluster or next(filter(None, map(observed_cluster_id, observed.values())), ""),
+        tuple(BackupMember(row.host, row.name, observed[row.host]) for row in rows if row.host in observed),
+        tuple(absent),
+        own,
+    )
+    repository, failed = assess_repository(evidence), list_failed_members(evidence)
+    diagnosis = sort_results(
+        [
+            *_diagnose_members(name, rows, observed, performance, failures, controller.cas),
+            *diagnose_backups(name, evidence, repository),
+        ],
+        {member.name: controller.accepted.get(member.host, ()) for member in evidence.members},
+    )
     return ClusterStatus(
         name=name,
         id=cluster,
@@ -336,20 +382,22 @@ def _single_cluster_status(
         alarms=tuple(sorted({alarm.kind for alarm in view.alarms})),
         backup=_newest_backup(own, max((each.clock for each in observed.values()), default=0.0) or math.inf),
         other_backups=sum(pair[1].count for pair in list_host_backups(observed) if pair not in own.backups),
-        backup_failed=tuple(host for host, backup in backups.items() if backup.failed),
-        backup_units=tuple(
-            f"{observed[host].service.name}-backup" for host, backup in backups.items() if backup.failed
-        ),
+        backup_failed=tuple(member.host for member in failed),
+        backup_units=tuple(f"{member.observed.service.name}-backup" for member in failed),
         damaged=tuple(f"{path} on {host}" for host, backup in own.backups for path in backup.damaged),
         moments=own.spans,
         scheduled=any(backup.scheduled for backup in backups.values()),
-        stored=max((backup.stored for backup in backups.values()), default=0.0),
+        stored=repository.restorable_until if repository is not None else 0.0,
+        repository=repository,
         not_stored=tuple(f"{host}: {backup.not_stored}" for host, backup in backups.items() if backup.not_stored),
         backups_unknown=tuple(f"{host}: {backup.problem}" for host, backup in backups.items() if backup.problem),
         not_backed_up=tuple(describe_omitted_v2_keys(observed)),
         fullest=fullest,
         free=free,
-        findings=_collect_findings(name, rows, observed, performance, failures),
+        findings=diagnosis.findings,
+        accepted_findings=diagnosis.accepted,
+        not_checked=diagnosis.not_checked,
+        has_no_data=bool(observed) and not absent and all(map(is_empty, observed.values())),
         changes=_recent_changes(observed),
         clients=summarize_clients(observed, absent, name_addresses),
         fencing=(*describe_problems(observed), *([describe_lost(lost)] if lost else [])),
@@ -387,19 +435,33 @@ def _with_isolation(row: Row, peers: t.Sequence[Peer], failures: t.Sequence[Fail
     return dataclasses.replace(row, problem=problem) if cause else row
 
 
-def _collect_findings(
+def _diagnose_members(
     cluster: str,
     rows: t.Sequence[Row],
     observed: t.Mapping[str, ObservedHost],
     performance: t.Mapping[str, ObservedPerformance],
     failures: t.Sequence[FailedConnection],
-) -> tuple[Finding, ...]:
-    """Return the findings from the measurements, the hosts and the links of a cluster, the most urgent first."""
+    cas: CaState | None,
+) -> Results:
+    """Yield the results of all checks of a cluster, except for the checks of its backups."""
     servers = [Server(row.name, observed[row.host], performance[row.host]) for row in rows if row.host in performance]
-    measured = diagnose_cluster(cluster, servers)
-    lacking_address = {found.subject for found in measured if found.code == "peer-address-missing"}
-    hosts = [(row.name, observed[row.host]) for row in rows if row.id and row.host in observed]
-    return sort_by_urgency([*measured, *diagnose_hosts(hosts), *diagnose_links(failures, lacking_address)])
+    yield from diagnose_cluster(cluster, servers)
+    hosts = [
+        (row.name, observed[row.host])
+        for row in rows
+        if row.host in observed and (row.id or observed[row.host].process) and not observed[row.host].unused
+    ]
+    on_hosts = list(diagnose_hosts(hosts))
+    yield from on_hosts
+    yield from diagnose_links(failures, {found.subject for found in on_hosts if found.code == "peer-address-missing"})
+    yield from diagnose_access(cluster, hosts)
+    yield from diagnose_releases(cluster, (host for _name, host in hosts))
+    yield from diagnose_expiry(hosts)
+    if cas is not None:
+        yield from diagnose_cas(cluster, hosts, cas)
+    unobserved = [row.name for row in rows if "unobserved" in row.role]
+    if unobserved:
+        yield NotChecked(", ".join(unobserved), "only observed hosts can be checked")
 
 
 def _may_serve(observed: ObservedHost) -> bool:

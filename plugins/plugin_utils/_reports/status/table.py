@@ -13,7 +13,6 @@ from ....module_utils._core.defragmentation import is_worth_defragmenting
 from ....module_utils._core.duration import duration_text, time_text
 from ....module_utils._core.model import format_size
 from ....module_utils._core.text import format_table
-from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD
 from .rows import HIDDEN, Row
 from .status import ClusterChange, ClusterStatus
 
@@ -27,8 +26,8 @@ _QUOTA_WARNING_PERCENT = 80  # percent of the quota
 def format_status(status: ClusterStatus, now: float = 0.0) -> str:
     """Format a cluster's status as a title, a table of members, and notes.
 
-    :param now: the current time in seconds since the epoch, for the age of backups and the expiry of certificates. The
-        default of 0 is used as it is, and does not stand for the current time.
+    :param now: the current time in seconds since the epoch, for the age of backups. The default of 0 is used as it is,
+        and does not stand for the current time.
     """
     if not status.parts:
         return _cluster_text(_title(status), status, now)
@@ -48,17 +47,15 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
         )
         lines = [(*line, cell) for line, cell in zip(lines, expiry_cells)]
     text = [title, *(f"  {kind}: {_REMEDIES[kind]}" for kind in status.alarms if kind in _REMEDIES)]
+    if status.has_no_data:
+        text.append("  run quorum.etcd.restore to get lost data back, or quorum.etcd.site for a new cluster")
     text += [f"  {finding}" for finding in status.findings]
+    text += [f"  not checked: {subject}" for subject in status.not_checked]
+    if status.accepted_findings:
+        text.append(f"  accepted: {', '.join(dict.fromkeys(found.code for found in status.accepted_findings))}")
     text += format_table(lines)
     text += [f"  {row.name}: {row.problem}" for row in status.rows if row.problem]
     text += [f"  {line}" for line in status.fencing]
-    soon = [
-        row.name
-        for row in status.rows
-        if row.valid_until is not None and row.valid_until - now < EXPIRY_WARNING_PERIOD.total_seconds()
-    ]
-    if soon:
-        text.append(f"  certificates of {', '.join(soon)} expire soon: run quorum.etcd.site, or replace your own")
     if status.clients:
         text.append(f"  clients: {status.clients}")
     if status.reboots:
@@ -100,6 +97,8 @@ def _title(status: ClusterStatus) -> str:
     )
     if status.quorum is None:
         title += f", quorum unknown: {_why_quorum_unknown(status.rows)}"
+    elif status.has_no_data:
+        title += ", no host has data"
     elif not status.quorum:
         title += ", no quorum"
     if waiting:
@@ -129,14 +128,7 @@ def _changes_text(changes: t.Sequence[ClusterChange]) -> list[str]:
 
 def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
     """Yield the lines about a cluster's backups."""
-    if status.backup_failed:
-        where = ", ".join(status.backup_failed)
-        units = " ".join(f"--unit={unit}" for unit in dict.fromkeys(status.backup_units))
-        yield f"  THE LAST BACKUP FAILED on {where}: see journalctl {units} there"
-    yield from (f"  NOT STORED IN THE REPOSITORY by {problem}" for problem in status.not_stored)
     yield from (f"  BACKUPS UNKNOWN on {problem}" for problem in status.backups_unknown)
-    if status.damaged:
-        yield f"  DAMAGED BACKUPS: {', '.join(status.damaged)}: remove them"
     yield from (f"  {warning}" for warning in status.not_backed_up)
     backup = status.backup
     others = f"; {status.other_backups} of other clusters with this name" if status.other_backups else ""
@@ -144,15 +136,8 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
     others += f"; not known on {', '.join(unseen)}" if unseen else ""
     if backup is not None:
         proof = "verified" if backup.proven else "not compared with the members"
-        age = duration_text(max(now - backup.time, 0))
         count = f"{backup.count} kept{others}"
-        yield f"  backup: {age} ago on {backup.host}, revision {backup.revision:,}, {proof}; {count}"
-        never = "not known" if unseen or status.backups_unknown else _never_stored(status)
-        age = f"{duration_text(max(now - status.stored, 0))} ago" if status.stored else never
-        yield f"  stored in a repository outside the hosts: {age}"
-        for since, until in reversed(status.moments):
-            ago = duration_text(max(now - until, 0))
-            yield f"  point-in-time recovery is possible from {time_text(since)} until {ago} ago"
+        yield f"  backup: {_ago(backup.time, now)} on {backup.host}, revision {backup.revision:,}, {proof}; {count}"
     elif status.backups_unknown:
         yield f"  backup: not known{others}"
     elif status.scheduled:
@@ -160,11 +145,30 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
     elif status.quorum:
         advice = "" if unseen else " (set etcd_backup_every, or run quorum.etcd.backup)"
         yield f"  backup: none{advice}{others}"
+    if backup is not None or status.repository is not None:
+        is_partial = bool(unseen or status.backups_unknown)
+        yield f"  stored in a repository outside the hosts: {_stored_text(status, now, is_partial=is_partial)}"
+    for since, until in reversed(status.moments if backup is not None else ()):
+        yield f"  point-in-time recovery is possible from {time_text(since)} until {_ago(until, now)}"
 
 
-def _never_stored(status: ClusterStatus) -> str:
-    """Return "never", with a hint at ``etcd_backup_restic`` unless a repository is set but failing."""
-    return "never" if status.not_stored else "never (see etcd_backup_restic)"
+def _stored_text(status: ClusterStatus, now: float, *, is_partial: bool) -> str:
+    """Return what the repository is proven to hold, with the age of the proof.
+
+    :param is_partial: whether the backups of some hosts are unknown.
+    """
+    if status.repository is None:
+        return "not checked" if is_partial else "never (see etcd_backup_restic)"
+    proof, doubt = status.repository.proof, status.repository.doubt
+    if proof is None or doubt:
+        is_explained = any(doubt in text for text in status.not_checked)
+        return "not checked" if is_explained else f"not checked, because {doubt}"
+    state = f"the state of {_ago(proof.restorable_until, now)}" if proof.snapshot_time else "no snapshot"
+    return f"{state}, in {proof.location}, checked {_ago(proof.checked, now)}"
+
+
+def _ago(time: float, now: float) -> str:
+    return f"{duration_text(max(now - time, 0))} ago"
 
 
 def _space_text(status: ClusterStatus) -> t.Iterator[str]:

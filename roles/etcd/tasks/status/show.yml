@@ -6,6 +6,7 @@
   quorum.etcd.status:
     hosts: "{{ __etcd_hosts }}"
     file: "{{ __etcd_status_file | default(omit, true) }}"
+    report_failure: "{{ etcd_status_fail | default(false, true) }}"
   register: __etcd_status
 
 - name: Save the status as JSON
@@ -19,3 +20,9 @@
   become: false
   run_once: true
   when: __etcd_status_file | length > 0
+
+- name: Fail if a cluster needs attention
+  ansible.builtin.fail:
+    msg: "{{ __etcd_status.failure }}"
+  run_once: true
+  when: __etcd_status.failure | length > 0

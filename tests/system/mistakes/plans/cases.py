@@ -290,6 +290,7 @@ _WITHOUT_EFFECT = (
         etcd_restore_keys=["/app/"],
         etcd_restore_keys_delete=True,
         etcd_restore_keys_overwrite=False,
+        etcd_status_fail=True,
         etcd_status_file="{{ controller_dir }}/status.json",
         etcd_stop=True,
         etcd_switchover_to="second",
@@ -310,6 +311,7 @@ _WITHOUT_EFFECT = (
     ),
     _without_effect(
         "how-to-change",
+        etcd_accepted_findings=["disk-slow"],
         etcd_allow_downtime=True,
         etcd_gate_timeout=30,
         etcd_image_registries={"registry.example.test": {"insecure": True}},

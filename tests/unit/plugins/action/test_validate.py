@@ -156,6 +156,8 @@ def test_text_and_what_was_left_empty_are_valid() -> None:
         specified = options(role)
         for values in (text, {"list": None, "dict": None}):
             given = {name: values[one["type"]] for name, one in specified.items() if one["type"] in values}
+            if given.get("etcd_accepted_findings"):
+                given["etcd_accepted_findings"] = "disk-slow,backup-overdue"
             assert find_argument_errors(specified, given) == []
 
 

@@ -106,5 +106,5 @@ def test_a_run_replaces_the_file_of_the_last_one(tmp_path: Path) -> None:
     assert content.pop("time") > 0
     assert content == {
         "outcome": "failed", "changed": [], "failed": ["b"], "unreachable": [], "refusals": [],
-        "errors": {"b": "no space left"}, "mixed": {}, "changes": [],
+        "errors": {"b": "no space left"}, "mixed": {}, "changes": [], "findings": [], "not_checked": [],
     }  # fmt: skip

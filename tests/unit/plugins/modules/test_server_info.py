@@ -9,6 +9,7 @@ import json
 import os
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 import yaml
@@ -89,9 +90,19 @@ def test_obstacles_are_only_sought_on_request(
     tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, check_start: bool
 ) -> None:
     obstacles = (ObservedObstacle("a key is missing", "Restore the key."),)
-    monkeypatch.setattr(restartability, "observe_obstacles", lambda *_arguments: obstacles)
+    monkeypatch.setattr(restartability, "observe_obstacles", lambda *_arguments, **_options: obstacles)
     observed = decode(ObservedHost, call(capfd, check_start=check_start, **options(tmp_path))["server"])
     assert observed.obstacles == (obstacles if check_start else ())
+
+
+@pytest.mark.parametrize(("option", "tests_engine"), [("check_start", True), ("check_start_files", False)])
+def test_only_the_full_start_check_runs_a_test_container(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, option: str, tests_engine: bool
+) -> None:
+    observe_obstacles = mock.Mock(return_value=())
+    monkeypatch.setattr(restartability, "observe_obstacles", observe_obstacles)
+    call(capfd, **{option: True}, **options(tmp_path))
+    assert observe_obstacles.call_args.kwargs == {"tests_engine": tests_engine}
 
 
 def test_wrong_options_say_what_to_do(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:

@@ -16,6 +16,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import (
     KINDS,
+    PERFORMANCE_CODES,
     Metrics,
     ObservedPeer,
     ObservedPerformance,
@@ -30,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedSystem,
     Versions,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.argument_specs import read_main_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.findings import Server, diagnose_cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
@@ -84,18 +86,6 @@ def codes(*servers: Server) -> list[str]:
 def test_nothing_is_wrong_with_a_quiet_cluster() -> None:
     assert codes(server("etcd1"), server("etcd2"), server("etcd3")) == []
     assert codes() == []
-
-
-def test_data_in_a_container_volume_is_a_finding() -> None:
-    member = server("etcd1")
-    data = dataclasses.replace(member.host.data, path="/var/lib/docker/volumes/kv/_data")
-    assert codes(member._replace(host=dataclasses.replace(member.host, data=data))) == ["data-in-volume etcd1"]
-
-
-def test_a_package_that_could_stop_a_member_is_a_finding() -> None:
-    harmless, other = server("etcd1"), server("etcd2")
-    host = dataclasses.replace(other.host, files=ObservedFiles(package="etcd-server"))
-    assert codes(harmless, other._replace(host=host)) == ["package-scripts etcd2"]
 
 
 @pytest.mark.parametrize(
@@ -273,5 +263,13 @@ def test_members_without_metrics_have_none() -> None:
 
 @pytest.mark.skipif(not (ROOT / "docs").is_dir(), reason="not in a checkout")
 def test_each_code_is_documented() -> None:
-    written: t.Sequence[str] = re.findall(r"(?m)^### (\S+)$", (ROOT / "docs/slow.md").read_text())
-    assert list(written) == list(KINDS)
+    def read_codes(page: str) -> list[str]:
+        return re.findall(r"(?m)^### ([a-z-]+)$", (ROOT / "docs" / page).read_text())
+
+    assert read_codes("slow.md") == [code for code in KINDS if code in PERFORMANCE_CODES]
+    assert read_codes("protection.md") == [code for code in KINDS if code not in PERFORMANCE_CODES]
+
+
+def test_each_code_can_be_accepted() -> None:
+    options = read_main_options(str(ROOT / "roles/etcd"))
+    assert options["etcd_accepted_findings"]["choices"] == sorted(KINDS)

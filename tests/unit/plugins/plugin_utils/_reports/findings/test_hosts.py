@@ -12,6 +12,7 @@ import typing as t
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedDisk,
+    ObservedFiles,
     ObservedHost,
     ObservedObstacle,
 )
@@ -87,3 +88,9 @@ def test_remedy_for_a_small_disk() -> None:
         lambda: check_with_separate_wal(small, SECOND),
         mentions=["etcd_data_dir", "wal-dir"],
     )
+
+
+def test_a_volume_and_a_package_are_reported_without_a_measurement() -> None:
+    data = dataclasses.replace(host(1).data, path="/var/lib/docker/volumes/kv/_data")
+    assert codes(dataclasses.replace(host(1), data=data)) == ["data-in-volume"]
+    assert codes(dataclasses.replace(host(1), files=ObservedFiles(package="etcd-server"))) == ["package-scripts"]

@@ -19,9 +19,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
     ObservedLink,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedHost
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings import findings as _findings
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings import hosts as _hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_findings import server
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
     MEMBERS,
     host,
@@ -129,9 +128,9 @@ def test_a_member_with_a_working_link_or_with_stopped_peers_is_not_cut_off() -> 
 
 
 def test_a_missing_source_address_is_reported_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_findings, "rejected_source_addresses", lambda *_arguments: ["192.0.2.100"])
+    monkeypatch.setattr(_hosts, "rejected_source_addresses", lambda host, _others: ["192.0.2.100"] * bool(host.links))
     observed = {"etcd1": linked(host(1), {2: TLS, 3: UNRESOLVED}), "etcd2": host(2), "etcd3": host(3)}
-    status = cluster_status("etcd", observed, {}, {name: name for name in observed}, {"etcd1": server().performance})
+    status = cluster_status("etcd", observed, {}, {name: name for name in observed})
     assert codes(status) == [("peer-name-unresolved", "etcd1"), ("peer-address-missing", "etcd1")]
 
 

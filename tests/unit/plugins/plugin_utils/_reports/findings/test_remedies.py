@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import O
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.package_guard import PackageGuard
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.findings import Server, diagnose_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.hosts import diagnose_hosts
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_findings import (
     DAY,
     HOUR,
@@ -25,7 +26,8 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 def check(*servers: Server) -> None:
-    for finding in diagnose_cluster("main", servers):
+    hosts = [(member.name, member.host) for member in servers]
+    for finding in (*diagnose_cluster("main", servers), *diagnose_hosts(hosts)):
         raise QuorumError(finding.reason, remedy=finding.remedy)
 
 

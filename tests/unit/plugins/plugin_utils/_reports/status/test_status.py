@@ -28,6 +28,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
+from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import release_to_use
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.rows import Row
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
@@ -39,6 +41,7 @@ MEMBERS = tuple(
     for number in (1, 2, 3)
 )
 
+RELEASE = str(release_to_use(Version(3, 6, 0)))  # has no known serious bug
 OWN = Identity(("c1",))
 DOWN = "its server is not running"
 
@@ -50,7 +53,7 @@ def headline(status: ClusterStatus) -> str:
 def host(number: int, *, leader: str = "1a", index: int = 100, members: tuple[Member, ...] | None = MEMBERS,
          alarms: tuple[Alarm, ...] = (), learner: bool = False, term: int = 2) -> ObservedHost:  # fmt: skip
     status = Status(
-        f"{number}a", "c1", "3.6.16", leader_id=leader, raft_index=index, db_size=20480, db_size_in_use=512,
+        f"{number}a", "c1", RELEASE, leader_id=leader, raft_index=index, db_size=20480, db_size_in_use=512,
         is_learner=learner, raft_term=term,
     )  # fmt: skip
     return ObservedHost(
@@ -59,8 +62,8 @@ def host(number: int, *, leader: str = "1a", index: int = 100, members: tuple[Me
         service=ObservedService("etcd", True, True, "active", 7),
         files=ObservedFiles(environment={}),
         data=ObservedData("/var/lib/etcd", "/var/lib/etcd/member/wal", "initialised", f"{number}a", "c1"),
-        process=ObservedProcess(7, "/opt/etcd/3.6.16/etcd", {}, 1_700_000_000.0),
-        local=ObservedEndpoint("u", True, "", Versions("3.6.16", "3.6.0"), status, members, alarms),
+        process=ObservedProcess(7, f"/opt/etcd/{RELEASE}/etcd", {}, 1_700_000_000.0),
+        local=ObservedEndpoint("u", True, "", Versions(RELEASE, "3.6.0"), status, members, alarms),
     )
 
 
@@ -239,7 +242,7 @@ NO_USER = "u rejected the credentials (Maintenance/Status): etcdserver: user nam
 NO_CERTIFICATE = "u rejects the client certificate, or requires one: certificate required."
 NO_LEADER = "u is not healthy: RAFT NO LEADER."
 TIMEOUT = "u did not answer within 1.5 s."
-VERSIONS = Versions("3.6.16", "3.6.0")
+VERSIONS = Versions(RELEASE, "3.6.0")
 HIDDEN = "cannot be observed without become: true"
 PROCFILE = ObservedFiles(unit="etcd: etcd")
 
@@ -319,7 +322,7 @@ def test_only_observed_hosts_can_be_down(observed: ObservedHost, role: str) -> N
         ([answering(1, problem=NO_CERTIFICATE, denied=True)], 0, None),
         ([stopped(1)], 2, None),
         ([host(1, members=None, learner=True), stopped(2), stopped(3)], 0, False),
-        ([stopped(0, data="absent")], 0, False),
+        ([stopped(0, data="absent"), stopped(1)], 0, False),
         ([], 0, False),
     ],
 )
@@ -447,7 +450,7 @@ def test_a_failed_backup_names_the_unit_that_has_the_reason() -> None:
         host(2), backup=ObservedBackup(scheduled=True, failed=True), service=ObservedService("events", True)
     )
     text = format_status(status_of({"etcd1": host(1), "etcd2": failed}), 0)
-    assert mentions(text, "FAILED", "etcd2", "journalctl --unit=events-backup")
+    assert mentions(text, "etcd2", "journalctl --unit=events-backup", "[backup-failed]")
 
 
 def test_moments_are_those_that_any_host_can_restore() -> None:
@@ -462,17 +465,20 @@ def test_moments_are_those_that_any_host_can_restore() -> None:
     assert spans_shown == [("00:50:00", "30 s"), ("00:16:40", "26 min")]
 
 
-def test_the_last_copy_outside_the_hosts_is_reported() -> None:
-    def text_of(**of_second: t.Any) -> str:
-        backups = [ObservedBackup("/b/1.db", time=900.0, identity=OWN, **more) for more in ({"stored": 0.0}, of_second)]
-        hosts = {f"etcd{n}": dataclasses.replace(host(n), backup=backup) for n, backup in enumerate(backups, 1)}
-        return format_status(status_of(hosts), 1000.0)
+def test_empty_machines_are_not_reported_as_a_lost_quorum() -> None:
+    empty = {f"etcd{number}": stopped(number, data="absent") for number in (1, 2)}
+    status = status_of(empty)
+    assert status.has_no_data
+    assert "quorum" not in headline(status)
+    assert "quorum.etcd.restore" in format_status(status)
+    assert all("no data" in row.problem for row in status.rows)
 
-    assert mentions(text_of(), "repository", ": never", "etcd_backup_restic")
-    assert text_of(not_stored="no share").endswith(": never")
-    text = text_of(stored=940.0, not_stored="no share")
-    assert re.search("repository.*: 60 s ago", text)
-    assert mentions(text, "NOT STORED", "etcd2: no share")
+
+def test_data_may_exist_on_an_absent_host_or_an_unmounted_disk() -> None:
+    empty = stopped(1, data="absent")
+    unmounted = dataclasses.replace(empty, data=dataclasses.replace(empty.data, missing_mounts=("/var/lib",)))
+    assert not status_of({"etcd1": empty}, {"etcd2": "is unreachable"}).has_no_data
+    assert not status_of({"etcd1": empty, "etcd2": unmounted}).has_no_data
 
 
 def test_backups_of_hosts_that_were_not_observed_are_not_known() -> None:
@@ -482,7 +488,7 @@ def test_backups_of_hosts_that_were_not_observed_are_not_known() -> None:
     seen["etcd2"] = dataclasses.replace(host(2), backup=ObservedBackup("/b/1.db", time=900.0, count=1, identity=OWN))
     text = format_status(status_of(seen, {"etcd3": "is unreachable"}))
     assert re.search("1 kept; .*etcd3", text)
-    assert re.search("repository.*: not known", text)
+    assert re.search("repository.*: not checked", text)
 
 
 def test_a_recreated_cluster_does_not_show_its_predecessors_backups() -> None:

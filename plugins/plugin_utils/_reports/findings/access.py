@@ -1,0 +1,66 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Diagnose who can use a cluster, from the settings with which its servers run. This module does no I/O."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ....module_utils._core.address import is_loopback
+from ....module_utils._core.finding import Finding, finding
+from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.settings.certificate_names import is_ca_file
+from ....module_utils._core.settings.environment import is_enabled
+from ....module_utils._core.settings.exposure import list_open_client_urls
+from ..._desired.tls_settings import list_ineffective_settings
+from .diagnosis import NotChecked, Results
+
+_PUBLISHED_PORT = re.compile(r"--publish=\[?([^\s\]]+)\]?:\d+:(\d+)")
+_SUBJECT = "who can write to the cluster"
+
+
+def diagnose_access(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]]) -> Results:
+    """Yield the findings for the hosts of a cluster, each of which is given with the name of its member."""
+    yield from _diagnose_open_urls(cluster, hosts)
+    yield from _diagnose_tls_settings(hosts)
+
+
+def _diagnose_open_urls(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]]) -> Results:
+    """Yield a finding if a server accepts any client from the network, and authentication is off."""
+    hidden = [name for name, host in hosts if host.process is not None and not host.process.executable]
+    if hidden:
+        yield NotChecked(_SUBJECT, f"the settings of {', '.join(hidden)} cannot be read without become: true")
+    exposed = {name: host for name, host in hosts if _list_reachable_urls(host)}
+    if not exposed:
+        return
+    names = ", ".join(exposed)
+    answers = {host.auth_enabled for _name, host in hosts}
+    if False in answers:
+        yield finding("open-to-anyone", cluster, f"clients of {names} need no certificate, and authentication is off")
+    elif True not in answers:
+        yield NotChecked(_SUBJECT, "no member has said whether authentication is on")
+    elif any(is_enabled(host.running, "ETCD_ENABLE_V2") for host in exposed.values()):
+        yield NotChecked("who can write keys of the v2 API", "that API has its own authentication")
+
+
+def _list_reachable_urls(host: ObservedHost) -> list[str]:
+    """Return a server's open client URLs, except for ports that its container only publishes on loopback."""
+    urls = list_open_client_urls(host.running)
+    published = _PUBLISHED_PORT.findall(host.files.unit or "")
+    if not published:
+        return urls
+    ports = {port for address, port in published if not is_loopback(address)}
+    return [url for url in urls if url.rstrip("/").rpartition(":")[2] in ports]
+
+
+def _diagnose_tls_settings(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
+    """Yield a finding for each port of a server that has TLS settings, but no URL with https."""
+    for name, host in hosts:
+        # The collection gives the members their certificates one step before they use https.
+        if not is_ca_file(host.running.get("ETCD_PEER_TRUSTED_CA_FILE", "")):
+            for listener, settings in list_ineffective_settings(host.running).items():
+                evidence = f"{', '.join(settings)}, because no URL in {listener} uses https"
+                yield finding("tls-setting-ineffective", name, evidence)

@@ -1,0 +1,51 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Diagnose the certificates of a cluster's members, and the CAs on the controller. This module does no I/O."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._core.duration import time_text
+from ....module_utils._core.finding import Finding, finding
+from ....module_utils._core.model import ObservedHost
+from ..._controller_state.tls import certificates
+from ..._controller_state.tls.inspection import CaState, read_trusted_cas
+from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD, first_expiry
+from .diagnosis import NotChecked, Results
+
+
+def diagnose_expiry(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
+    """Yield a finding for each member whose first certificate has expired or expires soon, by its host's clock."""
+    for name, host in hosts:
+        expiry = first_expiry(host)
+        if expiry is None or not host.clock:
+            continue
+        remaining_seconds = expiry.timestamp() - host.clock
+        if remaining_seconds < EXPIRY_WARNING_PERIOD.total_seconds():
+            code = "certificate-expired" if remaining_seconds < 0 else "certificate-expiring"
+            yield finding(code, name, f"its validity ends at {time_text(expiry.timestamp())}")
+
+
+def diagnose_cas(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], state: CaState) -> Results:
+    """Yield the findings about the CAs of a cluster whose certificates the collection manages."""
+    if state.problem:
+        yield NotChecked("the CAs", state.problem)
+        return
+    if state.locked_keys and state.has_vault_password:
+        yield finding("ca-key-locked", cluster, f"the vault password cannot decrypt {', '.join(state.locked_keys)}")
+    elif state.locked_keys:
+        yield NotChecked("the CA keys", "this run has no vault password")
+    retiring = {
+        certificates.common_name(authority) or authority.subject.rfc4514_string()
+        for kind, lasting in state.lasting_cas.items()
+        for _name, host in hosts
+        for authority in read_trusted_cas(host, kind)
+        if not any(certificates.has_same_subject_and_key(authority, other) for other in lasting)
+    }
+    if retiring:
+        names = " and ".join(f'"{name}"' for name in sorted(retiring))
+        evidence = f"members still trust {names}, besides the current CAs in {state.path}"
+        yield finding("ca-rotation-unfinished", cluster, evidence)

@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Collect the results of checks, and set aside the findings that the user has accepted. This module does no I/O."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._core.finding import Finding, sort_by_urgency
+
+
+class NotChecked(t.NamedTuple):
+    """Something that a run could not check, which is neither good news nor a finding."""
+
+    subject: str
+    reason: str
+
+    def __str__(self) -> str:
+        return f"{self.subject}, because {self.reason}"
+
+
+Results = t.Iterator[t.Union[Finding, NotChecked]]
+
+
+class Diagnosis(t.NamedTuple):
+    """The results for one cluster. The most urgent finding comes first."""
+
+    findings: tuple[Finding, ...]
+    accepted: tuple[Finding, ...]
+    not_checked: tuple[str, ...]
+
+
+def sort_results(results: t.Iterable[Finding | NotChecked], accepted: t.Mapping[str, t.Container[str]]) -> Diagnosis:
+    """Sort the results of all checks.
+
+    :param accepted: ``etcd_accepted_findings`` of each observed host, by member name. A finding about the whole cluster
+        is only accepted if all of these hosts list its code.
+    """
+
+    def is_accepted(found: Finding) -> bool:
+        deciding = [accepted[found.subject]] if found.subject in accepted else list(accepted.values())
+        return bool(deciding) and all(found.code in codes for codes in deciding)
+
+    distinct = list(dict.fromkeys(results))
+    findings = sort_by_urgency(result for result in distinct if isinstance(result, Finding))
+    return Diagnosis(
+        tuple(found for found in findings if not is_accepted(found)),
+        tuple(filter(is_accepted, findings)),
+        tuple(str(result) for result in distinct if isinstance(result, NotChecked)),
+    )

@@ -1,0 +1,86 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Report the findings about protection in a run of ``site``, and decide whether a status needs attention."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._core.finding import PERFORMANCE_CODES, Finding
+from .._ansible.hosts import PlayHost
+from .status.collect import CaAccess, build_status, group_selected_clusters
+from .status.status import ClusterStatus
+
+
+class Protection(t.NamedTuple):
+    """The findings about the protection of one cluster, and what could not be checked."""
+
+    cluster: str
+    findings: tuple[Finding, ...] = ()
+    not_checked: tuple[str, ...] = ()
+
+
+def list_protection_findings(status: ClusterStatus) -> tuple[Finding, ...]:
+    """Return the findings that are about protection, and that the user has not accepted."""
+    return tuple(found for found in status.findings if found.code not in PERFORMANCE_CODES)
+
+
+def assess_clusters(hosts: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any], cas: CaAccess) -> list[Protection]:
+    """Return the protection of each cluster in the play, from the same code as its status."""
+    reports = []
+    for name, members in group_selected_clusters(hosts, variables).items():
+        try:
+            status = build_status(name, members, variables, cas)
+        except Exception as error:  # noqa: BLE001 - a report must not keep a run from repairing the cluster
+            reports.append(Protection(name, not_checked=(f"all findings, because of an error: {error!r}",)))
+        else:
+            reports.append(Protection(name, list_protection_findings(status), status.not_checked))
+    return reports
+
+
+def format_protection(report: Protection, plan_text: str, *, has_changes: bool) -> str:
+    """Format the lines that follow the plans, or return an empty string if there is nothing to report.
+
+    :param plan_text: the plans, whose notes already show some findings about disks.
+    :param has_changes: whether the plan changes the cluster, and so may remove the findings.
+    """
+    lines = [str(found) for found in report.findings if found.reason not in plan_text]
+    lines += [f"not checked: {subject}" for subject in report.not_checked]
+    title = f"cluster {report.cluster}: findings" + (" before the changes of this run" if has_changes else "")
+    return "\n  ".join([title, *lines]) if lines else ""
+
+
+def encode_protection(reports: t.Iterable[Protection]) -> dict[str, list[dict[str, str]]]:
+    """Return the keys ``findings`` and ``not_checked`` for the result of a plan and for the outcome file."""
+    encoded: dict[str, list[dict[str, str]]] = {"findings": [], "not_checked": []}
+    for report in reports:
+        encoded["findings"] += [{"cluster": report.cluster, **dataclasses.asdict(found)} for found in report.findings]
+        encoded["not_checked"] += [{"cluster": report.cluster, "description": text} for text in report.not_checked]
+    return encoded
+
+
+def describe_failure(statuses: t.Iterable[ClusterStatus]) -> str:
+    """Return why ``etcd_status_fail`` fails the playbook, or an empty string if all clusters are in order."""
+    reasons = {status.name: [*_list_health_problems(status), *_list_codes(status)] for status in statuses}
+    return " ".join(f"The cluster {name} needs attention: {', '.join(own)}." for name, own in reasons.items() if own)
+
+
+def _list_codes(status: ClusterStatus) -> list[str]:
+    return list(dict.fromkeys(found.code for found in list_protection_findings(status)))
+
+
+def _list_health_problems(status: ClusterStatus) -> t.Iterator[str]:
+    """Yield what keeps a cluster from being known to be healthy."""
+    if status.parts:
+        yield "its hosts are in several clusters"
+    elif status.has_no_data:
+        yield "no host has data"
+    elif not status.quorum:
+        yield "no quorum" if status.quorum is False else "the quorum is unknown"
+    yield from (f"the alarm {alarm}" for alarm in status.alarms)
+    for row in status.rows:
+        if not row.healthy and row.role not in ("proxy", "none"):
+            yield f"{row.name} is not known to be healthy"

@@ -1,0 +1,126 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test the findings about open clusters, ineffective TLS settings and releases, and the acceptance of findings."""
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedEndpoint,
+    ObservedFiles,
+    ObservedHost,
+    ObservedObstacle,
+    ObservedProcess,
+    Versions,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ControllerFacts, cluster_status
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
+    RELEASE,
+    host,
+    status_of,
+)
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+
+FILE = "module_utils/_core/finding.py"
+PLAIN, SECURE = "http://192.0.2.1:2379", "https://192.0.2.1:2379"
+CA = {"ETCD_TRUSTED_CA_FILE": "/ca.crt"}
+
+
+def listening(urls: str, auth: bool | None = False, unit: str = "", **environment: str) -> ObservedHost:
+    process = ObservedProcess(7, "/opt/etcd/etcd", {"ETCD_LISTEN_CLIENT_URLS": urls, **environment}, 1.0)
+    return dataclasses.replace(host(1), process=process, auth_enabled=auth, files=ObservedFiles({}, unit=unit))
+
+
+def codes(observed: ObservedHost) -> list[str]:
+    return [finding.code for finding in status_of({"etcd1": observed}).findings]
+
+
+def check(observed: ObservedHost) -> None:
+    for finding in status_of({"etcd1": observed}).findings:
+        raise QuorumError(finding.reason, remedy=finding.remedy)
+
+
+@pytest.mark.parametrize(
+    ("observed", "is_open"),
+    [
+        (listening(PLAIN), True),
+        (listening("http://0.0.0.0:2379"), True),
+        (listening(SECURE), True),
+        (listening(f"{SECURE},{PLAIN}", unit="", auth=False, **CA), True),
+        (listening("http://127.0.0.1:2379", ETCD_LISTEN_CLIENT_HTTP_URLS=PLAIN), True),
+        (listening("http://0.0.0.0:2379", unit="--publish=192.0.2.1:2379:2379 --publish=127.0.0.1:2379:2379"), True),
+        (listening("http://[::]:2379", unit="--publish=[::1]:2379:2379 --publish=[2001:db8::1]:2380:2380"), False),
+        (listening("http://127.0.0.1:2379,http://[::1]:2379,http://localhost:2379,unix://etcd:0"), False),
+        (listening(f"{SECURE},http://127.0.0.1:2379", unit="", auth=False, **CA), False),
+        (listening(SECURE, ETCD_CLIENT_CERT_AUTH="true"), False),
+        (listening(PLAIN, auth=True), False),
+    ],
+)
+def test_a_cluster_is_open_without_certificates_and_authentication(observed: ObservedHost, is_open: bool) -> None:
+    assert codes(observed) == ["open-to-anyone"] * is_open
+
+
+@pytest.mark.parametrize("observed", [listening(PLAIN, auth=None), listening(PLAIN, auth=True, ETCD_ENABLE_V2="true")])
+def test_unknown_authentication_is_not_checked(observed: ObservedHost) -> None:
+    status = status_of({"etcd1": observed})
+    assert not status.findings
+    assert status.not_checked[0].startswith("who can write")
+
+
+def test_remedy_for_an_open_cluster() -> None:
+    tried(
+        FILE,
+        lambda: check(listening(PLAIN)),
+        lambda: check(listening(SECURE, unit="", auth=False, **CA)),
+        lambda: check(listening(PLAIN, auth=True)),
+        mentions=["etcd_tls", "etcd_auth"],
+    )
+
+
+def test_remedy_for_tls_settings_without_https() -> None:
+    ineffective = listening(PLAIN, auth=True, ETCD_CLIENT_CERT_AUTH="true")
+    assert codes(ineffective) == ["tls-setting-ineffective"]
+    tried(
+        FILE,
+        lambda: check(ineffective),
+        lambda: check(listening(SECURE, ETCD_CLIENT_CERT_AUTH="true")),
+        lambda: check(listening(PLAIN, auth=True, ETCD_CLIENT_CERT_AUTH="false")),
+        mentions=["https", "etcd_settings"],
+    )
+
+
+def test_a_step_of_the_change_to_tls_is_no_ineffective_setting() -> None:
+    assert codes(listening(PLAIN, auth=True, ETCD_PEER_TRUSTED_CA_FILE="/tls/peer-ca-0123456789ab.crt")) == []
+
+
+def test_remedy_for_a_release_with_a_serious_bug() -> None:
+    def running(version: str) -> ObservedHost:
+        return dataclasses.replace(host(1), local=ObservedEndpoint("u", True, versions=Versions(version)))
+
+    (finding,) = status_of({"etcd1": running("3.6.0"), "etcd2": running("3.6.0")}).findings
+    assert (finding.code, finding.reason.split()[-1]) == ("release-has-bugs", RELEASE)
+    tried(FILE, lambda: check(running("3.6.0")), lambda: check(running(RELEASE)), mentions=["etcd_version"])
+
+
+@pytest.mark.parametrize(
+    ("accepting", "reported"),
+    [
+        ([], [("open-to-anyone", "etcd"), ("start-blocked", "etcd1"), ("start-blocked", "etcd2")]),
+        (["etcd1"], [("open-to-anyone", "etcd"), ("start-blocked", "etcd2")]),
+        (["etcd1", "etcd2"], []),
+    ],
+)
+def test_a_host_accepts_only_its_own_findings(accepting: list[str], reported: list[tuple[str, str]]) -> None:
+    obstacles = (ObservedObstacle("a key is missing", "Restore the key."),)
+    members = {"etcd1": listening(PLAIN), "etcd2": host(2)}
+    observed = {name: dataclasses.replace(member, obstacles=obstacles) for name, member in members.items()}
+    controller = ControllerFacts(dict.fromkeys(accepting, ("open-to-anyone", "start-blocked")))
+    status = cluster_status("etcd", observed, {}, {name: name for name in observed}, controller=controller)
+    assert [(finding.code, finding.subject) for finding in status.findings] == reported
+    assert len(status.accepted_findings) == 3 - len(reported)

@@ -1,0 +1,76 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test that ``site`` and the status report the same findings, and when the status fails."""
+
+from __future__ import annotations
+
+import dataclasses
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.action import plan, status
+from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, ObservedHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports import protection
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.outcome import extract_protection
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.test_call_counts import Play
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
+    host,
+    status_of,
+    stopped,
+)
+
+OBSTACLE = {"problem": "a key is missing", "remedy": "Restore the key."}
+
+
+def play_with_obstacle(**variables: object) -> Play:
+    play = Play(1, **variables)
+    play.answers["etcd1"]["server"]["obstacles"] = [OBSTACLE]
+    return play
+
+
+@pytest.mark.long
+def test_site_and_the_status_report_the_same_findings() -> None:
+    play = play_with_obstacle(etcd_accepted_findings=["release-has-bugs"])
+    planned = play.observe_all(installs_client=True).run_once(plan)[0]
+    assert play.module.call_args.args[1]["check_start_files"]
+    shown = play.observe_all(for_status=True).run_once(status)[0]
+    assert [found["code"] for found in planned["findings"]] == ["start-blocked"]
+    assert extract_protection(planned) == extract_protection(shown)
+    assert all("[start-blocked]" in result["msg"] for result in (planned, shown))
+    assert (planned["hosts"], shown["failure"]) == ({}, "")
+
+
+@pytest.mark.long
+def test_a_misspelled_code_is_an_error() -> None:
+    result = Play(1, etcd_accepted_findings=["start-block"]).observe("etcd1", for_status=True)[0]
+    assert result["failed"]
+    assert "etcd_accepted_findings" in result["msg"]
+
+
+@pytest.mark.long
+def test_an_error_in_the_findings_does_not_stop_site(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(protection, "build_status", mock.Mock(side_effect=ValueError("bad answer")))
+    planned = play_with_obstacle().observe_all().run_once(plan)[0]
+    assert (planned["hosts"], planned["findings"]) == ({}, [])
+    assert "bad answer" in planned["not_checked"][0]["description"]
+
+
+@pytest.mark.parametrize(
+    ("third", "code", "reason"),
+    [
+        (host(3), "disk-slow", ""),
+        (host(3), "backup-overdue", "backup-overdue"),
+        (stopped(3), "disk-slow", "etcd3"),
+        (None, "disk-slow", "etcd3"),
+        (host(3, alarms=(Alarm("3a", "NOSPACE"),)), "disk-slow", "NOSPACE"),
+    ],
+)
+def test_the_status_fails_for_bad_health_or_protection(third: ObservedHost | None, code: str, reason: str) -> None:
+    found = status_of({"etcd1": host(1), "etcd2": host(2), **({"etcd3": third} if third else {})})
+    failure = protection.describe_failure([dataclasses.replace(found, findings=(finding(code, "etcd", "evidence"),))])
+    assert bool(failure) == bool(reason)
+    assert reason in failure

@@ -183,6 +183,9 @@ class Schedule(InstalledSchedule):
             if self._paths["log_service"] in units:
                 self._disable_archiver()
             self._remove_metrics("backup", "certificate", "repository", "repository_pruning")
+            if self._paths["service"] in units:
+                # systemd would keep listing a failed backup. The command fails for a unit that is not loaded.
+                self._run(["systemctl", "reset-failed", f"{self._unit}.service"])
             for path in (*units, *files):
                 remove_file(path)
             self._systemctl("daemon-reload")

@@ -296,7 +296,7 @@ def test_a_timer_that_another_tool_has_replaced_is_not_removed(tmp_path: Path) -
     with pytest.raises(Refused, match=r"/etcd-backup\.timer\."):
         schedule.write({**FILES, "config": "d"}, check_mode=False)
     assert schedule.remove()
-    assert (timer.read_text(), systemd.calls) == ("theirs", ["daemon-reload"])
+    assert (timer.read_text(), systemd.calls) == ("theirs", ["reset-failed", "daemon-reload"])
     assert list((tmp_path / "etcd").iterdir()) == []
     assert schedule.remove() == []
 

@@ -33,9 +33,10 @@ DATA_DIR = "/srv/s3"
 REPOSITORY_PASSWORD = "password-of-the-repository"
 _SIZE_COMMAND = f"du --bytes --total {DATA_DIR}/{BUCKET}_*.dat | tail -1 | cut -f1"
 
-FULL_ACCESS, READ_ONLY, APPEND_ONLY = "full-access", "read-only", "append-only"
+FULL_ACCESS, SECOND_KEY, READ_ONLY, APPEND_ONLY = "full-access", "second-key", "read-only", "append-only"
 _ACTIONS_BY_ACCESS_KEY = {
     FULL_ACCESS: ["Admin", "Read", "List", "Write"],
+    SECOND_KEY: ["Admin", "Read", "List", "Write"],
     READ_ONLY: ["Read", "List"],
     APPEND_ONLY: ["Read", "List", "Write"],  # "Write" includes deleting, which the bucket policy denies
 }
@@ -59,18 +60,15 @@ def install_seaweedfs() -> Path:
 
 
 class S3Server:
-    """An S3 server with three access keys. It runs as the unit ``s3``, and ends with its host."""
+    """An S3 server with four access keys. It runs as the unit ``s3``, and ends with its host."""
 
     def __init__(self, host: Host, binary: Path) -> None:
         self.host = host
         self._url = f"http://{host.address}:{PORT}"
         copy = ["scp", *ssh_options(host.lab), f"-i{KEY}", str(binary), f"root@{host.address}:/usr/local/bin/weed"]
         subprocess.run(copy, check=True)
-        identities = [
-            {"name": key, "credentials": [{"accessKey": key, "secretKey": secret_key(key)}], "actions": actions}
-            for key, actions in _ACTIONS_BY_ACCESS_KEY.items()
-        ]
-        host.write("/etc/s3.json", json.dumps({"identities": identities}))
+        self._access_keys = list(_ACTIONS_BY_ACCESS_KEY)
+        self._write_identities()
         command = (
             f"/usr/local/bin/weed server -dir={DATA_DIR} -ip=127.0.0.1 -master.peers=none -master.telemetry=false"
             " -master.volumeSizeLimitMB=256 -volume.max=32"
@@ -84,6 +82,13 @@ class S3Server:
         """Start the server, and wait until it lists its buckets."""
         self.host.run("systemctl start s3")
         eventually(lambda: self._request("GET", "/"), "the S3 server answers")
+
+    def revoke(self, access_key: str) -> None:
+        """Restart the server without an access key."""
+        self._access_keys.remove(access_key)
+        self._write_identities()
+        self.host.run("systemctl stop s3")
+        self.start()
 
     def kill(self, *, after_receiving_bytes: int = 0) -> None:
         """Kill the server, as soon as it stores ``after_receiving_bytes`` more than it does now."""
@@ -134,11 +139,20 @@ class S3Server:
         entries: list[dict[str, t.Any]] = json.loads(self.restic("snapshots", "--json", "--no-lock"))
         return {Path(path).name for entry in entries for path in entry["paths"] if path.endswith(".db")}
 
+    def _write_identities(self) -> None:
+        identities = [
+            {"name": key, "credentials": [{"accessKey": key, "secretKey": secret_key(key)}], "actions": actions}
+            for key, actions in _ACTIONS_BY_ACCESS_KEY.items()
+            if key in self._access_keys
+        ]
+        self.host.write("/etc/s3.json", json.dumps({"identities": identities}))
+
     def _request(self, method: str, path: str, body: str = "") -> bool:
         """Send a signed request with full access, and return whether it succeeded."""
+        access_key = FULL_ACCESS if FULL_ACCESS in self._access_keys else SECOND_KEY
         command = [
             *("curl", "--silent", "--fail", "--noproxy", "*", "--max-time", "60", "--request", method),
-            *("--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{FULL_ACCESS}:{secret_key(FULL_ACCESS)}"),
+            *("--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{access_key}:{secret_key(access_key)}"),
             *("--header", f"x-amz-content-sha256: {hashlib.sha256(body.encode()).hexdigest()}"),
             *(("--data-binary", body) if body else ()),
             self._url + path,

@@ -164,6 +164,7 @@ PARTS = (
         ],
     ),
     _system_part("tutorial", "the commands of the tutorial", ["tutorial"]),
+    _system_part("secrets", "the commands that rotate secrets", ["secrets"]),
     _system_part("clients", "applications that use the cluster", ["clients", "endpoints", "operations", "patroni"]),
     _system_part("molecule", "plain Molecule in a new clone", ["plain_molecule"]),
     _system_part(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the commands and the files of ``docs/tutorial.md``."""
+"""Read the commands and the files of ``docs/tutorial.md``, and of the pages that continue it."""
 
 from __future__ import annotations
 
@@ -25,6 +25,13 @@ def read_steps() -> dict[int, list[str]]:
     """Return the Bash blocks of each numbered section."""
     _introduction, *parts = re.split(r"(?m)^## (\d+)\. ", PAGE.read_text())
     return {int(number): _BASH_BLOCK.findall(text) for number, text in zip(parts[::2], parts[1::2])}
+
+
+def read_sections(name: str) -> dict[str, list[str]]:
+    """Return the Bash blocks of another page by heading, for the sections that have any."""
+    _introduction, *parts = re.split(r"(?m)^## (.+)$", PAGE.with_name(name).read_text())
+    sections = {heading: _BASH_BLOCK.findall(text) for heading, text in zip(parts[::2], parts[1::2])}
+    return {heading: blocks for heading, blocks in sections.items() if blocks}
 
 
 def read_example_values() -> dict[str, str]:

@@ -40,16 +40,17 @@ class Reader:
     environment: t.Mapping[str, str]
     project: Path
 
-    def run(self, block: str) -> str:
+    def run(self, block: str, *, typed: str = "") -> str:
         """Run Bash commands in the project, and return their standard output and standard error.
 
+        :param typed: the answers to the commands' prompts.
         :raises AssertionError: a command failed.
         """
         done = subprocess.run(
             [*DIE_WITH_PARENT, "bash", "-c", page.build_script(block, self.values)],
             cwd=self.project,
             env=self.environment,
-            input=f"{S3_SECRET_KEY}\n",
+            input=f"{S3_SECRET_KEY}\n{typed}",
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,

@@ -180,3 +180,17 @@ def test_a_lock_on_the_directory_itself_blocks_nothing(call: Call, tmp_path: Pat
         assert call(tmp_path, keys=["client"])["changed"]
     finally:
         os.close(descriptor)
+
+
+def test_a_replaced_key_in_an_applications_directory_belongs_to_the_application(call: Call, tmp_path: Path) -> None:
+    pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
+    path, now = directory_of(SERVICE, tmp_path / "app"), dt.datetime.now(dt.timezone.utc)
+    call(path, keys=["client"])
+    public_key = call(path, keys=["client"], replace_keys=["client"])["public_keys"]["client"]
+    signed = certificates.sign(certificates.generate_ca("etcd", now), public_key, ["app"], now)
+    call(path, keys=["client"], replace_keys=["client"], files={"client.crt": signed})
+    assert certificates.is_pair(signed, (path / "client.key").read_text())
+    assert {file.name: access(file) for file in path.iterdir()} == {
+        "client.key": (SERVICE, 0o600),
+        "client.crt": (SERVICE, 0o644),
+    }

@@ -63,6 +63,11 @@ def test_a_key_without_its_certificate_is_replaced(cluster: Cluster) -> None:
     assert cluster.plan().needed.new_keys == {"etcd2": ("peer",)}
 
 
+def test_a_key_that_the_server_uses_with_another_certificate_is_kept(cluster: Cluster) -> None:
+    cluster.environments["etcd1"]["ETCD_CERT_FILE"] = "/etc/etcd/tls/server.pem"
+    assert cluster.plan(new_authority=True).needed.new_keys["etcd1"] == ("peer",)
+
+
 def test_without_a_cross_signature_the_server_keys_change_in_the_last_step(cluster: Cluster, tmp_path: Path) -> None:
     cluster.directory = Directory(str(tmp_path / "empty"))
     assert not cluster.plan(new_authority=True).needed.new_keys

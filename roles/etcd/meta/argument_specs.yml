@@ -287,8 +287,9 @@ argument_specs:
         default: {}
       etcd_tls_new_authority:
         description:
-          - Whether to rotate the CAs. Set it for one run, with C(-e). Applications can use certificates from the
-            previous CA until you remove C(previous-ca.crt) from O(etcd_tls_dir).
+          - Whether to rotate the CAs, which also replaces the members' private keys. Set it for one run, with C(-e).
+            Applications can use certificates from the previous CA until you remove C(previous-ca.crt) from
+            O(etcd_tls_dir).
         type: bool
         default: false
       etcd_connect_ca_path:

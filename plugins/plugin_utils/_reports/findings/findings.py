@@ -34,7 +34,7 @@ from ....module_utils._core.finding import (
 )
 from ....module_utils._core.model import ObservedHost, format_size
 from ....module_utils._core.settings.environment import STANDS_BY
-from ....module_utils._core.version import Version
+from ..._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from ..._desired.settings.settings import effective_value, environment_variable
 
 # --- Prometheus histograms ---
@@ -115,7 +115,7 @@ _WRITES = (
     ("writes to the WAL", "etcd_disk_wal_fsync_duration_seconds", MAX_WAL_WRITE_SECONDS),
     ("commits to the database", "etcd_disk_backend_commit_duration_seconds", MAX_COMMIT_SECONDS),
 )
-_OLDEST_VERSION = Version(3, 4, 0)
+_OLDEST_VERSION = RECOMMENDED_RELEASES[0]._replace(patch=0)
 _COMMITTED, APPLIED = "etcd_server_proposals_committed_total", "etcd_server_proposals_applied_total"
 
 # Settings that members should have in common. All versions of etcd have them.

@@ -51,6 +51,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors as _errors
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import check_foreign_units
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import check_failover, check_switchover
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls_settings import check_tls_settings_take_effect
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import (
@@ -831,7 +832,9 @@ CASES: dict[str, Case] = {
         {"without scheme, port and path, and xn--": {"tls_names": ("xn--gre-6ka8i.example.com",)}},
     ),
     "etcd_upgrade_through": Case(
-        host, {"upgrade_through": ("3.5",)}, {"such as `3.5.35`": lambda version: {"upgrade_through": (version,)}}
+        host,
+        {"upgrade_through": ("3.5",)},
+        {f"such as `{RECOMMENDED_RELEASES[1]}`": lambda version: {"upgrade_through": (version,)}},
     ),
     "etcd_version/apart": Case(
         hosts,
@@ -848,7 +851,7 @@ CASES: dict[str, Case] = {
         },
     ),
     "etcd_version/unsupported": Case(
-        host, {"version": "3.3.27"}, {"such as `3.4.23`": lambda version: {"version": version}}
+        host, {"version": "3.3.27"}, {f"such as `{RECOMMENDED_RELEASES[0]}`": lambda version: {"version": version}}
     ),
     "every": Case(
         host,

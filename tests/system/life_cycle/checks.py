@@ -13,16 +13,14 @@ import time
 import typing as t
 
 from ..harness import eventually
-from .client import Client, Unavailable, until_available
+from .client import PREFIX, PROBE_KEY, Client, Unavailable, until_available
 from .oracle import PRECISION_SECONDS
-from .world import PREFIX, Checkpoint, Violation, World
-
-_PROBE_KEY = "/probe"  # outside of PREFIX, because the outcome of a failed write is unknown
+from .world import Checkpoint, Violation, World
 
 
 def accepts_writes(client: Client) -> bool:
     with contextlib.suppress(Unavailable):
-        client.put(_PROBE_KEY, "1")
+        client.put(PROBE_KEY, "1")
         return True
     return False
 

@@ -12,8 +12,13 @@ import json
 import ssl
 import time
 import typing as t
+from pathlib import Path
 
-from ..harness import Cluster, Host
+PREFIX = "/life/"
+"""The prefix of the keys that the oracle knows."""
+
+PROBE_KEY = "/probe"
+"""A key that the oracle does not know, for writes whose outcome may be unknown."""
 
 _CLIENT_PORT = 2379
 _REQUEST_TIMEOUT_SECONDS = 10.0
@@ -26,15 +31,21 @@ class Unavailable(Exception):
     """A server did not answer a request with success. A write may still have been applied."""
 
 
+class Login(t.NamedTuple):
+    user: str
+    password: str
+
+
 class Client:
-    """A client of the server on one host, with the operator's current certificate if the cluster uses TLS.
+    """A client of the server at an IP address. ``certificate_directory`` has the operator's current certificate.
 
     All methods raise ``Unavailable`` if the request fails.
     """
 
-    def __init__(self, cluster: Cluster, host: Host) -> None:
-        self._cluster = cluster
-        self._address = host.address
+    def __init__(self, address: str, certificate_directory: Path | None, login: Login | None) -> None:
+        self._address = address
+        self._certificate_directory = certificate_directory
+        self._login = login
 
     def put(self, key: str, value: str) -> None:
         self._call("kv/put", key=key, value=value)
@@ -50,13 +61,20 @@ class Client:
 
     def cluster_id(self) -> str:
         """Return the cluster ID in hexadecimal, as etcdctl prints it."""
-        return format(int(self._call("maintenance/status")["header"]["cluster_id"]), "x")
+        return format(int(self._call("kv/range", key=PROBE_KEY)["header"]["cluster_id"]), "x")
 
     def _call(self, method: str, **fields: str) -> dict[str, t.Any]:
-        body = json.dumps({name: base64.b64encode(value.encode()).decode() for name, value in fields.items()})
+        headers = {}
+        if self._login is not None:
+            credentials = {"name": self._login.user, "password": self._login.password}
+            headers["Authorization"] = self._post("auth/authenticate", credentials, {})["token"]
+        encoded = {name: base64.b64encode(value.encode()).decode() for name, value in fields.items()}
+        return self._post(method, encoded, headers)
+
+    def _post(self, method: str, fields: t.Mapping[str, str], headers: t.Mapping[str, str]) -> dict[str, t.Any]:
         connection = self._connection()
         try:
-            connection.request("POST", f"/v3/{method}", body)
+            connection.request("POST", f"/v3/{method}", json.dumps(fields), headers)
             response = connection.getresponse()
             answer = response.read()
         except (OSError, http.client.HTTPException) as error:
@@ -68,11 +86,11 @@ class Client:
         return t.cast("t.Dict[str, t.Any]", json.loads(answer))
 
     def _connection(self) -> http.client.HTTPConnection:
-        if not self._cluster.has_tls:
+        directory = self._certificate_directory
+        if directory is None:
             return http.client.HTTPConnection(self._address, _CLIENT_PORT, timeout=_REQUEST_TIMEOUT_SECONDS)
-        files = self._cluster.client_environment
-        context = ssl.create_default_context(cafile=files["ETCDCTL_CACERT"])
-        context.load_cert_chain(files["ETCDCTL_CERT"], files["ETCDCTL_KEY"])
+        context = ssl.create_default_context(cafile=directory / "ca.crt")
+        context.load_cert_chain(directory / "operator.crt", directory / "operator.key")
         return http.client.HTTPSConnection(
             self._address, _CLIENT_PORT, timeout=_REQUEST_TIMEOUT_SECONDS, context=context
         )

@@ -11,6 +11,8 @@ import itertools
 import random
 import typing as t
 
+from .layout import parse_layout
+from .layout_generator import random_layout, with_covering_layouts
 from .sequence import LOSSES, Sequence, Step, Topology, is_possible
 
 Pair = t.Tuple[Step, Step]
@@ -55,20 +57,25 @@ _SETBACK_PROBABILITY = 0.0002
 
 
 def parse_sequence(text: str) -> Sequence:
-    """Parse ``TOPOLOGY:SEED:STEP,STEP,…``, or generate random steps for ``TOPOLOGY:SEED``.
+    """Parse ``TOPOLOGY:SEED:STEP,STEP,…:LAYOUT``. The seed decides the steps or the layout if they are omitted.
 
-    :raises ValueError: the text is malformed, or a step is not possible at its position.
+    :raises ValueError: the text is malformed, or a step is not possible.
     """
-    topology, _colon, rest = text.partition(":")
-    seed, _colon, steps = rest.partition(":")
-    if not steps:
-        return random_sequence(Topology(topology), int(seed))
-    return Sequence(Topology(topology), int(seed), tuple(map(Step, steps.split(","))))
+    topology_name, _colon, rest = text.partition(":")
+    seed_text, _colon, rest = rest.partition(":")
+    step_names, _colon, layout_text = rest.partition(":")
+    topology, seed = Topology(topology_name), int(seed_text)
+    steps = tuple(map(Step, step_names.split(","))) if step_names else random_sequence(topology, seed).steps
+    return Sequence(topology, seed, steps, parse_layout(layout_text) if layout_text else random_layout(steps, seed))
 
 
 def random_sequence(topology: Topology, seed: int) -> Sequence:
-    """Generate a sequence in which all possible steps are equally likely."""
-    return Sequence(topology, seed, _completed(topology, (), random.Random(seed)))
+    """Generate a sequence in which all possible steps and layouts are equally likely."""
+    return _with_random_layout(topology, seed, _completed(topology, (), random.Random(seed)))
+
+
+def _with_random_layout(topology: Topology, seed: int, steps: tuple[Step, ...]) -> Sequence:
+    return Sequence(topology, seed, steps, random_layout(steps, seed))
 
 
 def _completed(topology: Topology, beginning: t.Sequence[Step], chance: random.Random) -> tuple[Step, ...]:
@@ -83,6 +90,7 @@ def covering_sequences(seed: int) -> list[Sequence]:
     """Generate 20 sequences that together contain all ``REQUIRED_PAIRS``, and every routine step several times.
 
     The pairs barely fit into the sequences, so random sequences are improved by a local search, which takes seconds.
+    The sequences' layouts contain every pair of values.
     """
     chance = random.Random(seed)
     plans = _initial_plans(chance)
@@ -103,7 +111,10 @@ def covering_sequences(seed: int) -> list[Sequence]:
         else:
             _exchange_goals(counts, new, old)
 
-    return [Sequence(_TOPOLOGIES[index], 100 * seed + index + 1, steps) for index, steps in enumerate(plans)]
+    sequences = [
+        _with_random_layout(_TOPOLOGIES[index], 100 * seed + index + 1, steps) for index, steps in enumerate(plans)
+    ]
+    return with_covering_layouts(sequences, seed)
 
 
 def _initial_plans(chance: random.Random) -> list[tuple[Step, ...]]:

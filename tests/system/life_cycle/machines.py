@@ -22,10 +22,10 @@ class Machines:
     ``volumes`` are mounted in every machine, and have the format of podman's option ``--volume``.
     """
 
-    def __init__(self, network: LabNetwork, volumes: t.Sequence[str]) -> None:
+    def __init__(self, network: LabNetwork, volumes: t.Sequence[str], image: str) -> None:
         self.running: list[Host] = []
         self._lab = network.name
-        self._volumes = volumes
+        self._options = [f"--image={image}", *(f"--volume={volume}" for volume in volumes)]
         self._names = (f"machine{number}" for number in itertools.count(1))
         self._addresses = (f"{network.prefix}.{number}" for number in range(11, 255))
 
@@ -36,9 +36,8 @@ class Machines:
     def create(self, addresses: t.Iterable[str]) -> list[Host]:
         """Boot a new machine at each address."""
         hosts = [Host(self._lab, next(self._names), address) for address in addresses]
-        options = [f"--volume={volume}" for volume in self._volumes]
         pairs = [f"{host.name}={host.address}" for host in hosts]
-        subprocess.run([LAB / "hosts", "add", *options, self._lab, *pairs], check=True)
+        subprocess.run([LAB / "hosts", "add", *self._options, self._lab, *pairs], check=True)
         self.running += hosts
         return hosts
 

@@ -15,8 +15,9 @@ from pathlib import Path
 
 from ..harness import lab_network
 from . import checks, steps
+from .client import PREFIX
 from .sequence import Sequence, Step
-from .world import PREFIX, Violation, World
+from .world import Violation, World
 
 # The first cluster gets a longer raft log than its successors, as a cluster has that has been in use for some time.
 _INITIAL_WRITES = 200
@@ -36,8 +37,8 @@ class Runner:
         shutil.rmtree(self._directory, ignore_errors=True)
         self._directory.mkdir(parents=True)
         self._report(str(self._sequence))
-        with lab_network() as network:
-            world = World(self._sequence, network, self._directory)
+        with lab_network() as network, contextlib.ExitStack() as stack:
+            world = World(self._sequence, network, self._directory, stack)
             try:
                 self._run_steps(world)
             except Exception as error:  # noqa: BLE001 - every failure must name its step and the sequence

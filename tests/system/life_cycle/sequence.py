@@ -10,6 +10,8 @@ import dataclasses
 import enum
 import typing as t
 
+from .layout import Layout, Tls
+
 MAX_UPGRADES = 2
 """How often the releases of the test mirror allow a cluster to be upgraded."""
 
@@ -68,28 +70,31 @@ def is_possible(topology: Topology, steps: t.Sequence[Step]) -> bool:
     return steps.count(Step.UPGRADE) <= MAX_UPGRADES
 
 
+def suits_layout(steps: t.Sequence[Step], layout: Layout) -> bool:
+    """Return whether the steps are possible in a layout."""
+    return Step.ROTATE_CA not in steps or layout.tls is not Tls.NONE
+
+
 @dataclasses.dataclass(frozen=True)
 class Sequence:
-    """A life cycle, written as ``TOPOLOGY:SEED:STEP,STEP,…``.
+    """A life cycle, written as ``TOPOLOGY:SEED:STEP,STEP,…:LAYOUT``.
 
     The seed decides what the steps leave open, such as the time to restore or the member to replace.
 
-    :raises ValueError: a step is not possible at its position.
+    :raises ValueError: a step is not possible at its position, or in the layout.
     """
 
     topology: Topology
     seed: int
     steps: tuple[Step, ...]
+    layout: Layout
 
     def __post_init__(self) -> None:
         for number, step in enumerate(self.steps, 1):
             if not is_possible(self.topology, self.steps[:number]):
                 raise ValueError(f"step {number} of {self}, {step.value}, is not possible there")
+        if not suits_layout(self.steps, self.layout):
+            raise ValueError(f"the steps of {self} are not possible in its layout")
 
     def __str__(self) -> str:
-        return f"{self.topology.value}:{self.seed}:{','.join(step.value for step in self.steps)}"
-
-    @property
-    def has_tls(self) -> bool:
-        """Whether the cluster uses TLS. Most sequences do not, because TLS makes each run slower."""
-        return Step.ROTATE_CA in self.steps or self.seed % 5 == 0
+        return f"{self.topology.value}:{self.seed}:{','.join(step.value for step in self.steps)}:{self.layout}"

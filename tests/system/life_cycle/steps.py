@@ -18,10 +18,12 @@ from pathlib import Path
 
 from ..harness import Cluster, eventually
 from . import checks
-from .client import Client, until_available
+from .client import until_available
+from .layout import Tls
 from .oracle import PRECISION_SECONDS
+from .provisioning import DATA_DIRECTORY
 from .sequence import Step, Topology
-from .world import APPLICATIONS, MEMBERS, Checkpoint, SnapshotFile, Violation, World, new_project
+from .world import APPLICATIONS, Checkpoint, SnapshotFile, Violation, World
 
 _RESTORE = "quorum.etcd.restore"
 
@@ -43,17 +45,21 @@ def back_up(world: World) -> None:
 
 
 def _change_setting(world: World) -> None:
-    previous = world.cluster.variables.get("etcd_settings", {}).get("snapshot-count", 20000)
-    world.cluster.variables["etcd_settings"] = {"snapshot-count": previous + 1}
+    settings = world.cluster.variables["etcd_settings"]
+    settings["snapshot-count"] = settings.get("snapshot-count", 20000) + 1
     world.play("site")
 
 
 def _upgrade(world: World) -> None:
-    world.cluster.variables["etcd_version"] = next(world.versions)
+    world.cluster.variables["etcd_version"] = world.next_version()
     world.play("site")
 
 
 def _rotate_ca(world: World) -> None:
+    if world.sequence.layout.tls is Tls.OWN:
+        hosts = [host for name, host in world.hosts.items() if name not in world.lost]
+        world.provisioner.own_certificates.rotate_ca(hosts, lambda: world.play("site"))
+        return
     world.play("site", etcd_tls_new_authority=True)
     Path(world.cluster.variables["etcd_tls_dir"], "previous-ca.crt").unlink()
     world.play("site")
@@ -167,7 +173,7 @@ def _drill(world: World, *, is_declared: bool, by_id: bool = False) -> None:
         world.had_undeclared_drill = True
 
     (host,) = copy.hosts.values()
-    client = Client(copy, host)
+    client = world.provisioner.client(copy, host)
     checks.check_keys(world, client)
     value = f"drill-on-{host.name}-complete"
     until_available(lambda: client.put(f"{APPLICATIONS[0]}drill", value))
@@ -185,9 +191,9 @@ def _copy_project(world: World) -> Cluster:
 
     directory = world.directory / f"drill-{host.name}"
     variables = {**world.cluster.variables, "etcd_tls_dir": str(directory / "pki")}
-    if world.cluster.has_tls:
+    if world.sequence.layout.tls is Tls.MANAGED:
         shutil.copytree(world.cluster.variables["etcd_tls_dir"], variables["etcd_tls_dir"])
-    return new_project(directory, {next(iter(world.hosts)): host}, MEMBERS[world.sequence.topology], variables)
+    return world.new_project(directory, {next(iter(world.hosts)): host}, f"{directory.name}.test", variables)
 
 
 def _restore_on_blank_machines(world: World, cluster: Cluster, *, may_ask: bool, **variables: t.Any) -> None:
@@ -199,7 +205,7 @@ def _restore_on_blank_machines(world: World, cluster: Cluster, *, may_ask: bool,
         raise Violation(f"etcd_restore=restic failed, although the backups leave no doubt: {run.messages}")
     if "restic@" not in run.messages or world.cluster_id not in run.messages:
         raise Violation(f"etcd_restore=restic failed without offering the cluster {world.cluster_id}: {run.messages}")
-    if any(host.run("ls -d /var/lib/etcd/member", check=False) for host in cluster.hosts.values()):
+    if any(host.run(f"ls -d {DATA_DIRECTORY}/member", check=False) for host in cluster.hosts.values()):
         raise Violation("etcd_restore=restic asked for a cluster ID after it had created etcd data")
     cluster.play(_RESTORE, etcd_restore=f"restic@{world.cluster_id}", **variables)
 
@@ -220,9 +226,9 @@ def _fail_over(world: World) -> None:
     """Cut the primary's power as soon as the standby has a new write, and fail over."""
     value = world.write()
     standby = world.standbys[0]
-    read = f"get --consistency=s --print-value-only {APPLICATIONS[0]}latest"
-    command = f". /etc/etcd/etcdctl.env; /etc/etcd/release/etcdctl {read}"
-    eventually(lambda: value in world.hosts[standby].run(command, check=False), "the standby has the write")
+    # No client can log in at a learner, so the test reads the database file.
+    command = f"grep --files-with-matches {value} {DATA_DIRECTORY}/member/snap/db"
+    eventually(lambda: world.hosts[standby].run(command, check=False), "the standby has the write")
 
     world.set_lost(world.voters)
     world.machines.power_off([world.hosts[name] for name in world.lost])

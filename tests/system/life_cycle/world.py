@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import itertools
 import os
@@ -17,17 +18,18 @@ from pathlib import Path
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_5, ETCD_3_7
 
 from ..harness import VERSION, Cluster, Host, LabNetwork, Run, eventually
-from .client import Client, until_available
-from .machines import ANSIBLE_SETTINGS, Machines
+from .client import PREFIX, Client, until_available
+from .machines import ANSIBLE_SETTINGS
 from .oracle import Oracle
+from .provisioning import Provisioner
 from .repository import Repository
 from .sequence import Sequence, Step, Topology
 from .short_period import short_period_volume
 
-PREFIX = "/life/"
 APPLICATIONS = (f"{PREFIX}orders/", f"{PREFIX}users/")
 COLLECTIONS_VARIABLE = "LIFE_CYCLE_COLLECTIONS"
 
+_DOMAIN = "production.test"
 _UPLOAD_LIMIT_SECONDS = 120.0
 _LOST_HOST_TIMEOUT_SECONDS = 1
 _UNREACHABLE_EXIT_STATUS = 4
@@ -35,7 +37,7 @@ _UNREACHABLE_EXIT_STATUS = 4
 # Each voter starts several processes in each period, so a shorter period saves waiting but costs CPU time.
 _ARCHIVE_PERIOD_SECONDS = {Topology.ONE_MEMBER: 10, Topology.THREE_MEMBERS: 24, Topology.TWO_DATACENTERS: 10}
 
-MEMBERS: dict[Topology, dict[str, dict[str, str]]] = {
+_MEMBERS: dict[Topology, dict[str, dict[str, str]]] = {
     Topology.ONE_MEMBER: {"etcd1": {}},
     Topology.THREE_MEMBERS: {"etcd1": {}, "etcd2": {}, "etcd3": {}},
     Topology.TWO_DATACENTERS: {"fra1": {"etcd_datacenter": "fra"}, "ams1": {"etcd_datacenter": "ams"}},
@@ -73,27 +75,29 @@ class World:
     :ivar cluster_id: the ID that etcd reported after the previous step.
     """
 
-    def __init__(self, sequence: Sequence, network: LabNetwork, directory: Path) -> None:
+    def __init__(self, sequence: Sequence, network: LabNetwork, directory: Path, stack: contextlib.ExitStack) -> None:
         self.sequence = sequence
         self.directory = directory
         self.chance = random.Random(sequence.seed)
         self.oracle = Oracle()
         self.repository = Repository(directory / "repository")
         short_period = short_period_volume(directory, _ARCHIVE_PERIOD_SECONDS[sequence.topology])
-        self.machines = Machines(network, [*self.repository.volumes, short_period])
-        self.versions = _versions(sequence)
+        volumes = [*self.repository.volumes, short_period]
+        self.provisioner = Provisioner(sequence.layout, network, directory, volumes, stack)
+        self.machines = self.provisioner.machines
+        self._versions = _versions(sequence)
 
-        members = MEMBERS[sequence.topology]
+        members = _MEMBERS[sequence.topology]
         self.hosts = dict(zip(members, self.machines.create([self.machines.unused_address() for _name in members])))
         self.voters = ["fra1"] if sequence.topology is Topology.TWO_DATACENTERS else list(members)
         self.lost: list[str] = []
-        self.cluster = new_project(
+        self.cluster = self.new_project(
             directory / "production",
             self.hosts,
-            members,
+            _DOMAIN,
             {
-                "etcd_version": next(self.versions),
-                "etcd_tls": sequence.has_tls,
+                **self.provisioner.cluster_variables(),
+                "etcd_version": self.next_version(),
                 "etcd_backup_every": "24h",
                 "etcd_backup_restic": self.repository.variables,
             },
@@ -113,7 +117,26 @@ class World:
         return [name for name in self.hosts if name not in self.voters]
 
     def client(self, member: str) -> Client:
-        return Client(self.cluster, self.hosts[member])
+        return self.provisioner.client(self.cluster, self.hosts[member])
+
+    def next_version(self) -> str:
+        """Provide the next etcd version of the sequence, and return its number."""
+        version = next(self._versions)
+        self.provisioner.provide_version(version)
+        return version
+
+    def new_project(
+        self, directory: Path, hosts: t.Mapping[str, Host], domain: str, variables: t.Mapping[str, t.Any]
+    ) -> Cluster:
+        """Prepare blank machines, given by member name, and return a cluster with its own Ansible project directory."""
+        cluster = Cluster(hosts, len(hosts), directory, variables)
+        cluster.inventory_file = directory / "inventory.json"
+        cluster.ansible_settings.update(ANSIBLE_SETTINGS)
+        cluster.collections = Path(os.environ.get(COLLECTIONS_VARIABLE, cluster.collections)).resolve()
+        for name, host in hosts.items():
+            host_variables = self.provisioner.prepare(host, name, domain)
+            cluster.members[name] = {**_MEMBERS[self.sequence.topology][name], **host_variables}
+        return cluster
 
     def play(self, playbook: str, *options: str, **variables: t.Any) -> Run:
         """Run a playbook of the collection for production. Lost members may be unreachable, but nothing may fail."""
@@ -134,7 +157,7 @@ class World:
             addresses = [self.machines.unused_address() for _name in members]
         for name, host in zip(members, self.machines.create(addresses)):
             self.hosts[name] = host
-            self.cluster.members[name]["ansible_host"] = host.address
+            self.cluster.members[name].update(self.provisioner.prepare(host, name, _DOMAIN))
         self.set_lost([name for name in self.lost if name not in members])
 
     def set_lost(self, members: t.Sequence[str]) -> None:
@@ -174,22 +197,6 @@ class World:
             eventually(lambda: self.repository.has_archived(value), "the upload", _UPLOAD_LIMIT_SECONDS)
         except TimeoutError:
             raise Violation(f"a new write was not in the repository after {_UPLOAD_LIMIT_SECONDS:g} s") from None
-
-
-def new_project(
-    directory: Path,
-    hosts: t.Mapping[str, Host],
-    host_variables: t.Mapping[str, t.Mapping[str, t.Any]],
-    variables: t.Mapping[str, t.Any],
-) -> Cluster:
-    """Return a cluster with its own Ansible project directory. Both mappings of hosts have member names as keys."""
-    cluster = Cluster(hosts, len(hosts), directory, variables)
-    cluster.inventory_file = directory / "inventory.json"
-    cluster.ansible_settings.update(ANSIBLE_SETTINGS)
-    cluster.collections = Path(os.environ.get(COLLECTIONS_VARIABLE, cluster.collections)).resolve()
-    for name, host in hosts.items():
-        cluster.members[name] = {**host_variables[name], "ansible_host": host.address}
-    return cluster
 
 
 def _versions(sequence: Sequence) -> t.Iterator[str]:

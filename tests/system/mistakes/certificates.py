@@ -23,11 +23,11 @@ _BOTH_USAGES = (ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH
 _DAY = dt.timedelta(days=1)
 
 
-def _make_key() -> ec.EllipticCurvePrivateKey:
+def make_key() -> ec.EllipticCurvePrivateKey:
     return ec.generate_private_key(ec.SECP256R1())
 
 
-def _encode_key(key: ec.EllipticCurvePrivateKey) -> bytes:
+def encode_key(key: ec.EllipticCurvePrivateKey) -> bytes:
     return key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.TraditionalOpenSSL, serialization.NoEncryption()
     )
@@ -41,17 +41,24 @@ def _name(common_name: str) -> x509.Name:
     return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name)])
 
 
+def _alternative_name(name: str) -> x509.GeneralName:
+    try:
+        return x509.IPAddress(ipaddress.ip_address(name))
+    except ValueError:
+        return x509.DNSName(name)
+
+
 class Authority:
     """A CA with its certificate and its private key in PEM format."""
 
     def __init__(self, common_name: str) -> None:
         self._name = _name(common_name)
-        self._key = _make_key()
+        self._key = make_key()
         self._now = dt.datetime.now(dt.timezone.utc)
         builder = self._begin_certificate(self._name, self._key, days_left=3650)
         builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=None), critical=True)
         self.certificate = _encode(builder.sign(self._key, hashes.SHA256()))
-        self.key = _encode_key(self._key)
+        self.key = encode_key(self._key)
 
     def _begin_certificate(
         self, subject: x509.Name, key: ec.EllipticCurvePrivateKey, days_left: int
@@ -74,6 +81,14 @@ class Authority:
         builder = builder.add_extension(x509.ExtendedKeyUsage(usages), critical=False)
         return _encode(builder.sign(self._key, hashes.SHA256()))
 
+    def issue_without_common_name(self, key: ec.EllipticCurvePrivateKey, names: t.Sequence[str]) -> bytes:
+        """Return a certificate for host names and IP addresses."""
+        subject = x509.Name([x509.NameAttribute(NameOID.ORGANIZATION_NAME, "Lab")])
+        builder = self._begin_certificate(subject, key, days_left=365)
+        builder = builder.add_extension(x509.SubjectAlternativeName(map(_alternative_name, names)), critical=False)
+        builder = builder.add_extension(x509.ExtendedKeyUsage(_BOTH_USAGES), critical=False)
+        return _encode(builder.sign(self._key, hashes.SHA256()))
+
     def revoke(self, certificates: t.Iterable[bytes]) -> bytes:
         """Return a certificate revocation list in DER format."""
         builder = x509.CertificateRevocationListBuilder(self._name, self._now - _DAY, self._now + 365 * _DAY)
@@ -88,17 +103,17 @@ def make_files(addresses: t.Sequence[str]) -> dict[str, dict[str, bytes]]:
 
     All certificates have the same key, so that a row can change the path of a certificate without the path of its key.
     """
-    authority, other_authority, key = Authority("Own CA"), Authority("Other CA"), _make_key()
+    authority, other_authority, key = Authority("Own CA"), Authority("Other CA"), make_key()
     current = {address: authority.issue(key, address) for address in addresses}
     renewed = {address: authority.issue(key, address) for address in addresses}
     shared = {
         "ca.crt": authority.certificate,
         "other-ca.crt": other_authority.certificate,
         "both-cas.crt": authority.certificate + other_authority.certificate,
-        "member.key": _encode_key(key),
-        "copied.key": _encode_key(key),
-        "root-only.key": _encode_key(key),
-        "other.key": _encode_key(_make_key()),
+        "member.key": encode_key(key),
+        "copied.key": encode_key(key),
+        "root-only.key": encode_key(key),
+        "other.key": encode_key(make_key()),
         "first-host.crt": current[addresses[0]],
         "empty.crl": authority.revoke([]),
         "members.crl": authority.revoke([*current.values(), *renewed.values()]),

@@ -66,7 +66,8 @@ def parse_sequence(text: str) -> Sequence:
     step_names, _colon, layout_text = rest.partition(":")
     topology, seed = Topology(topology_name), int(seed_text)
     steps = tuple(map(Step, step_names.split(","))) if step_names else random_sequence(topology, seed).steps
-    return Sequence(topology, seed, steps, parse_layout(layout_text) if layout_text else random_layout(steps, seed))
+    layout = parse_layout(layout_text) if layout_text else random_layout(topology, steps, seed)
+    return Sequence(topology, seed, steps, layout)
 
 
 def random_sequence(topology: Topology, seed: int) -> Sequence:
@@ -75,7 +76,7 @@ def random_sequence(topology: Topology, seed: int) -> Sequence:
 
 
 def _with_random_layout(topology: Topology, seed: int, steps: tuple[Step, ...]) -> Sequence:
-    return Sequence(topology, seed, steps, random_layout(steps, seed))
+    return Sequence(topology, seed, steps, random_layout(topology, steps, seed))
 
 
 def _completed(topology: Topology, beginning: t.Sequence[Step], chance: random.Random) -> tuple[Step, ...]:

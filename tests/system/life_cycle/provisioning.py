@@ -83,13 +83,10 @@ class Provisioner:
         self.own_certificates = own_certificates.OwnCertificates(directory / "own-ca")
 
         volumes = [*volumes, *self._disks]
-        packages = list(_ENGINE_PACKAGES.get(layout.deployment, []))
         if layout.deployment is not Deployment.SYSTEMD:
             (directory / "images").mkdir()
             stack.callback(shutil.rmtree, directory / "images")
             volumes += [f"{directory / 'images'}:{_IMAGE_DIRECTORY}:ro", _ENGINE_DISKS[layout.deployment]]
-        if layout.bootstrap is Bootstrap.DNS:
-            packages.append("python3-dnspython")
 
         gateway = f"{network.prefix}.1"
         if self._uses_names:
@@ -99,6 +96,9 @@ class Provisioner:
         if layout.addresses is Addresses.IPV6:
             _add_ipv6_address(gateway)
 
+        packages = _ENGINE_PACKAGES.get(layout.deployment, [])
+        if packages or layout.bootstrap is Bootstrap.DNS:
+            packages = [*packages, "python3-dnspython"]  # in every image, so that fewer images are built
         self.machines = Machines(network, volumes, images.host_image(packages))
         if layout.bootstrap is Bootstrap.DISCOVERY:
             self._start_discovery_service()

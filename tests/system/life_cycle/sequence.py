@@ -10,7 +10,7 @@ import dataclasses
 import enum
 import typing as t
 
-from .layout import Layout, Tls
+from .layout import Bootstrap, Layout, Tls
 
 MAX_UPGRADES = 2
 """How often the releases of the test mirror allow a cluster to be upgraded."""
@@ -70,8 +70,10 @@ def is_possible(topology: Topology, steps: t.Sequence[Step]) -> bool:
     return steps.count(Step.UPGRADE) <= MAX_UPGRADES
 
 
-def suits_layout(steps: t.Sequence[Step], layout: Layout) -> bool:
-    """Return whether the steps are possible in a layout."""
+def suits_layout(topology: Topology, steps: t.Sequence[Step], layout: Layout) -> bool:
+    """Return whether a cluster with this topology and layout is valid, and can go through these steps."""
+    if topology is Topology.TWO_DATACENTERS and layout.bootstrap is not Bootstrap.STATIC:
+        return False
     return Step.ROTATE_CA not in steps or layout.tls is not Tls.NONE
 
 
@@ -93,8 +95,8 @@ class Sequence:
         for number, step in enumerate(self.steps, 1):
             if not is_possible(self.topology, self.steps[:number]):
                 raise ValueError(f"step {number} of {self}, {step.value}, is not possible there")
-        if not suits_layout(self.steps, self.layout):
-            raise ValueError(f"the steps of {self} are not possible in its layout")
+        if not suits_layout(self.topology, self.steps, self.layout):
+            raise ValueError(f"the layout of {self} does not suit its topology or its steps")
 
     def __str__(self) -> str:
         return f"{self.topology.value}:{self.seed}:{','.join(step.value for step in self.steps)}:{self.layout}"

@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unavailable,
     Unreachable,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, build_connect_function
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
@@ -184,3 +185,31 @@ def test_the_advertised_url_is_used_if_the_certificate_lacks_the_local_address(
     ) as client:
         assert client.endpoint == f"https://127.0.0.2:{port}"
         eventually(lambda: check_endpoint(client).members)
+
+
+def test_a_standby_member_on_loopback_is_verified_by_its_advertised_address(
+    clusters: Clusters, version: str, authority: Authority, tmp_path: Path
+) -> None:
+    certificate, port = authority.issue("server", address="127.0.0.2"), free_port()
+    environment = {
+        "ETCD_LISTEN_CLIENT_URLS": f"https://127.0.0.1:{port}",
+        "ETCD_ADVERTISE_CLIENT_URLS": f"https://127.0.0.2:{port}",
+        "ETCD_TRUSTED_CA_FILE": authority.path,
+    }
+    start(clusters, version, certificate, **environment)
+    instance = Instance("n1", "procfile", str(tmp_path / "n1"), "data", "releases", procfile_dir=str(tmp_path))
+    environment.update({"ETCD_CERT_FILE": certificate[0], "ETCD_KEY_FILE": certificate[1], STANDS_BY: "ams"})
+
+    def connect_locally(transport: str) -> contextlib.closing[t.Any]:
+        Files(instance.config_dir).write_environment(environment)
+        connect_function = build_connect_function(instance, Connection(), no_command, transport=transport)
+        return contextlib.closing(connect_function(local_url(environment)))
+
+    for transport in ("gateway", "grpc"):
+        with connect_locally(transport) as client:
+            eventually(lambda: check_endpoint(client).members)
+
+    environment["ETCD_ADVERTISE_CLIENT_URLS"] = f"https://127.0.0.3:{port}"
+    for transport in ("gateway", "grpc"):
+        with connect_locally(transport) as client, pytest.raises(Unauthenticated):
+            client.status()

@@ -420,6 +420,19 @@ class _Http(http.client.HTTPConnection):
     sock: t.Any
 
 
+class _Https(_Http):
+    """An HTTPS connection that can expect another name in the server's certificate than the name it connects to."""
+
+    def __init__(self, host: str, port: int, connection: Connection) -> None:
+        super().__init__(host, port, timeout=connection.timeout)
+        self._context = tls_context(connection)
+        self._server_name = connection.server_name or host
+
+    def connect(self) -> None:
+        super().connect()
+        self.sock = self._context.wrap_socket(self.sock, server_hostname=self._server_name)
+
+
 def _make_http(endpoint: str, connection: Connection) -> _Http:
     """Create the HTTP or HTTPS connection object for an endpoint, without connecting."""
     invalid = InvalidInput(
@@ -437,8 +450,7 @@ def _make_http(endpoint: str, connection: Connection) -> _Http:
         raise invalid
     if url.scheme == "http":
         return t.cast("_Http", plain)
-    secure = http.client.HTTPSConnection(host, port, timeout=connection.timeout, context=tls_context(connection))
-    return t.cast("_Http", secure)
+    return _Https(host, port, connection)
 
 
 def tls_context(connection: Connection) -> ssl.SSLContext:

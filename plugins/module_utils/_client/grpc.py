@@ -112,7 +112,8 @@ class GrpcTransport(GatewayTransport):
         except OSError as error:
             raise InvalidInput(f"A certificate cannot be read: {error}.") from error
         credentials = self._grpc.ssl_channel_credentials(authorities, key, chain)
-        return self._grpc.secure_channel(target, credentials, options=_OPTIONS)
+        server_name = [("grpc.ssl_target_name_override", connection.server_name)] if connection.server_name else []
+        return self._grpc.secure_channel(target, credentials, options=(*_OPTIONS, *server_name))
 
 
 def grpc_error(endpoint: str, rpc: str, code: int, details: str, seconds: float) -> ClientError:

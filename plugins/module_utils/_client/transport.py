@@ -27,6 +27,7 @@ class Connection:
     * ``timeout``: the limit for one request, in seconds.
     * ``cluster_id``: the ID of the expected cluster, or an empty string for any cluster.
     * ``new_password``: tried if the server rejects ``password``.
+    * ``server_name``: the name or address that the server's certificate must have. By default, the endpoint's host.
     """
 
     ca_path: str | None = None
@@ -38,6 +39,7 @@ class Connection:
     timeout: float = 5.0
     cluster_id: str = ""
     new_password: str | None = dataclasses.field(default=None, repr=False)
+    server_name: str = ""
 
 
 class Transport(t.Protocol):

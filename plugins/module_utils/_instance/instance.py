@@ -31,7 +31,7 @@ from .._machine.service_user import Owner
 from .._unmanaged.adoptable import AdoptableService
 from .._unmanaged.other_services import find_embedding_process, find_owning_product
 from .._unmanaged.supervisor_search import containerized_data_dirs, find_supervisor
-from .tls.own_url import verifiable_url
+from .tls.own_url import verifiable_connection
 
 _HOST_TOOL_OPTIONS = ("service", "deployment", "config_dir", "data_dir", "owner", "peers")
 
@@ -204,15 +204,17 @@ def build_connect_function(
         if endpoint.startswith("http:"):
             return connect_to(endpoint, connection, transport=transport)
         present, planned = _read_current_server(instance, run), [desired] if desired is not None else []
+        verified = connection
         if present and connection.validate_certs:
-            endpoint = verifiable_url(endpoint, present[0].environment, host_path_mapper(instance, present[0].unit))
+            on_host = host_path_mapper(instance, present[0].unit)
+            endpoint, verified = verifiable_connection(endpoint, connection, present[0].environment, on_host)
         try:
-            own = _with_credentials(connection, instance, [*present, *planned])
+            own = _with_credentials(verified, instance, [*present, *planned])
             return connect_to(endpoint, own, transport=transport)
         except InvalidInput:
             if not planned:
                 raise
-            return connect_to(endpoint, _with_credentials(connection, instance, planned), transport=transport)
+            return connect_to(endpoint, _with_credentials(verified, instance, planned), transport=transport)
 
     return connect
 

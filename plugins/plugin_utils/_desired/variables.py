@@ -270,8 +270,18 @@ def member_settings(spec: MemberSpec) -> dict[str, object]:
     own = _LOOPBACK[6 if ":" in listen_address(spec) else 4]
     if spec.runs_in_container and spec.container_network == "bridge":
         own = "::" if ":" in own else "0.0.0.0"  # inside the container; the unit publishes the ports
-    urls = [build_url(own, spec.client_port, scheme) for scheme in spec.connections.clients]
+    urls = [build_url(own, spec.client_port, scheme) for scheme in _standby_schemes(spec)]
     return {**merged, "listen-client-urls": urls, "quota-backend-bytes": -1}
+
+
+def _standby_schemes(spec: MemberSpec) -> t.Sequence[str]:
+    """Return the schemes with which a standby member serves its own host, which a voter would offer there too."""
+    if spec.connections.files:
+        return spec.connections.clients
+    listeners = _parse_urls(spec.settings.get("listen-client-urls"))
+    on_loopback = [listener for listener in listeners if is_loopback(listener.host)]
+    schemes = {listener.scheme for listener in on_loopback or listeners}
+    return sorted(schemes & {"http", "https"}) or spec.connections.clients
 
 
 def certificate_directory(config_dir: str) -> str:
@@ -366,8 +376,12 @@ def parse_listeners(spec: MemberSpec, name: str) -> list[DesiredListener]:
 
     URLs without a valid host and port are skipped. The validation of settings reports invalid URLs.
     """
+    return _parse_urls(member_settings(spec).get(name))
+
+
+def _parse_urls(value: object) -> list[DesiredListener]:
     listeners = []
-    for url in str_list(member_settings(spec).get(name)):
+    for url in str_list(value):
         with contextlib.suppress(ValueError):
             parts = parse_url(url.strip())
             if parts.host and parts.port:

@@ -29,7 +29,8 @@ SETTINGS = {
 class OwnCertificates:
     """The operator's CAs. ``directory`` has the same files for clients as a CA directory of the collection.
 
-    Certificates have no common name, because etcd's HTTP gateway rejects one if authentication is enabled.
+    Certificates have no common name, because etcd's HTTP gateway rejects one if authentication is enabled. Like
+    the certificates of most organizations, they are not valid for loopback addresses.
     """
 
     def __init__(self, directory: Path) -> None:
@@ -46,7 +47,7 @@ class OwnCertificates:
         """Give a host the trusted CAs, and a certificate for the given host names and IP addresses."""
         self._names[host] = names
         host.run(f"id etcd || useradd --system --user-group etcd; mkdir -p {HOST_DIRECTORY}")
-        for name, content in self._files("member", [*names, "localhost", "127.0.0.1"]).items():
+        for name, content in self._files("member", names).items():
             path = f"{HOST_DIRECTORY}/{name}"
             command = f"install --group=etcd --mode=640 /dev/stdin {path}.new && mv {path}.new {path}"
             host.run(command, given=content.decode())

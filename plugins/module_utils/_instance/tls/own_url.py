@@ -6,20 +6,35 @@
 
 from __future__ import annotations
 
+import dataclasses
 import os
 import re
 import ssl
 import typing as t
 
-from ..._client.transport import local_url
+from ..._client.transport import Connection, local_url
 from ..._core.address import bracketed, parse_ip, parse_url, url_host
+from ..._core.settings.environment import STANDS_BY
 
 _CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _IP_ADDRESS_TAG = 0x87  # the DER tag of an IP address among the subject alternative names, RFC 5280
 _MAX_FILE_BYTES = 65536
 
 
-def verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> str:
+def verifiable_connection(
+    endpoint: str, connection: Connection, settings: t.Mapping[str, str], on_host: t.Callable[[str], str]
+) -> tuple[str, Connection]:
+    """Return the endpoint and the connection with which the certificate of the host's own server can be verified.
+
+    A standby member does not listen at its advertised URL, so only the name in that URL is used.
+    """
+    url = _verifiable_url(endpoint, settings, on_host)
+    if url != endpoint and STANDS_BY in settings:
+        return endpoint, dataclasses.replace(connection, server_name=url_host(url))
+    return url, connection
+
+
+def _verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> str:
     """Return the advertised URL instead of a server's local URL if its certificate lacks the local IP address.
 
     Any other ``endpoint`` is returned unchanged. Public and company CAs do not sign loopback addresses, and many sign

@@ -94,6 +94,20 @@ def test_standby_members_get_their_own_settings() -> None:
     assert "--publish=10.0.0.4:2379:2379" not in unit
 
 
+@pytest.mark.parametrize(
+    ("urls", "expected"),
+    [
+        ("https://0.0.0.0:2379", "https://127.0.0.1:2379"),
+        ("https://10.0.0.4:2379,https://127.0.0.1:2379", "https://127.0.0.1:2379"),
+        ("https://10.0.0.4:2379,http://127.0.0.1:2379", "http://127.0.0.1:2379"),
+    ],
+)
+def test_a_standby_member_with_own_certificates_keeps_tls_for_its_host(urls: str, expected: str) -> None:
+    settings = {"listen-client-urls": urls, "cert-file": "/pki/server.crt", "key-file": "/pki/server.key"}
+    standby = with_standby_roles(sides(settings=settings), observed((3, 4)))[-1]
+    assert desired_member(standby).environment["ETCD_LISTEN_CLIENT_URLS"] == expected
+
+
 @pytest.mark.parametrize(("limit", "expected"), [({"ETCD_MAX_LEARNERS": "64"}, "64"), ({}, None)])
 def test_max_learners_stays_after_the_second_data_center_is_removed(
     limit: dict[str, str], expected: str | None

@@ -31,15 +31,20 @@ def random_layout(topology: Topology, steps: t.Sequence[Step], seed: int) -> Lay
             return Layout(*values)
 
 
-def with_covering_layouts(sequences: t.Sequence[Sequence], seed: int) -> list[Sequence]:
+def with_covering_layouts(sequences: t.Sequence[Sequence], seed: int, max_attempts: int = 100_000) -> list[Sequence]:
     """Change the sequences' layouts so that each valid pair of values occurs. A topology counts as a value.
 
     Containers and TLS make each run slower, so a sequence keeps them only if they contribute a pair.
+
+    :raises ValueError: the search has not covered all pairs.
     """
     chance = random.Random(seed)
     coverage = _Coverage(sequences)
     required = _count_valid_pairs()
+    attempts = itertools.count(1)
     while coverage.pair_count < required:
+        if next(attempts) > max_attempts:
+            raise ValueError(f"the layouts cover only {coverage.pair_count} of {required} pairs")
         # Accepting some changes for the worse keeps the search from getting stuck.
         allowed_loss = int(chance.random() < _SETBACK_PROBABILITY)
         coverage.try_value(chance.randrange(len(sequences)), chance.choice(VALUES), allowed_loss)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import collections
 import enum
 import itertools
+import typing as t
 
 import pytest
 
@@ -37,7 +38,7 @@ def adjacent_pairs(sequences: list[Sequence]) -> set[tuple[Step, Step]]:
 
 
 def missing_pairs_of_values(sequences: list[Sequence]) -> set[tuple[enum.Enum, enum.Enum]]:
-    choices = [Topology, *map(type, Layout())]
+    choices: list[t.Iterable[enum.Enum]] = [Topology, *(type(default) for default in Layout())]
     required = {pair for two_choices in itertools.combinations(choices, 2) for pair in itertools.product(*two_choices)}
     required -= {(Topology.TWO_DATACENTERS, Bootstrap.DISCOVERY), (Topology.TWO_DATACENTERS, Bootstrap.DNS)}
     rows = [(sequence.topology, *sequence.layout) for sequence in sequences]
@@ -113,6 +114,11 @@ def test_an_impossible_sequence_is_rejected(text: str) -> None:
 def test_a_sequence_that_rotates_the_ca_has_tls() -> None:
     drawn = {parse_sequence(f"one-member:{seed}:backup,rotate-ca").layout.tls for seed in range(30)}
     assert drawn == {Tls.MANAGED, Tls.OWN}
+
+
+def test_too_few_sequences_for_all_pairs_are_rejected() -> None:
+    with pytest.raises(ValueError, match="pair"):
+        with_covering_layouts([random_sequence(Topology.ONE_MEMBER, 1)], 1, max_attempts=100)
 
 
 def test_a_given_layout_has_defaults_for_the_other_choices() -> None:

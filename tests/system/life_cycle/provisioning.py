@@ -13,6 +13,7 @@ import subprocess
 import typing as t
 from pathlib import Path
 
+from ...tools.etcd_versions import ETCD_3_5
 from ..harness import Cluster, Host, LabNetwork
 from . import images, nameserver, own_certificates
 from .client import PREFIX, PROBE_KEY, Client, Login
@@ -53,7 +54,7 @@ WantedBy=multi-user.target
 # etcd 3.5 serves both discovery protocols.
 _DISCOVERY_SERVICE = """set -e
 mkdir /opt/discovery
-curl --silent --fail http://{mirror}/v3.5.35/etcd-v3.5.35-linux-amd64.tar.gz |
+curl --silent --fail http://{mirror}/v{version}/etcd-v{version}-linux-amd64.tar.gz |
   tar -xz --strip-components=1 -C /opt/discovery
 systemd-run --quiet --service-type=notify /opt/discovery/etcd --data-dir=/var/lib/discovery --enable-v2 \
   --listen-client-urls={url} --advertise-client-urls={url}
@@ -120,7 +121,8 @@ class Provisioner:
         (host,) = self.machines.create([self.machines.unused_address()])
         self._configure_network(host)
         self._discovery_url = f"http://{_url_host(self._ip_address(host))}:2379"
-        host.run(_DISCOVERY_SERVICE.format(mirror=f"{self._network.prefix}.2", url=self._discovery_url))
+        mirror = f"{self._network.prefix}.2"
+        host.run(_DISCOVERY_SERVICE.format(mirror=mirror, version=ETCD_3_5, url=self._discovery_url))
 
     def _configure_network(self, host: Host) -> None:
         if self._layout.addresses is Addresses.IPV6:

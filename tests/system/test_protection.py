@@ -148,6 +148,14 @@ def test_a_new_repository_gets_a_snapshot_without_a_wal_archive(cluster: Cluster
     )
 
 
+def test_point_in_time_recovery_is_not_offered_without_a_wal_archive(cluster: Cluster) -> None:
+    for host in cluster.hosts.values():
+        host.run(f"rm -r {BACKUPS}/etcd.log")
+    status = cluster.play(STATUS, etcd_status_fail=True)
+    assert list_positive_lines(status) == [HEALTHY, VERIFIED, STORED]
+    assert "/srv/second" in status.output
+
+
 def make_expired_certificate() -> str:
     past = dt.datetime.now(dt.timezone.utc) - dt.timedelta(days=5 * 365)
     return certificates.sign(certificates.generate_ca("past", past), certificates.make_key()[1], ["etcd2"], past)
@@ -160,7 +168,7 @@ def test_the_lines_about_health_certificates_and_local_backups_change(cluster: C
     failed_at = time.time()
     second.run("! systemctl start etcd-backup")
     for host in cluster.hosts.values():
-        host.run(f"rm -r {BACKUPS}/etcd.log; find {BACKUPS} -name '*.db' -exec truncate --size=-1 {{}} +")
+        host.run(f"find {BACKUPS} -name '*.db' -exec truncate --size=-1 {{}} +")
 
     status = cluster.play(STATUS, etcd_status_file=str(tmp_path / "status.json"))
     second.run(f"cat >{certificate}; systemctl start etcd", given=valid)

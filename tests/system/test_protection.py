@@ -168,7 +168,7 @@ def test_the_lines_about_health_certificates_and_local_backups_change(cluster: C
     failed_at = time.time()
     second.run("! systemctl start etcd-backup")
     for host in cluster.hosts.values():
-        host.run(f"find {BACKUPS} -name '*.db' -exec truncate --size=-1 {{}} +")
+        host.run(f"for file in $(ls {BACKUPS}/*.db); do printf damage | dd of=$file bs=1 seek=5000 conv=notrunc; done")
 
     status = cluster.play(STATUS, etcd_status_file=str(tmp_path / "status.json"))
     second.run(f"cat >{certificate}; systemctl start etcd", given=valid)

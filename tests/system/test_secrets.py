@@ -282,6 +282,10 @@ def test_a_new_restic_password_keeps_the_master_key(reader: Reader, machines: li
     reader.run("ansible-playbook -i inventory.yml quorum.etcd.backup")
 
 
+def test_the_status_has_no_finding_afterwards(reader: Reader) -> None:
+    reader.run("ansible-playbook -i inventory.yml quorum.etcd.status -e etcd_status_fail=true")
+
+
 @pytest.mark.usefixtures("reader")
 def test_the_application_has_lost_no_write(machines: list[Host]) -> None:
     count = len(read_acknowledged(machines[0]))

@@ -172,6 +172,7 @@ def test_the_bucket_has_the_snapshot(reader: Reader, machines: list[Host], vault
     output = reader.follow(BACKUP)
     assert "backup:" in output
     assert "stored in a repository outside the hosts:" in output
+    reader.run("ansible-playbook -i inventory.yml quorum.etcd.status -e etcd_status_fail=true")
 
     (snapshot,) = reader.project.glob(".etcd/backups/etcd/*.db")
     variables = "".join(f"export {name}={shlex.quote(value)}\n" for name, value in vault["vault_restic"].items())

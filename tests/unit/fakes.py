@@ -152,6 +152,7 @@ class FakeTransport:
         self._user = user
         self._password = password
         self._rpcs: dict[str, t.Callable[[FakeMember, Request], Answer]] = {
+            "Auth/Authenticate": lambda _member, _request: {},
             "Auth/UserGet": lambda _member, _request: {},
             "Cluster/MemberAdd": self._member_add,
             "Cluster/MemberList": self._member_list,

@@ -37,7 +37,9 @@ def test_the_client_decodes_versions_status_and_members() -> None:
 
 
 URLS = ["http://n4.example:2380"]
-READS = {"alarms", "get", "get_prefix", "get_range", "hash_kv", "count_leases", "members", "read_auth"}
+READS = {
+    *("alarms", "get", "get_prefix", "get_range", "hash_kv", "count_leases", "is_auth_enabled", "members", "read_auth"),
+}
 CALLS: dict[str, t.Callable[[Client], t.Any]] = {
     "alarms": lambda client: client.alarms(),
     "change_auth": lambda client: client.change_auth("UserAdd", {"name": "app"}),
@@ -51,6 +53,7 @@ CALLS: dict[str, t.Callable[[Client], t.Any]] = {
     "get_prefix": lambda client: client.get_prefix(b"k"),
     "get_range": lambda client: client.get_range(KeyRange(b"k")),
     "hash_kv": lambda client: client.hash_kv(),
+    "is_auth_enabled": lambda client: client.is_auth_enabled(),
     "lease_grant": lambda client: client.lease_grant(5),
     "lease_revoke": lambda client: client.lease_revoke(1),
     "count_leases": lambda client: client.count_leases(),

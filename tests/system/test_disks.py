@@ -43,7 +43,7 @@ def test_the_wal_moves_to_another_disk_and_back(cluster: Cluster, writer: Writer
     members = cluster.state()
     for log, former in ((f"{DISK}/etcd/wal", f"{DATA}/member/wal"), (f"{DATA}/member/wal", f"{DISK}/etcd/wal")):
         cluster.variables["etcd_settings"] = {"wal-dir": log} if log.startswith(DISK) else {}
-        planned = cluster.site("--check").output
+        planned, _title, _findings_before_run = cluster.site("--check").output.partition("cluster etcd: findings")
         assert re.search(f"{former} .*{log} ", planned)
         assert ("[data-in-memory]" in planned) == log.startswith(DISK)
         assert "[disk-space-low]" not in planned

@@ -147,6 +147,7 @@ def test_an_old_disk_that_comes_back_does_not_harm_a_new_cluster(site: Site) -> 
     new = site.detached.pop("n1")
     old["n1"].rename(site.data("n1"))
     site.service("n1").start()
+    site.writer.wait_for(20)  # If n1 was the leader, the new cluster has no quorum until an election has ended.
 
     assert re.search(r"n1 .*\[data-of-another-member\]", site.run().refusal)
     site.writer.wait_for(20)

@@ -210,7 +210,7 @@ def _explain_failure(stage: Stage) -> list[str]:
     log = _read_log(stage)
     lines, failed_tests = log.splitlines(), _find_failed_tests(log)
     details = [line for line in lines if line.startswith(stage.error_prefixes)] or lines
-    details = [line for line in details if line not in failed_tests]
+    details = [line for line in details if line not in failed_tests and not _SKIPPED_BY_PYTEST.match(line)]
     return [*failed_tests[:_SHOWN_LOG_LINES], *details[-_SHOWN_LOG_LINES:], f"whole log: {stage.log}"]
 
 

@@ -93,7 +93,7 @@ def test_the_summary_gives_the_reasons_for_skipped_stages_and_tests() -> None:
 
 def test_failed_tests_are_named_before_the_end_of_the_log(capfd: pytest.CaptureFixture[str]) -> None:
     failed_test = "FAILED tests/a.py::test_b - OSError"
-    run_stages(Stage("unit", (("sh", "-c", f"echo {failed_test}; seq 100; exit 1"),)))
+    run_stages(Stage("unit", (("sh", "-c", f"echo {failed_test}; seq 100; echo 'SKIPPED [1] a.py: why'; exit 1"),)))
     _outcome, first, *_details, last, _log_path = capfd.readouterr().out.splitlines()
     assert (first.strip(), last.strip()) == (failed_test, "100")
 

@@ -41,26 +41,28 @@ class ActionModule(Action):
         last = _find_continued_result(arguments, variables)
         result = {"changed": False, "number": last["number"] + 1 if last else 0}
         try:
-            return {**result, **self._plan_all(arguments, variables)}
+            return {**result, **self._plan_all(arguments, variables, last)}
         except QuorumError as error:
             return {**result, **fail_all_hosts(error, variables)}
 
-    def _plan_all(self, arguments: Result, variables: Result) -> Result:
-        """Plan each cluster, and print the plans."""
+    def _plan_all(self, arguments: Result, variables: Result, last: Result) -> Result:
+        """Plan each cluster, and print the plans.
+
+        :param last: the earlier result that this task continues, which is empty for the first plan of a run.
+        """
         require_linear_strategy(self._task)
-        previous = variables[arguments["plans"]] if arguments["again"] else None
-        answers = collect_release_answers(_find_continued_result(arguments, variables), variables["hostvars"])
+        previous = last if arguments["again"] else None
+        answers = collect_release_answers(last, variables["hostvars"])
         run = self._build_run(arguments, variables)._replace(release_answers=answers)
         if arguments["client_installed"]:
-            clusters = variables[arguments["plans"]].get("clusters_with_new_client", ())
-            run = run._replace(clusters_with_new_client=tuple(clusters))
+            run = run._replace(clusters_with_new_client=tuple(last.get("clusters_with_new_client", ())))
         # Planning may write new CAs, so the findings come first.
         reports = _assess_protection(run) if run.operation == CONVERGE and previous is None else []
         result = plan_run(
             run,
             previous,
             client_installed=arguments["client_installed"],
-            has_tried_fallbacks=arguments["users_read"] and "users_fallbacks" in variables[arguments["plans"]],
+            has_tried_fallbacks=arguments["users_read"] and "users_fallbacks" in last,
         )
         if reports and not is_postponed(result):
             result = _with_findings(result, reports)

@@ -7,6 +7,7 @@ from __future__ import annotations
 import base64
 import dataclasses
 import datetime as dt
+import functools
 import json
 import os
 import random
@@ -1205,7 +1206,7 @@ def test_the_strategy_is_refused_where_it_is_set(
     task = types.SimpleNamespace(play=types.SimpleNamespace(strategy="free"))
     myself = t.cast("t.Any", types.SimpleNamespace(_task=task))
     for act_once, arguments in (
-        (action.ActionModule._plan_all, {}),
+        (functools.partial(action.ActionModule._plan_all, last={}), {}),
         (reboots.ActionModule.act, {"plan": None}),
     ):
         with pytest.raises(Refused, match="free") as caught:

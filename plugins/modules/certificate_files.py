@@ -51,7 +51,7 @@ options:
     type: list
     elements: str
     default: []
-    version_added: 1.2.0
+    version_added: 1.3.0
   files:
     description:
       - The certificates to install, as a mapping of file names to their content. A name can contain directories.

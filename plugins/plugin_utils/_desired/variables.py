@@ -275,7 +275,7 @@ def member_settings(spec: MemberSpec) -> dict[str, object]:
 
 
 def _standby_schemes(spec: MemberSpec) -> t.Sequence[str]:
-    """Return the schemes with which a standby member serves its own host, which a voter would offer there too."""
+    """Return the URL schemes of a standby member's loopback listener, which are the same as a voter's."""
     if spec.connections.files:
         return spec.connections.clients
     listeners = _parse_urls(spec.settings.get("listen-client-urls"))

@@ -457,6 +457,11 @@ def suite_algorithm(certificate: x509.Certificate) -> str:
     return "ECDSA" if isinstance(key, (ec.EllipticCurvePublicKey, ed25519.Ed25519PublicKey)) else ""
 
 
+def is_among(certificate: x509.Certificate, others: t.Iterable[x509.Certificate]) -> bool:
+    """Return whether any of the other certificates has the same subject and public key."""
+    return any(has_same_subject_and_key(certificate, other) for other in others)
+
+
 def has_same_subject_and_key(certificate: x509.Certificate, other: x509.Certificate) -> bool:
     """Return whether two certificates have the same subject and public key, as a CA and its renewal do.
 

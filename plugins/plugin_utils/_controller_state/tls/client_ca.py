@@ -27,6 +27,6 @@ def compare_client_cas(trusted_files: t.Iterable[str], desired: Trust) -> Client
     """
     present = [ca for text in trusted_files for ca in certificates.readable_certificates(text)]
     kept = certificates.readable_certificates(desired.text)
-    dropped = [ca for ca in present if not any(certificates.has_same_subject_and_key(ca, other) for other in kept)]
+    dropped = [ca for ca in present if not certificates.is_among(ca, kept)]
     is_new = bool(present) and not any(certificates.has_same_subject_and_key(ca, desired.authority) for ca in present)
     return ClientCaChange(is_new, tuple(dict.fromkeys(map(certificates.common_name, dropped))))

@@ -61,7 +61,7 @@ def inspect_cas(
     def is_trusted(directory: str) -> bool:
         trust = (open_directory(directory).trusts() or {}).get(CLIENTS)
         own = (trust.authority, *trust.previous) if trust is not None else ()
-        return any(certificates.has_same_subject_and_key(authority, other) for authority in own for other in trusted)
+        return any(certificates.is_among(authority, trusted) for authority in own)
 
     try:
         if not open_directory(path).is_named:

@@ -26,9 +26,9 @@ def has_retired_previous_ca(file: TrustedFile, trust: Trust, accepted: t.Sequenc
     :param accepted: the CAs in ``accepted/``, which the user has asked for.
     """
     trusted = certificates.readable_certificates(file.text) if file.is_intact else ()
-    if not trust.previous or not _contains(trusted, trust.authority):
+    if not trust.previous or not certificates.is_among(trust.authority, trusted):
         return False
-    return not _contains((*trusted, *accepted), trust.previous[0])
+    return not certificates.is_among(trust.previous[0], (*trusted, *accepted))
 
 
 def has_been_replaced(authority: x509.Certificate, chain: str) -> bool:
@@ -54,12 +54,10 @@ def without_retired_cas(
     :param ca_file: the content of the application's CA file.
     """
     present = certificates.readable_certificates(ca_file)
-    if not _contains(present, trusted[0]):
+    if not certificates.is_among(trusted[0], present):
         return tuple(trusted)
     return tuple(
-        authority for authority in trusted if _contains(present, authority) or not has_been_replaced(authority, chain)
+        authority
+        for authority in trusted
+        if certificates.is_among(authority, present) or not has_been_replaced(authority, chain)
     )
-
-
-def _contains(authorities: t.Iterable[x509.Certificate], authority: x509.Certificate) -> bool:
-    return any(certificates.has_same_subject_and_key(authority, other) for other in authorities)

@@ -465,7 +465,4 @@ def _check_cas_known(text: str, trusts: Trusts | None) -> list[bool]:
     trusted = [
         certificate for trust in (trusts or {}).values() for certificate in certificates.read_certificates(trust.text)
     ]
-    return [
-        any(certificates.has_same_subject_and_key(certificate, other) for other in trusted)
-        for certificate in certificates.read_certificates(text)
-    ]
+    return [certificates.is_among(certificate, trusted) for certificate in certificates.read_certificates(text)]

@@ -97,7 +97,7 @@ def _subtract(
     """Return the distinct CAs that are not among ``others``. A renewed or cross-signed CA counts as the same CA."""
     seen, remaining = list(others), []
     for authority in authorities:
-        if not any(certificates.has_same_subject_and_key(authority, other) for other in seen):
+        if not certificates.is_among(authority, seen):
             seen.append(authority)
             remaining.append(authority)
     return remaining

@@ -156,4 +156,4 @@ def _includes_all_cas(trust: Trust, text: str) -> bool:
     before, after = map(certificates.readable_certificates, (text, trust.text))
     if not before:
         return not text
-    return all(any(certificates.has_same_subject_and_key(authority, other) for other in after) for authority in before)
+    return all(certificates.is_among(authority, after) for authority in before)

@@ -43,7 +43,7 @@ def diagnose_cas(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], stat
         for kind, lasting in state.lasting_cas.items()
         for _name, host in hosts
         for authority in read_trusted_cas(host, kind)
-        if not any(certificates.has_same_subject_and_key(authority, other) for other in lasting)
+        if not certificates.is_among(authority, lasting)
     }
     if retiring:
         names = " and ".join(f'"{name}"' for name in sorted(retiring))

@@ -47,7 +47,8 @@ class _Check:
         files = sorted(str(path.relative_to(written.PLUGINS)) for path in written.PLUGINS.rglob("*.py"))
         unfollowed = written.find_unfollowed(self._followed, files)
         for remedy in unfollowed:
-            print(f"\nno test has followed this remedy: {remedy}")
+            # The summary of ``make test`` repeats the lines that begin like pytest's own failures.
+            print(f"\n{'' if self._has_skipped else 'FAILED '}no test has followed this remedy: {remedy}")
         # A test that this machine has skipped may follow the remedy.
         if unfollowed and not self._has_skipped:
             session.exitstatus = pytest.ExitCode.TESTS_FAILED

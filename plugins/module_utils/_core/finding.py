@@ -39,11 +39,11 @@ class Kind(t.NamedTuple):
     remedy: str
 
 
-_RENEW_CERTIFICATES = "Run quorum.etcd.site, or replace the certificate if it is your own."
-
 # The most urgent kind comes first.
 KINDS = {
-    "certificate-expired": Kind("a certificate has expired", _RENEW_CERTIFICATES),
+    "certificate-expired": Kind(
+        "a certificate has expired", "Run quorum.etcd.site, or replace the certificate if it is your own."
+    ),
     "open-to-anyone": Kind(
         "anyone on the network can read and write all keys",
         "Require client certificates with etcd_tls, beginning with the value optional, or set etcd_auth to true.",
@@ -81,16 +81,20 @@ KINDS = {
     ),
     "backup-damaged": Kind("a snapshot is damaged", "Remove the file, and run quorum.etcd.backup."),
     "backup-overdue": Kind(
-        "the backups on the hosts are overdue", "Remove the cause that the journals of the backup units show."
+        "the backups on the hosts are overdue",
+        "Run `journalctl --unit='*-backup*'` on the members, and remove the cause of the failed backups.",
     ),
     "repository-overdue": Kind(
-        "the backups in the repository are overdue", "Remove the cause that the journals of the backup units show."
+        "the backups in the repository are overdue",
+        "Run `journalctl --unit='*-backup*'` on the members, and remove the cause of the failed or slow uploads.",
     ),
     "ca-key-locked": Kind(
         "no certificate can be issued or renewed",
         "Run ansible-vault rekey on these files while you still know the previous vault password.",
     ),
-    "certificate-expiring": Kind("a certificate expires soon", _RENEW_CERTIFICATES),
+    "certificate-expiring": Kind(
+        "a certificate expires soon", "Run quorum.etcd.site before then, or renew the certificate if it is your own."
+    ),
     "ca-rotation-unfinished": Kind(
         "a CA rotation is unfinished",
         "Once all applications have new certificates, remove any previous-ca.crt there, and run quorum.etcd.site.",

@@ -21,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.fall
     UNKNOWN,
     list_candidates,
 )
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 DEFAULT, *_, PREVIOUS_DEFAULT = map(str, list_candidates("3.7"))
 Result = t.Dict[str, t.Any]
@@ -82,6 +83,14 @@ def test_a_new_proxy_gets_the_release_that_the_mirror_has(version: str) -> None:
     assert (result["changed"], result["version"]) == (False, version)
     assert len(result.get("warnings", ())) == (version != DEFAULT)
     assert "secret" not in str([result, *(arguments.args[1]["sources"] for arguments in call.call_args_list)])
+
+
+def test_remedy_for_a_proxy_that_gets_an_earlier_release() -> None:
+    def check(*mirror: str) -> Result:
+        warnings = find_releases({"sources": ["https://mirror.test"]}, mirror)[0].get("warnings", ())
+        return {"failed": bool(warnings), "remedy": "".join(warnings)}
+
+    tried("action/find_releases.py", lambda: check(PREVIOUS_DEFAULT), lambda: check(DEFAULT), mentions=[DEFAULT])
 
 
 def test_no_module_runs_outside_check_mode() -> None:

@@ -147,8 +147,8 @@ def test_an_absent_host_may_have_a_later_backup(age_hours: int, is_overdue: bool
         (member(1, schedule=dataclasses.replace(SCHEDULE, differences=(STOPPED,))), "backup-stopped", ["site"]),
         (member(1, failed=True), "backup-failed", ["systemctl"]),
         (member(1, damaged=("/b/2.db",)), "backup-damaged", ["quorum.etcd.backup"]),
-        (member(1, time=1.0), "backup-overdue", ["journals"]),
-        (member(1, None), "repository-overdue", ["journals"]),
+        (member(1, time=1.0), "backup-overdue", ["journalctl"]),
+        (member(1, None), "repository-overdue", ["journalctl"]),
     ],
 )
 def test_the_state_after_the_remedy_has_no_finding(broken: ObservedHost, code: str, terms: list[str]) -> None:

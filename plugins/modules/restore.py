@@ -83,6 +83,14 @@ options:
     type: bool
     default: false
     version_added: 1.1.0
+  skip_entries:
+    description:
+      - The IDs of entries in the restic repository that O(source=restic) does without if restic cannot read them. Any
+        other unreadable entry fails the module, because it may have the newest data.
+    type: list
+    elements: str
+    default: []
+    version_added: 1.3.0
   copy_to:
     description:
       - The directory to which O(state=provided) copies the snapshot. It must belong to the user that Ansible connects
@@ -292,6 +300,7 @@ def argument_spec() -> ArgumentSpec:
         "moment": {"type": "float"},
         "complete": {"type": "bool", "default": False},
         "allow_data_loss": {"type": "bool", "default": False},
+        "skip_entries": {"type": "list", "elements": "str", "default": []},
         "copy_to": {"type": "path"},
         "keep": {"type": "bool", "default": False},
         "size": {"type": "int"},

@@ -891,6 +891,16 @@ server:
           type: float
           version_added: 1.3.0
           sample: 0.0
+        listed_at:
+          description: When an upload from this host last listed the repository, in seconds since the epoch, or V(0).
+          type: float
+          version_added: 1.3.0
+          sample: 1797523265.0
+        unread:
+          description: What restic could not read in that listing. Empty if the listing was complete.
+          type: str
+          version_added: 1.3.0
+          sample: ""
         identity:
           description: The identity of the cluster that the backups belong to.
           type: dict

@@ -25,13 +25,16 @@ _SCRYPT_COST = 2
 _CHUNKER_POLYNOMIAL = "3da3358b4dc173"  # any irreducible polynomial of degree 53
 
 
-def create_repository(directory: Path, password: str) -> dict[str, str]:
-    """Create an empty repository, and return the environment variables with which restic opens it."""
+def create_repository(directory: Path, password: str, *, version: int = 2) -> dict[str, str]:
+    """Create an empty repository, and return the environment variables with which restic opens it.
+
+    :param version: the repository's format. Version 2 needs restic 0.14.
+    """
     for name in ("data", "index", "keys", "locks", "snapshots"):
         (directory / name).mkdir(parents=True)
 
     master_key = os.urandom(64)
-    config = {"version": 2, "id": os.urandom(32).hex(), "chunker_polynomial": _CHUNKER_POLYNOMIAL}
+    config = {"version": version, "id": os.urandom(32).hex(), "chunker_polynomial": _CHUNKER_POLYNOMIAL}
     (directory / "config").write_bytes(_encrypt(config, master_key))
 
     encryption_key, nonce_key, mac_multiplier = map(_base64, _split_key(master_key))

@@ -82,6 +82,18 @@ def debian_program(package: str, name: str = "", library: str = "") -> str:
     return str(directory / "usr" / "bin" / name)
 
 
+def restic_of(suite: str) -> str:
+    """Return the path of the restic in a Debian release: 0.11 in bullseye, 0.14 in bookworm, and the newest in sid."""
+    if suite == "bookworm":
+        return debian_program("restic")
+    directory = _ROOT / ".cache" / "packages" / f"restic-{suite}"
+    try:
+        debian_packages.unpack_from_suite("restic", suite, directory)
+    except Unavailable as error:
+        pytest.skip(str(error))
+    return str(directory / "usr" / "bin" / "restic")
+
+
 def free_port() -> int:
     """Return a free port on 127.0.0.1 that this run has not used before.
 

@@ -22,7 +22,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import list_chains
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import parse_log
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import newest_raft_snapshot
@@ -100,11 +99,11 @@ def test_a_new_archive_in_a_repository_reaches_past_its_first_snapshot(
     restic = {**create_repository(tmp_path / "repository", "secret"), "PATH": programs}
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", restic=restic, every=PERIOD_SECONDS)
     eventually(lambda: any(archiver.backups.glob("etcd.log/stored-*")), why="the first upload")
-    (snapshot,), (chain,) = list_local_snapshots(str(archiver.backups)), list_chains(str(archiver.backups), "etcd")
+    (snapshot,) = list_local_snapshots(str(archiver.backups))
     repository = OwnBackups(WantedCluster(), "etcd", restic, debian_program("restic"))
 
     def stored_until() -> float:
-        return max(parse_log(entry).until for entry in repository.list_logs(chain.member_id))
+        return max(parse_log(entry).until for entry in repository.list_entries().logs)
 
     eventually(lambda: stored_until() >= snapshot.time, why="an upload that reaches past the snapshot")
     file = tmp_path / "restored" / "restore.db"

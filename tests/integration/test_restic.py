@@ -24,7 +24,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     Snapshot,
     SnapshotError,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic, stored_numbers
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_entries import stored_numbers
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
@@ -111,21 +112,16 @@ def run_manual(where: dict[str, str], beginning: str, cluster: str = "") -> None
 def test_a_trusted_machine_removes_what_members_may_not(
     tmp_path: Path, where: dict[str, str], repository: OwnBackups
 ) -> None:
-    """The last WAL archive of each timeline stays."""
-    for number in range(2):
-        repository.store(snapshot_of(tmp_path / str(number), "etcd", time.time() - number), 0)
-        repository.store_log(str(tmp_path / "0"), "m1", ["c1"], numbers=[number])
-    repository.store_log(str(tmp_path / "0"), "m1", ["c1"], timeline="timeline=2")
+    """Uploads of the last day stay, even behind a forged upload. So does the last upload of each timeline."""
+    repository.store(snapshot_of(tmp_path / "0", "etcd", time.time()), 0)
+    for number, (age_days, timeline) in enumerate([(4, "2"), (3, "2"), (3, "1"), (0.5, "1"), (0, "1"), (-400, "1")]):
+        stored_at = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(time.time() - age_days * DAY))
+        tags = ("--tag", "quorum.etcd.log", "--tag", f"timeline={timeline}")
+        options = ("--host", "etcd", "--time", stored_at, "--exclude", f"quorum.etcd.state={number}")
+        repository._run_with_lock_retries("backup", *tags, *options, str(tmp_path / "0"))
     run_manual(where, "$ restic forget --group-by")
-    assert sorted(map(stored_numbers, repository.list_logs("m1"))) == [(), (1,)]
-    assert sorted(
-        entry["tags"][0] for entry in json.loads(repository._run_with_lock_retries("snapshots", "--json"))
-    ) == [
-        "quorum.etcd",
-        "quorum.etcd",
-        "quorum.etcd.log",
-        "quorum.etcd.log",
-    ]
+    listing = repository.list_entries()
+    assert (len(listing.snapshots), sorted(map(stored_numbers, listing.logs))) == (1, [(1,), (3,), (4,), (5,)])
 
 
 def test_the_backups_of_a_destroyed_cluster_are_removed(

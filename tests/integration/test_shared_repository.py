@@ -26,6 +26,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.query 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
+    Content,
+    Piece,
+    chain_name,
+    list_chains,
+    write_piece,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
@@ -73,15 +80,16 @@ def test_only_what_is_certainly_a_clusters_own_is_forgotten(tmp_path: Path, wher
 
 def test_each_member_has_its_newest_log(tmp_path: Path, where: dict[str, str]) -> None:
     repository = OwnBackups(WantedCluster(), "etcd", where, debian_program("restic"))
-    (tmp_path / "etcd.log").mkdir()
+    archive = tmp_path / "backups [1]" / "etcd.log"  # restic's options for paths take patterns
     for number, (member, cluster_id) in enumerate((("1f", "a1"), ("2f", "b1"), ("2f", "b1"), ("1f", "a1"))):
-        (tmp_path / "etcd.log" / "newest").write_text(f"{number}")
-        repository.store_log(str(tmp_path / "etcd.log"), member, [cluster_id])
-    assert len(repository.list_logs("1f")) == 2, "a member only forgets its own entries"
-    for cluster_id, newest in (("a1", "3"), ("b1", "2")):
+        chain = archive / chain_name(0, "1f", "a1")
+        chain.mkdir(parents=True, exist_ok=True)
+        write_piece(str(chain), Piece("", number, number, number), Content(0, ("a.wal", 0, 0, 0)), b"")
+        repository.store_log(str(archive), member, [cluster_id])
+    for cluster_id, newest in (("a1", 3), ("b1", 2)):
         repository = OwnBackups(WantedCluster((cluster_id,)), "etcd", where, debian_program("restic"))
         (backups,) = repository.fetch_logs(str(tmp_path / cluster_id), cluster_id)
-        assert Path(backups, "etcd.log", "newest").read_text() == newest
+        assert list_chains(backups, "etcd")[0].pieces[-1].number == newest
 
 
 def test_each_cluster_fetches_its_own_snapshots(tmp_path: Path, where: dict[str, str]) -> None:

@@ -2,20 +2,26 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Unpack Debian 12 packages that provide programs for the tests, without installing the packages."""
+"""Unpack Debian packages that provide programs for the tests, without installing the packages."""
 
 from __future__ import annotations
 
+import hashlib
+import lzma
 import os
+import re
 import shutil
 import subprocess
 import tempfile
 import typing as t
+import urllib.request
 from pathlib import Path
 
 from .environment import Unavailable, lock
 
 _OS_RELEASE = Path("/etc/os-release")
+_ARCHIVE = "https://deb.debian.org/debian"
+_DOWNLOAD_TIMEOUT_SECONDS = 120
 
 
 def unpack(packages: t.Sequence[str], directory: Path) -> None:
@@ -50,6 +56,35 @@ def unpack_once(packages: t.Sequence[str], directory: Path) -> None:
             tree = Path(scratch, directory.name)
             unpack(packages, tree)
             tree.rename(directory)
+
+
+def unpack_from_suite(package: str, suite: str, directory: Path) -> None:
+    """Unpack a package of another Debian release, such as ``bullseye`` or ``sid``, unless the directory exists.
+
+    :raises Unavailable: this machine has no dpkg.
+    """
+    if shutil.which("dpkg") is None:
+        raise Unavailable(f"needs {package} from Debian {suite}, and this machine has no dpkg")
+    directory.parent.mkdir(parents=True, exist_ok=True)
+    with lock(f"package-{directory.name}"), tempfile.TemporaryDirectory(dir=directory.parent) as scratch:
+        if directory.exists():
+            return
+        architecture = subprocess.check_output(["dpkg", "--print-architecture"], text=True).strip()
+        index = lzma.decompress(_fetch(f"dists/{suite}/main/binary-{architecture}/Packages.xz")).decode()
+        paragraph = next(text for text in index.split("\n\n") if text.startswith(f"Package: {package}\n"))
+        fields = dict(re.findall(r"^(\w+): (.*)", paragraph, re.MULTILINE))
+        content = _fetch(fields["Filename"])
+        if hashlib.sha256(content).hexdigest() != fields["SHA256"]:
+            raise OSError(f"{fields['Filename']} does not match its checksum")
+        archive, tree = Path(scratch, "package.deb"), Path(scratch, "tree")
+        archive.write_bytes(content)
+        subprocess.run(["dpkg-deb", "--extract", archive, tree], check=True)
+        tree.rename(directory)
+
+
+def _fetch(path: str) -> bytes:
+    with urllib.request.urlopen(f"{_ARCHIVE}/{path}", timeout=_DOWNLOAD_TIMEOUT_SECONDS) as response:
+        return bytes(response.read())
 
 
 def _download(packages: t.Sequence[str], directory: str) -> None:

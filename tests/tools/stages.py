@@ -209,7 +209,7 @@ _QUICK_UNIT_STAGES = (
     _quick_unit_stage("controller", "tests/unit", *_ignoring(_UNIT_TESTS_OF_HOSTS)),
 )
 
-_BENCHMARKS = ("rollout", "keys", "disk", "moments", "history", "backup", "datacenters")
+_BENCHMARKS = ("rollout", "keys", "disk", "moments", "history", "backup", "repository", "datacenters")
 
 STAGES = (
     *_QUICK_UNIT_STAGES,

@@ -13,6 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_entries import SNAPSHOT_TAG
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 
@@ -43,20 +44,20 @@ class FakeRestic(OwnBackups):
         if repository is None:
             return self._EXIT_MISSING, "", "Fatal: repository does not exist: no such file or directory"
         answer: t.Any = {"cat": {"id": repository.id}, "stats": {"total_size": 1}}.get(words[0])
-        if words[0] == "snapshots" and self._LOG in words:
-            answer = []
-        elif words[0] == "snapshots":
+        if words[0] == "snapshots":
             answer = [self._entry(number, snapshot) for number, snapshot in enumerate(repository.snapshots)]
         elif words[0] == "dump":
             answer = dataclasses.asdict(repository.snapshots[int(words[-2])])
         elif words[0] == "restore":
             file = Path(words[words.index("--target") + 1], "restored.db")
             file.write_text("x")
-            Path(f"{file}.json").write_text(json.dumps(dataclasses.asdict(repository.snapshots[int(words[1])])))
+            Path(f"{file}.json").write_text(
+                json.dumps(dataclasses.asdict(repository.snapshots[int(words[words.index("--target") - 1])]))
+            )
         return 0, json.dumps(answer), ""
 
     def _entry(self, number: int, snapshot: Snapshot) -> dict[str, t.Any]:
         stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(snapshot.time))
         path = f"/var/backups/etcd/{snapshot.cluster}-{stamp}-{snapshot.member}.db"
-        tags = [self._TAG, *(f"cluster={cluster_id}" for cluster_id in snapshot.ids)]
+        tags = [SNAPSHOT_TAG, *(f"cluster={cluster_id}" for cluster_id in snapshot.ids)]
         return {"id": str(number), "hostname": snapshot.cluster, "tags": tags, "paths": [path, f"{path}.json"]}

@@ -112,7 +112,11 @@ def logs(place: Path) -> None:
 
 def repository(place: Path) -> None:
     listed = [
-        {"id": f"{owner}-{day}", "tags": [f"cluster={owner}"], "paths": [f"/b/etcd-197001{day:02}T000000Z-n1.db"]}
+        {
+            "id": f"{owner}-{day}",
+            "tags": ["quorum.etcd", f"cluster={owner}"],
+            "paths": [f"/b/etcd-197001{day:02}T000000Z-n1.db"],
+        }
         for owner in ("a1", "b1")
         for day in (2, 3, 20)
     ]

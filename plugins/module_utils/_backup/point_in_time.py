@@ -36,13 +36,15 @@ from .wal_archive.pieces import (
     Piece,
     find_raft_snapshot_piece,
     last_index_at,
+    pieces_for_planning,
     pieces_to_replay,
     read_applied_index,
     restorable_spans,
     restorable_text,
 )
+from .wal_archive.remote_archive import RemoteArchive
 from .wal_archive.replay import replay_archive
-from .wal_archive.stored import find_cluster_backups
+from .wal_archive.stored import find_cluster_backups, sort_chains
 from .wal_archive.timeline import contradicts_snapshot
 
 _RELEASES_DIRECTORY = "/opt/etcd"  # where the role installs the releases that belong to no instance
@@ -176,7 +178,7 @@ def write_snapshot_from_repository(
 ) -> Snapshot:
     """Write a snapshot of a point in time to ``file`` from a restic repository, and return its description.
 
-    The base snapshot and the WAL archives are downloaded to the directory of ``file``. A replayed snapshot is not
+    The base snapshot and the replayed pieces are downloaded to the directory of ``file``. A replayed snapshot is not
     verified against the members.
 
     :param moment: seconds since the epoch, or ``None`` for the latest state. Only the latest state falls back to
@@ -186,25 +188,27 @@ def write_snapshot_from_repository(
     """
     directory = os.path.dirname(file)
     snapshot = repository.fetch(tempfile.mkdtemp(prefix="snapshot-", dir=directory), moment)
-    problem = ""
+    problem = skipped = ""
     spans: list[tuple[float, float]] = []
     try:
-        for backups in repository.fetch_logs(directory, snapshot.trace.cluster_id, moment):
-            chains = find_cluster_backups(backups, cluster, snapshot.ids[:1]).chains
+        for archive in repository.open_logs(directory, snapshot.trace.cluster_id, moment):
             try:
-                replay = _plan_replay_from_repository(repository, chains, snapshot, moment, backups)
+                replay = _plan_replay_from_repository(repository, archive, snapshot, moment)
                 if replay is None:
-                    spans += restorable_spans(chains, [snapshot])
+                    spans += restorable_spans(_list_own_chains(archive, snapshot), [snapshot])
                     problem = restorable_text(spans) if moment is not None else _ENDS_EARLIER
                 else:
+                    archive.fetch([replay.raft, *replay.pieces])
                     made = _write_snapshot(programs, replay, cluster, file)
                     reached = Position(replay.base.cluster_id, made.revision, index=replay.index)
                     if moment is not None or reached >= read_position(snapshot):
-                        return made
+                        return dataclasses.replace(made, problem=skipped or made.problem)
                     problem = _ENDS_EARLIER
             except SnapshotError as error:
                 problem = str(error)
-            shutil.rmtree(backups)
+                if moment is None:
+                    skipped = skipped or f"possibly without the last writes, whose WAL archive is unusable: {error}"
+            shutil.rmtree(archive.directory)
     except SnapshotError as error:
         problem = str(error)
     if moment is not None:
@@ -215,27 +219,36 @@ def write_snapshot_from_repository(
     return dataclasses.replace(snapshot, path=file, problem=problem)
 
 
+def _list_own_chains(archive: RemoteArchive, snapshot: Snapshot) -> list[Chain]:
+    """Return the chains of the snapshot's cluster."""
+    return [chain for chain in archive.chains if chain.cluster_id == snapshot.trace.cluster_id]
+
+
 def _plan_replay_from_repository(
-    repository: OwnBackups, chains: t.Sequence[Chain], snapshot: Snapshot, moment: float | None, directory: str
+    repository: OwnBackups, archive: RemoteArchive, snapshot: Snapshot, moment: float | None
 ) -> Replay | None:
     """Plan the replay of a stored WAL archive to ``moment``, or return ``None`` if no base snapshot fits.
 
-    ``snapshot`` may belong to another timeline. If it does not fit, other snapshots are fetched into ``directory``.
+    ``snapshot`` may belong to another timeline. If it does not fit, other snapshots are fetched, with the whole chains.
     """
-    replay = choose_intact_replay(chains, [snapshot], moment)
     position = read_position(snapshot)
-    present = [chain for chain in chains if chain.cluster_id == snapshot.cluster_id and _covers_time(chain, moment)]
+    covering = [chain for chain in _list_own_chains(archive, snapshot) if _covers_time(chain, moment)]
+    archive.fetch(piece for chain in covering for piece in pieces_for_planning(chain.pieces, position.index, moment))
+    chains = sort_chains(covering)
+    replay = choose_intact_replay(chains, [snapshot], moment)
+    present = [chain for chain in chains if chain.cluster_id == snapshot.cluster_id]
     # A point in time can be in a timeline that has not reached the snapshot's index. The latest state cannot.
     is_foreign = any(contradicts_snapshot(chain, position, snapshot.time) for chain in present)
     if replay is not None or not present or (moment is None and not is_foreign):
         return replay
+    archive.fetch(piece for chain in present for piece in chain.pieces)
 
     def may_fit(listed: Listed) -> bool:
         """Return whether a snapshot with a different state may be the base of a chain that covers the time."""
         return listed.position != position and any(_may_begin_with(chain, listed) for chain in present)
 
     for listed in itertools.islice(filter(may_fit, repository.list_snapshots(moment)), _MAX_OTHER_BASES):
-        target = tempfile.mkdtemp(prefix="snapshot-", dir=directory)
+        target = tempfile.mkdtemp(prefix="snapshot-", dir=archive.directory)
         replay = choose_intact_replay(present, [repository.fetch_snapshot(listed, target)], moment)
         if replay is not None:
             return replay

@@ -75,6 +75,10 @@ KINDS = {
         "again.",
     ),
     "repository-no-snapshot": Kind("nothing can be restored from the repository", "Run quorum.etcd.backup."),
+    "repository-unreadable": Kind(
+        "the repository is not pruned, and a restore from it would stop",
+        "Repair the storage or its permissions. If an entry is damaged, delete its file below snapshots/ there.",
+    ),
     "backup-stopped": Kind("scheduled backups are not running", "Run quorum.etcd.site."),
     "backup-failed": Kind(
         "the last scheduled backup failed", "Remove the cause, and start that unit again with systemctl."

@@ -526,6 +526,8 @@ class ObservedBackup:
     stored: float = 0.0
     not_stored: str = ""
     not_stored_at: float = 0.0
+    listed_at: float = 0.0
+    unread: str = ""
     problem: str = ""
     identity: Identity = dataclasses.field(default_factory=Identity)
     branches: t.Tuple[str, ...] = ()

@@ -115,8 +115,8 @@ class _Backups(t.NamedTuple):
     """The content of the backup directory.
 
     ``own``, ``parts`` and ``others`` are the fields of ``backups.Summaries``. ``stored`` and ``not_stored`` are the
-    status of the last upload to off-site storage, as in ``ObservedBackup``, and so is ``not_stored_at``. ``problem`` is
-    the reason why the content is unknown, if it could not be read.
+    status of the last upload to off-site storage, as in ``ObservedBackup``, and so are ``not_stored_at``,
+    ``listed_at`` and ``unread``. ``problem`` is the reason why the content is unknown, if it could not be read.
     """
 
     own: ObservedBackup | None = None
@@ -126,6 +126,8 @@ class _Backups(t.NamedTuple):
     not_stored: str = ""
     problem: str = ""
     not_stored_at: float = 0.0
+    listed_at: float = 0.0
+    unread: str = ""
     proof: RepositoryProof | None = None
 
 
@@ -432,7 +434,7 @@ def _read_backups(instance: Instance, wanted: BackupQuery, data: ObservedData) -
 
 def _read_backup_files(instance: Instance, wanted: BackupQuery, data: ObservedData, problem: str) -> _Backups:
     """Summarize the files in the backup directory in a child process, and add the directory's ``problem``."""
-    from .._backup.snapshot.stored_note import note_path, read_proof, read_store_outcome
+    from .._backup.snapshot.stored_note import note_path, read_proof, read_store_outcome, read_upkeep
     from .._core.lineage import Trace
     from .backups import summarize_backups
 
@@ -440,13 +442,15 @@ def _read_backup_files(instance: Instance, wanted: BackupQuery, data: ObservedDa
         own = Trace(Identity(data.ids), data.branches, data.restored)
         kept = summarize_backups(wanted.directory, wanted.cluster, own, verifies=wanted.verifies, moment=wanted.moment)
         note = note_path(wanted.directory, wanted.cluster, instance.config_dir)
-        outcome = read_store_outcome(note)
+        outcome, upkeep = read_store_outcome(note), read_upkeep(note)
         return _Backups(
             *kept,
             stored=outcome.time,
             not_stored=outcome.problem,
             problem=problem,
             not_stored_at=modification_time(note) if outcome.problem else 0.0,
+            listed_at=upkeep.listed_at,
+            unread=upkeep.unread,
             proof=read_proof(note),
         )
 
@@ -490,6 +494,8 @@ def _observe_backup(
         stored=backups.stored,
         not_stored=backups.not_stored,
         not_stored_at=backups.not_stored_at,
+        listed_at=backups.listed_at,
+        unread=backups.unread,
         problem=backups.problem,
         scheduled=schedule.exists,
         current=is_current,

@@ -148,6 +148,7 @@ class MemberSpec:
     backup_fetch_dir: str = ""
     restore: str = ""
     restore_as: str = ""
+    restore_skip_entries: tuple[str, ...] = ()
     switchover_to: str = ""
     failover_to: str = ""
     restore_keys: tuple[str, ...] | None = None

@@ -116,6 +116,8 @@ def _encode_provide(options: ProvideOptions) -> dict[str, t.Any]:
         data["copy_to"] = ""
     if options.allow_data_loss:
         data["allow_data_loss"] = True
+    if options.skip_entries:
+        data["skip_entries"] = list(options.skip_entries)
     if options.wanted is not None:
         # A WAL archive is only searched by cluster ID.
         data["identity"] = encode(options.wanted) if options.kind == "restic" else {"ids": list(options.wanted.ids)}
@@ -138,6 +140,7 @@ def _decode_provide(data: Data) -> ProvideOptions:
         keep=data["keep"],
         download="copy_to" in data,
         allow_data_loss=data.get("allow_data_loss", False),
+        skip_entries=tuple(data.get("skip_entries", ())),
         wanted=decode(WantedCluster, data["identity"]) if "identity" in data else None,
         moment=data.get("moment", 0.0),
         complete=data.get("complete", False),

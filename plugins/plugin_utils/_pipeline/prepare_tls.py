@@ -183,6 +183,7 @@ def plan_options(
         keys=spec.restore_keys or (),
         overwrite_keys=spec.restore_keys_overwrite,
         delete_keys=spec.restore_keys_delete,
+        restore_skip_entries=spec.restore_skip_entries,
         delete_data=spec.destroy_data,
         check_mode=check_mode,
     )

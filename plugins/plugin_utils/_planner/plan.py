@@ -157,6 +157,7 @@ class PlanOptions:
     :ivar keys: the prefixes of the keys to restore. Without prefixes, the whole cluster is restored.
     :ivar overwrite_keys: whether a restore of keys overwrites keys that now have another value.
     :ivar delete_keys: whether a restore of keys deletes keys that are not in the source.
+    :ivar restore_skip_entries: the entries of the restic repository that may be unreadable.
     :ivar switchover_to: the data center that takes over in a switchover.
     :ivar failover_to: the surviving data center in a failover.
     :ivar datacenter: the data center of the first host. If it is not empty, the members use fencing.
@@ -181,6 +182,7 @@ class PlanOptions:
     keys: tuple[str, ...] = ()
     overwrite_keys: bool = True
     delete_keys: bool = False
+    restore_skip_entries: tuple[str, ...] = ()
     allow_data_loss: bool = False
     switchover_to: str = ""
     failover_to: str = ""

@@ -81,6 +81,7 @@ class ProvideOptions:
     :ivar wal_place: see ``Source.wal_place``. The desired WAL directory may be another directory.
     :ivar keep: whether the host keeps the snapshot for a later step.
     :ivar download: whether the snapshot is copied to the controller, for other hosts.
+    :ivar skip_entries: the entries of a restic repository that may be unreadable.
     :ivar wanted: the cluster whose backups are searched in a WAL archive or a restic repository.
     :ivar moment: the point in time, in seconds since the epoch; 0 for the latest state.
     :ivar complete: whether the WAL archive reaches the present.
@@ -94,6 +95,7 @@ class ProvideOptions:
     keep: bool = False
     download: bool = False
     allow_data_loss: bool = False
+    skip_entries: tuple[str, ...] = ()
     wanted: WantedCluster | None = None
     moment: float = 0.0
     complete: bool = False

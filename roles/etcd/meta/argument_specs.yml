@@ -626,6 +626,13 @@ argument_specs:
             otherwise as its replacement.
         type: str
         default: ""
+      etcd_restore_skip_entries:
+        description:
+          - The IDs of entries in the restic repository that a restore does without if restic cannot read them. Any
+            other unreadable entry stops the restore, because it may have the newest data.
+        type: list
+        elements: str
+        default: []
       etcd_restore_keys:
         description:
           - The key prefixes to restore into the running cluster, such as V(/app/), instead of a full restore. Other
@@ -687,6 +694,7 @@ argument_specs:
           - release-has-bugs
           - repository-no-snapshot
           - repository-overdue
+          - repository-unreadable
           - settings-differ
           - start-blocked
           - tls-setting-ineffective

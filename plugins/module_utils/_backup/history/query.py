@@ -119,7 +119,9 @@ def open_repository(request: HistoryRequest, ids: tuple[str, ...]) -> OwnBackups
     :param ids: the cluster's current and previous IDs, by which its backups are recognized.
     """
     option = "-e etcd_history_cluster_id=ID"
-    return OwnBackups(WantedCluster(ids), request.cluster, request.restic, option=option) if request.restic else None
+    if not request.restic:
+        return None
+    return OwnBackups(WantedCluster(ids), request.cluster, request.restic, option=option, skipped_entries=None)
 
 
 def other_cluster_warnings(repository: OwnBackups | None, gaps: t.Iterable[tuple[float, float]]) -> list[str]:
@@ -220,6 +222,7 @@ def read_history(request: HistoryRequest, run: RunCommand) -> Result:
         "gaps": gaps,
         "warnings": [
             *(f"cluster {request.cluster}: {sentence}" for sentence in reader.describe_unmatched()),
+            *([f"cluster {request.cluster}: {repository.unread}"] if repository and repository.unread else []),
             *([] if parts else unknown_cluster_warnings(request)),
             *(other_cluster_warnings(repository, gaps) if gaps else []),
         ],

@@ -47,6 +47,7 @@ class RestoreRequest:
     identity: WantedCluster = dataclasses.field(default_factory=WantedCluster)
     planned: Restore = dataclasses.field(default_factory=Restore)
     restic: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict, repr=False)
+    skip_entries: tuple[str, ...] = ()
     user: str = ""
     password: str = dataclasses.field(default="", repr=False)
 
@@ -77,4 +78,6 @@ class RestoreRequest:
     def open_repository(self, **limits: t.Any) -> OwnBackups:
         """Return access to the cluster's backups in the restic repository, with the ``limits`` of ``OwnBackups``."""
         option = f"-e etcd_restore=restic@{'ID' if self.moment is None else 'TIME@ID'}"
-        return OwnBackups(self.identity, self.cluster, self.restic, option=option, **limits)
+        return OwnBackups(
+            self.identity, self.cluster, self.restic, option=option, skipped_entries=self.skip_entries, **limits
+        )

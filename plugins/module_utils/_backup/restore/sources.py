@@ -143,6 +143,8 @@ def _build_from_repository(request: RestoreRequest, programs: Binaries, file: st
     write_history(history_path(file), former_ids, branches)
     text = f"cluster {name}: the snapshot belongs to {snapshot.trace.identity.label}"
     text += later_backup_text(snapshot, repository.compared) if moment is None else ""
+    if repository.unread:
+        text += f". A newer backup may have been skipped, because {repository.unread}"
     others = repository.list_other_clusters()
     if others:
         text += f". The repository also has backups of {clusters_text(others, time.time())}. {repository.remedy}"

@@ -47,6 +47,10 @@ class RepositoryMissing(SnapshotError):
     """
 
 
+class RepositoryLocked(SnapshotError):
+    """Another process holds a lock in the restic repository."""
+
+
 @dataclasses.dataclass(frozen=True)
 class Snapshot:
     """The description of a snapshot, which is stored as JSON next to the snapshot file.

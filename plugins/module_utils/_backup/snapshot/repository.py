@@ -25,8 +25,10 @@ from .binaries import find_executable
 from .directory import is_safe, make_directory
 from .files import RepositoryMissing, Snapshot, SnapshotError
 from .metrics import Config, remove_metrics, write_gauges
-from .restic import Restic, is_repository_configured
-from .stored_note import StoreOutcome, note_path, read_store_outcome, write_proof
+from .restic import Restic
+from .restic_cache import clean_cache
+from .restic_program import is_repository_configured
+from .stored_note import StoreOutcome, note_path, read_store_outcome, read_upkeep, update_upkeep, write_proof
 
 if t.TYPE_CHECKING:
     from .binaries import Binaries
@@ -41,6 +43,7 @@ _KEY = re.compile(re.escape(KEYS) + "[0-9a-f]{16}")
 _REPOSITORY_ID = re.compile("[0-9a-f]{64}")
 _MAX_KEYS = 200  # limits the memory use if clients write many keys with this prefix
 _CHECK_STALL_SECONDS = 20.0  # how long a repository may be unresponsive during a run
+_CACHE_CLEANING_INTERVAL_SECONDS = 3600.0
 
 
 @contextlib.contextmanager
@@ -71,6 +74,20 @@ def verify_and_record_store(
     _record_outcome(StoreOutcome(time.time()), note, metrics)
     if identity != _read_last_repository_id(note):
         write_atomically(_id_file(note), identity, 0o600)
+    _record_listing(repository, note, metrics)
+    if abs(time.time() - read_upkeep(note).cache_cleaned_at) >= _CACHE_CLEANING_INTERVAL_SECONDS:
+        with contextlib.suppress(SnapshotError):  # the backup is stored, and the next upload tries again
+            clean_cache(repository, identity)
+            update_upkeep(note, cache_cleaned_at=time.time())
+
+
+def _record_listing(repository: Restic, note: str, metrics: Config | None) -> None:
+    """Record whether restic could read all entries, if it has listed them. Nothing is pruned while it cannot."""
+    if repository.unread is None:
+        return
+    if metrics and (repository.unread or read_upkeep(note).unread):
+        write_gauges(metrics, "repository_pruning", {"failed": bool(repository.unread)})
+    update_upkeep(note, listed_at=time.time(), unread=str(repository.unread))
 
 
 def record_stored_snapshot(repository: Restic, note: str, snapshot: Snapshot) -> None:

@@ -22,7 +22,8 @@ from .binaries import Binaries, scheduled_binaries
 from .files import Snapshot, SnapshotError, list_local_snapshots, prune
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
 from .repository import record_stored_snapshot, verify_and_record_store
-from .restic import Restic, is_repository_configured
+from .restic import Restic
+from .restic_program import is_repository_configured
 from .stored_note import note_path
 from .unprivileged import set_user_and_parent_death_signal
 from .verification import NO_SPACE_REMEDY, Cluster, take_verified_snapshot

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import json
 import os
 import typing as t
@@ -28,6 +29,22 @@ class StoreOutcome(t.NamedTuple):
     problem: str = ""
 
 
+@dataclasses.dataclass(frozen=True)
+class Upkeep:
+    """What a host knows about the upkeep of the repository. All times are in seconds since the epoch.
+
+    :ivar listed_at: when the host last listed the entries.
+    :ivar unread: what restic could not read then, or an empty string.
+    :ivar cache_cleaned_at: when the host last removed forgotten entries from restic's cache.
+    :ivar pruning_failed_at: when the host last failed to prune the WAL archives, other than because of a lock.
+    """
+
+    listed_at: float = 0.0
+    unread: str = ""
+    cache_cleaned_at: float = 0.0
+    pruning_failed_at: float = 0.0
+
+
 def note_path(directory: str, cluster: str, config_dir: str) -> str:
     """Return the path of an instance's note in the backup directory.
 
@@ -46,16 +63,29 @@ def read_store_outcome(note: str) -> StoreOutcome:
 def read_proof(note: str) -> RepositoryProof | None:
     """Read the proof that belongs to the file ``note``, or return ``None`` if the proof is missing or not valid."""
     with contextlib.suppress(ValueError, TypeError):
-        return decode(RepositoryProof, json.loads(read_text(_proof_path(note))))
+        return decode(RepositoryProof, json.loads(read_text(_hidden_path(note, "proof"))))
     return None
 
 
 def write_proof(note: str, proof: RepositoryProof) -> None:
     """Replace the proof that belongs to the file ``note``."""
-    write_atomically(_proof_path(note), json.dumps(encode(proof)), 0o600)
+    write_atomically(_hidden_path(note, "proof"), json.dumps(encode(proof)), 0o600)
 
 
-def _proof_path(note: str) -> str:
-    """Return the path of the proof. The proof has its own file, because earlier releases reject a longer note."""
+def read_upkeep(note: str) -> Upkeep:
+    """Read the record of upkeep that belongs to the file ``note``; empty if missing or not valid."""
+    with contextlib.suppress(ValueError, TypeError):
+        return decode(Upkeep, json.loads(read_text(_hidden_path(note, "upkeep"))))
+    return Upkeep()
+
+
+def update_upkeep(note: str, **changes: t.Any) -> None:
+    """Change fields in the record of upkeep that belongs to the file ``note``."""
+    upkeep = dataclasses.replace(read_upkeep(note), **changes)
+    write_atomically(_hidden_path(note, "upkeep"), json.dumps(encode(upkeep)), 0o600)
+
+
+def _hidden_path(note: str, suffix: str) -> str:
+    """Return the path of a further record. Each record has its own file, as earlier releases reject a longer note."""
     directory, name = os.path.split(note)
-    return os.path.join(directory, f".{name}.proof")
+    return os.path.join(directory, f".{name}.{suffix}")

@@ -51,12 +51,14 @@ from ..snapshot.directory import NotMounted, make_directory, require_mounted
 from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, list_local_snapshots
 from ..snapshot.metrics import write_gauges
 from ..snapshot.repository import verify_and_record_store
-from ..snapshot.restic import Restic, is_repository_configured
+from ..snapshot.restic import Restic
+from ..snapshot.restic_program import is_repository_configured
 from ..snapshot.scheduled import back_up, host_tool_command, take_with_retention
 from ..snapshot.scheduled import main as take_snapshot
 from ..snapshot.stored_note import note_path
 from ..snapshot.verification import NO_SPACE_REMEDY, Cluster
 from .journal import Journal, Observation, add_observation
+from .log_pruning import Uploader, prune_logs_if_due
 from .pieces import (
     PRECISION_SECONDS,
     Chain,
@@ -91,7 +93,6 @@ _NICE = 10
 # of a member's marker file, which is rewritten whenever its WAL archive was stored in the repository
 _STORED_MARKER_PREFIX = "stored-"
 _MAX_DATABASE_READS = 5
-_FORGET_INTERVAL_PERIODS = 60  # replaced entries of the restic repository are forgotten once in this many periods
 
 T = t.TypeVar("T")
 
@@ -551,21 +552,12 @@ def maintain_archive(config: Config, member_id: str) -> str:
         return ""
     done = back_up(config.values, programs, seen.voters) if needs_base else ""
     if repository:
-        expired_before = _expired_before(config, now) if turn % _FORGET_INTERVAL_PERIODS == 0 else None
-        message = _upload(config, repository, programs, seen, own, expired_before)
-        done = "\n".join(filter(None, (done, message)))
+        done = "\n".join(filter(None, (done, _upload(config, repository, programs, seen, own))))
     return done
 
 
-def _upload(
-    config: Config,
-    repository: Restic,
-    programs: Binaries,
-    seen: Cluster,
-    own: t.Sequence[Chain],
-    expired_before: float | None,
-) -> str:
-    """Store the member's WAL archive and any missing base snapshot, record the proof, and return a message.
+def _upload(config: Config, repository: Restic, programs: Binaries, seen: Cluster, own: t.Sequence[Chain]) -> str:
+    """Store the member's WAL archive and any missing base snapshot, record the proof, prune, and return a message.
 
     An incomplete listing of the repository proves nothing, so only the WAL archive is stored then.
 
@@ -576,24 +568,18 @@ def _upload(
     list_local = functools.partial(list_local_snapshots, backups, cluster)
     take = functools.partial(take_with_retention, config.values, programs, seen.voters)
     with verify_and_record_store(repository, programs, note, metrics=config.values):
-        listing = repository.list_for_upload(chain.member_id)
-        is_provable = listing.is_complete and chain.cluster_id == seen.ids[0]
+        listing = repository.list_entries()
+        is_provable = not listing.unread and chain.cluster_id == seen.ids[0]
         base = ensure_stored_base(repository, note, listing, chain, list_local, take) if is_provable else None
-        message = store_archive(
-            repository,
-            directory,
-            own,
-            seen.ids,
-            branches=seen.branches,
-            expired_before=expired_before,
-            entries=listing.logs,
-        )
+        message = store_archive(repository, directory, own, seen.ids, listing, seen.branches)
     if base is not None:
         record_proof(repository, note, base, chain)
     # The metrics report the modification time of this file.
     write_atomically(os.path.join(directory, _STORED_MARKER_PREFIX + chain.member_id), "", 0o644)
-    unread = "" if listing.is_complete else "restic could not read all entries, so the repository was not checked."
-    return "\n".join(filter(None, (message, unread)))
+    unread = f"The repository is neither checked nor pruned, because {listing.unread}." if listing.unread else ""
+    uploader, expired_before = Uploader(chain.member_id, seen.ids[0]), _expired_before(config, time.time())
+    unpruned = prune_logs_if_due(repository, listing, uploader, expired_before, note, config.values)
+    return "\n".join(filter(None, (message, unread, unpruned)))
 
 
 def _expired_before(config: Config, now: float) -> float:

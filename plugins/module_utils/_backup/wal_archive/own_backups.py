@@ -8,7 +8,9 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import json
 import os
+import re
 import tempfile
 import time
 import typing as t
@@ -19,13 +21,19 @@ from ..._core.lineage import Age, History, Trace, WantedCluster, is_in_future, s
 from ..._machine.files import require_free_space
 from ..._machine.owner_files import UnsafePathError, require_plain_tree
 from ..snapshot.files import Snapshot, SnapshotError, list_local_snapshots, required_space
-from ..snapshot.restic import Entry, Restic, member_name, parse_json_output, stored_numbers
+from ..snapshot.restic import Restic
+from ..snapshot.restic_entries import SHORT_ID_LENGTH, SNAPSHOT_TAG, Entry, Listing, member_name, stored_numbers
+from ..snapshot.restic_program import parse_json_output
 from .candidates import clusters_text
 from .pieces import archive_directory
-from .stored_logs import StoredLog, logs_to_read, parse_log
+from .remote_archive import RemoteArchive
+from .stored_logs import StoredLog, last_entries, logs_to_read, parse_log
 
 # how many descriptions are read for entries without a raft state; entries dated in the future do not count
 _MAX_DESCRIPTIONS = 3
+_GLOB_CHARACTER = re.compile(r"[*?\[\\]")
+
+T = t.TypeVar("T")
 
 
 class Listed(t.NamedTuple):
@@ -62,25 +70,54 @@ class OwnBackups(Restic):
         program: str = "restic",
         *,
         option: str = "-e etcd_restore=restic@ID",
+        skipped_entries: t.Sequence[str] | None = (),
         **limits: float,
     ) -> None:
         """Configure restic for the cluster name ``cluster``.
 
-        :param limits: ``patience`` and ``silence`` in seconds, see ``Restic``.
+        :param skipped_entries: the IDs of the entries that may be unreadable, or ``None`` if any entry may be. The
+            caller must then report ``unread``.
+        :param limits: ``patience`` and ``silence`` in seconds, see ``ResticProgram``.
         """
         super().__init__(cluster, environment, program, **limits)
         self._wanted = wanted
         self._option = option
+        self._skipped_entries = skipped_entries
         self._archive_name = archive_directory("", cluster)
         self.compared: list[Compared] = []
 
     @functools.cached_property
-    def _entries(self) -> list[dict[str, t.Any]]:
-        return self._list_snapshot_entries()
+    def _listing(self) -> Listing:
+        """The entries under the cluster's name.
 
-    @functools.cached_property
+        :raises SnapshotError: restic failed, or cannot read an entry that may have the newest data.
+        """
+        listing = self.list_entries()
+        if self._list_blocking_entries(listing):  # an entry may just have been forgotten
+            listing = self.list_entries()
+        if listing.unread.is_list_missing:
+            raise SnapshotError(f"{listing.unread}.", remedy="Run again when the repository answers.")
+        if self._list_blocking_entries(listing):
+            raise SnapshotError(
+                f"The newest backup is not known, because {listing.unread}.",
+                remedy="Run again when the repository is repaired. To use the other backups, which may be older, add "
+                f"-e etcd_restore_skip_entries={','.join(listing.unread.entry_ids)}.",
+            )
+        return listing
+
+    def _list_blocking_entries(self, listing: Listing) -> set[str]:
+        """Return the unreadable entries that may not be skipped."""
+        if self._skipped_entries is None:
+            return set()
+        return set(listing.unread.entry_ids) - {entry_id[:SHORT_ID_LENGTH] for entry_id in self._skipped_entries}
+
+    @property
+    def _entries(self) -> list[dict[str, t.Any]]:
+        return self._listing.snapshots
+
+    @property
     def _log_entries(self) -> list[dict[str, t.Any]]:
-        return self.list_logs()
+        return self._listing.logs
 
     @functools.cached_property
     def _history(self) -> History:
@@ -124,7 +161,7 @@ class OwnBackups(Restic):
         The cluster with the latest backup comes first, but copies and clusters with backups dated in the future last.
         """
         entries_by_name: dict[str, list[Entry]] = {}
-        for entry in self._list_snapshot_entries(of_all=True):
+        for entry in self._list("--tag", SNAPSHOT_TAG).snapshots:
             entries_by_name.setdefault(entry["hostname"], []).append(entry)
         found, now = [], time.time()
         for name, entries in entries_by_name.items():
@@ -210,6 +247,9 @@ class OwnBackups(Restic):
         :raises SnapshotError: restic failed, or the entry has no snapshot.
         :raises Refused: there is too little disk space.
         """
+        size = parse_json_output(self._read("stats", "--json", listed.snapshot.path))["total_size"]
+        os.makedirs(directory, exist_ok=True)
+        require_free_space(directory, required_space(size), "a restore from the restic repository")
         self._restore(listed.snapshot.path, directory)
         for folder, _folders, _files in os.walk(directory):
             for snapshot in list_local_snapshots(folder):
@@ -217,16 +257,20 @@ class OwnBackups(Restic):
         raise SnapshotError(f"The entry {listed.snapshot.path[:8]} of the restic repository has no snapshot of etcd.")
 
     def fetch_logs(self, directory: str, cluster_id: str, moment: float | None = None) -> t.Iterator[str]:
-        """Fetch the WAL archives that may cover the time ``moment``, by default the latest state, one at a time.
+        """Download each archive of ``open_logs`` completely, and yield its local backup directory."""
+        for archive in self.open_logs(directory, cluster_id, moment):
+            archive.fetch(piece for chain in archive.chains for piece in chain.pieces)
+            yield archive.directory
 
-        Yield the local backup directory of each archive, in the order of ``logs_to_read``. Each archive has its own
-        directory below ``directory``, because the pieces of two timelines have the same numbers. The archives of the
-        cluster's later IDs count too, because each entry has all chains of its host.
+    def open_logs(self, directory: str, cluster_id: str, moment: float | None = None) -> t.Iterator[RemoteArchive]:
+        """Yield the WAL archives that may cover the time ``moment``, by default the latest state, the best first.
+
+        Each archive has its own directory below ``directory``, because the pieces of two timelines have the same
+        numbers. The archives of the cluster's later IDs count too, because each entry has all chains of its host.
 
         The chosen archives of the cluster ``cluster_id`` are added to ``compared`` if they record where they end.
 
         :raises SnapshotError: restic failed.
-        :raises Refused: there is too little disk space.
         """
         own_ids = set(self.find_own_cluster().identity.ids) - self._history.ancestors(cluster_id)
         logs = [log for log in map(parse_log, self._log_entries) if own_ids.issuperset(log.ids[:1])]
@@ -235,20 +279,34 @@ class OwnBackups(Restic):
         self.compared += [Compared(log.until, log.end.revision, log.id, is_log=True) for log in same if log.end]
         os.makedirs(directory, exist_ok=True)
         for log in chosen:
-            yield self._fetch_log(log, tempfile.mkdtemp(prefix="wal-", dir=directory))
+            yield self._open_log(log, tempfile.mkdtemp(prefix="wal-", dir=directory))
 
-    def _fetch_log(self, log: StoredLog, directory: str) -> str:
-        """Restore a stored WAL archive into ``directory``, and return the backup directory that contains it."""
-        self._restore(log.id, directory)
-        archives = (folder for folder, folders, _files in os.walk(directory) if self._archive_name in folders)
-        return next(archives, directory)
+    def _open_log(self, log: StoredLog, directory: str) -> RemoteArchive:
+        """List the files of a stored WAL archive."""
 
-    def _restore(self, entry: str, directory: str) -> None:
-        """Restore the repository entry with the ID ``entry`` into ``directory``."""
-        size = parse_json_output(self._run_with_lock_retries("stats", "--json", "--no-lock", entry))["total_size"]
-        os.makedirs(directory, exist_ok=True)
-        require_free_space(directory, required_space(size), "a restore from the restic repository")
-        self._run_with_lock_retries("restore", entry, "--target", directory, "--no-lock")
+        def download(paths: t.Sequence[str], target: str) -> None:
+            self._read_log(log, lambda entry: self._restore(entry, target, paths))
+
+        lines = self._read_log(log, lambda entry: self._read("ls", "--json", entry)).splitlines()
+        nodes = (json.loads(line) for line in lines if line.startswith("{"))
+        sizes = {node["path"]: node.get("size", 0) for node in nodes if node.get("type") == "file"}
+        return RemoteArchive(sizes, self._archive_name, directory, download)
+
+    def _read_log(self, log: StoredLog, read: t.Callable[[str], T]) -> T:
+        """Call ``read`` with the ID of an entry, or of its replacement if a running member has pruned the entry."""
+        try:
+            return read(log.id)
+        except SnapshotError:
+            logs = map(parse_log, self.list_entries().logs)
+            timeline = [each for each in logs if (each.member, each.timeline) == (log.member, log.timeline)]
+            if not timeline or log in timeline:
+                raise
+            return read(last_entries(timeline, time.time())[0].id)
+
+    def _restore(self, entry: str, directory: str, paths: t.Iterable[str] = ()) -> None:
+        """Restore the repository entry with the ID ``entry``, or only the given paths in it, into ``directory``."""
+        includes = [word for path in paths for word in ("--include", _GLOB_CHARACTER.sub(r"\\\g<0>", path))]
+        self._read("restore", entry, "--target", directory, *includes)
         try:
             require_plain_tree(directory)  # any host that shares the repository can have stored links
         except UnsafePathError as error:

@@ -171,17 +171,22 @@ def chains_by_name(backups: str) -> dict[str, tuple[Chain, ...]]:
 
 
 def _list_chains(directory: str) -> tuple[Chain, ...]:
-    """List the chains in the directory of a WAL archive, ordered by their end time. A missing piece splits a chain.
+    """List the chains in the directory of a WAL archive, ordered by their end time."""
+    names = filter(_CHAIN.match, list_directory(directory))
+    return build_chains({name: _list_pieces(os.path.join(directory, name)) for name in names})
 
-    Of several pieces with the same number, the latest piece counts.
+
+def build_chains(pieces_by_directory: t.Mapping[str, t.Iterable[Piece]]) -> tuple[Chain, ...]:
+    """Return the chains for the pieces in directories with these names, ordered by their end time.
+
+    A missing piece splits a chain. Of several pieces with the same number, the latest piece counts.
     """
     parts = []
-    for name in list_directory(directory):
+    for name, unsorted in pieces_by_directory.items():
         match = _CHAIN.match(name)
         if match is not None:
-            by_number = {piece.number: piece for piece in _list_pieces(os.path.join(directory, name))}
-            pieces = [by_number[number] for number in sorted(by_number)]
-            parts += [Chain(match.group(2), match.group(3), part) for part in split_at_gaps(pieces)]
+            by_number = {piece.number: piece for piece in sorted(unsorted, key=_piece_order)}
+            parts += [Chain(match.group(2), match.group(3), part) for part in split_at_gaps(list(by_number.values()))]
     return tuple(sorted(parts, key=lambda chain: chain.pieces[-1].until))
 
 
@@ -201,16 +206,24 @@ def replaced_pieces(backups: str, cluster: str, before: float) -> list[Piece]:
 
 def _list_pieces(chain: str) -> list[Piece]:
     """List all pieces in the directory of a chain, sorted by number and time."""
-    pieces = []
-    for hour in list_directory(chain):
-        folder = os.path.join(chain, hour)
-        for name in list_directory(folder):
-            match = _PIECE.match(name)
-            if match is not None:
-                number, stamp, last, raft = match.groups()
-                indexes = int(last, 16), int(raft, 16) if raft else None
-                pieces.append(Piece(f"{folder}/{name}", int(number), _parse_timestamp(stamp), *indexes))
-    return sorted(pieces, key=lambda piece: (piece.number, piece.until))
+    folders = [os.path.join(chain, hour) for hour in list_directory(chain)]
+    pieces = (parse_piece(folder, name) for folder in folders for name in list_directory(folder))
+    return sorted(filter(None, pieces), key=_piece_order)
+
+
+def parse_piece(folder: str, name: str) -> Piece | None:
+    """Return the piece that a file name describes, or ``None`` for another file."""
+    match = _PIECE.match(name)
+    if match is None:
+        return None
+    number, stamp, last, raft = match.groups()
+    return Piece(
+        f"{folder}/{name}", int(number), _parse_timestamp(stamp), int(last, 16), int(raft, 16) if raft else None
+    )
+
+
+def _piece_order(piece: Piece) -> tuple[int, float]:
+    return piece.number, piece.until
 
 
 def split_at_gaps(pieces: t.Sequence[Piece]) -> list[tuple[Piece, ...]]:
@@ -539,6 +552,34 @@ def revisions_at(pieces: t.Sequence[Piece], index: int) -> tuple[int, int]:
     distances = [(revision, index - applied) for applied, revision in near if revision]
     lowest = max((max(revision + min(distance, 0), 1) for revision, distance in distances), default=0)
     return lowest, min((revision + max(distance, 0) for revision, distance in distances), default=0)
+
+
+def pieces_for_planning(pieces: t.Sequence[Piece], index: int, moment: float | None) -> set[Piece]:
+    """Return the pieces whose headers are read to plan a replay from the raft index ``index`` to the time ``moment``.
+
+    These are the neighbors of that index, of that time and of the chain's end, up to the nearest pieces with entries.
+    """
+
+    def widen(first: int, last: int) -> t.Sequence[Piece]:
+        """Return a range of pieces, with a piece on each side whose name shows that it has entries."""
+        while first > 0 and pieces[first].last == pieces[first - 1].last:
+            first -= 1
+        while 0 < last < end and pieces[last].last == pieces[last - 1].last:
+            last += 1
+        return pieces[first : last + 1]
+
+    end = len(pieces) - 1
+    at_index = next((position for position, piece in enumerate(pieces) if piece.last >= index), end)
+    needed = {*pieces[max(at_index - 1, 0) : at_index + 2], *widen(end, end)}
+    if moment is not None:
+        at_moment = _find_containing(pieces, moment)
+        later = (
+            position
+            for position in range(at_moment + 1, end)
+            if pieces[position].until > moment + _MAX_UNCOMMITTED_SECONDS
+        )
+        needed.update(widen(max(at_moment - 1, 0), next(later, end)))
+    return needed
 
 
 def committed_index(piece: Piece, following: t.Iterable[Piece]) -> int:

@@ -129,11 +129,16 @@ def _sort_backups(chains: t.Sequence[Chain], taken: t.Sequence[Snapshot]) -> Clu
     """Return the backups sorted by history and position: the newest snapshot first, and the newest chain last."""
     history = History(snapshot.trace for snapshot in taken)
     newest_first = sort_newest_first(taken, lambda snapshot: Age((), read_position(snapshot), snapshot.time), history)
-    if len(chains) > 1:
-        chains = sort_newest_first(chains, lambda chain: Age((), read_end(chain), chain.pieces[-1].until), history)[
-            ::-1
-        ]
-    return ClusterBackups(tuple(chains), tuple(newest_first))
+    return ClusterBackups(sort_chains(chains, history), tuple(newest_first))
+
+
+def sort_chains(chains: t.Sequence[Chain], history: History | None = None) -> tuple[Chain, ...]:
+    """Sort chains by history and position, the newest chain last. This reads the last pieces of several chains."""
+    if len(chains) < 2:
+        return tuple(chains)
+    return tuple(
+        sort_newest_first(chains, lambda chain: Age((), read_end(chain), chain.pieces[-1].until), history)[::-1]
+    )
 
 
 # --- A member's raft state at a point in time. A restore compares the states of all members ---

@@ -18,7 +18,8 @@ from ..._core.branches import Position
 from ..._core.lineage import is_in_future
 from ..snapshot.files import RESTORED_FROM, Snapshot, is_intact
 from ..snapshot.order import read_position
-from ..snapshot.restic import Entry, Listing, Restic, snapshot_time, stored_numbers, tagged_cluster_ids
+from ..snapshot.restic import Restic
+from ..snapshot.restic_entries import Entry, Listing, snapshot_time, stored_numbers, tagged_cluster_ids
 from ..snapshot.stored_note import write_proof
 from .pieces import Chain, is_base, pieces_to_replay
 

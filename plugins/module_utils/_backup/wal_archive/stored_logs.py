@@ -20,18 +20,18 @@ from ..._core.branches import Position
 from ..._core.duration import parse_time
 from ..._core.lineage import Age, History, is_in_future, sort_newest_first
 from ..snapshot.files import SnapshotError
-from ..snapshot.restic import Entry, Restic, stored_numbers, tagged_cluster_ids
+from ..snapshot.restic import Restic
+from ..snapshot.restic_entries import Entry, Listing, stored_numbers, tagged_cluster_ids
 from .pieces import Chain, read_content
 from .timeline import read_end
 
 _TIMELINE = "timeline="  # prefix of the tag; the first timeline of a member has no such tag
-_MAX_FORGOTTEN = 1000  # limits the length of restic's command line
 
 
 class LogEnd(t.NamedTuple):
     """Where a stored archive ends. This is stored with each entry, and the order of the fields must not change.
 
-    ``serial`` counts the entries of a timeline, and ``since`` is the first time that differs from the previous
+    ``serial`` orders the entries of a timeline, and ``since`` is the first time that differs from the previous
     timeline. ``piece`` is the number of the last piece, and ``checksum`` is the running checksum of the WAL there.
     """
 
@@ -120,57 +120,43 @@ def store_archive(
     directory: str,
     own: t.Sequence[Chain],
     ids: t.Sequence[str],
-    *,
+    listing: Listing,
     branches: t.Sequence[str] = (),
-    expired_before: float | None = None,
-    entries: t.Sequence[Entry] | None = None,
 ) -> str:
     """Store the WAL archive in ``directory`` in the repository, and return a message if its timeline is a new branch.
 
     :param own: the chains of the member, with the current chain last.
     :param ids: the IDs that the cluster has had.
+    :param listing: may be incomplete. The new entry then never replaces an unread entry of another timeline, and is
+        never replaced by an unread entry of its own timeline.
     :param branches: the restores that led to the cluster.
-    :param expired_before: if set, forget up to ``_MAX_FORGOTTEN`` entries: the member's replaced entries, and the
-        cluster's entries that end before this time (seconds since the epoch).
-    :param entries: the member's entries with WAL archives, if the caller has already listed them.
     :raises SnapshotError: restic failed, or the last piece is damaged.
     """
     present = own[-1]
-    stored = [parse_log(entry) for entry in (repository.list_logs(present.member_id) if entries is None else entries)]
-    last = last_entries(stored, time.time())
-    continued = max((log for log in last if _is_contained(log, own)), key=lambda log: bool(log.end), default=None)
+    last = last_entries((parse_log(entry) for entry in listing.logs if present.member_id in entry["tags"]), time.time())
+    contained = (log for log in last if _is_contained(log, own))
+    continued = max(contained, key=lambda log: (bool(log.end), log.until), default=None)
     if continued is not None:
         timeline = continued.timeline
         serial, since = (continued.end.serial + 1, continued.end.since) if continued.end else (1, 0)
     else:
-        timeline = f"{_TIMELINE}{os.urandom(4).hex()}" if last else ""
+        timeline = f"{_TIMELINE}{os.urandom(4).hex()}" if last or listing.unread else ""
         serial, since = 1, _first_time_after(present, last)
+    if listing.unread:
+        serial = max(serial, int(time.time()))  # uploads are less frequent than seconds
     piece = present.pieces[-1]
     checksum = read_content(piece.path).position[3]
     end = LogEnd(serial, since, int(piece.until), piece.number, checksum, *read_end(present).numbers)
-    repository.store_log(directory, present.member_id, ids, branches=branches, timeline=timeline, numbers=end)
-    if expired_before is not None:
-        kept = {log.id for log in last if log.timeline != timeline and log.until >= expired_before}
-        replaced = [log.id for log in stored if log.id not in kept]
-        expired = _list_expired_entries(repository, ids[0], present.member_id, expired_before)
-        repository.forget_logs([*replaced, *expired][:_MAX_FORGOTTEN])
+    parent = continued.id if continued is not None else ""
+    repository.store_log(
+        directory, present.member_id, ids, branches=branches, timeline=timeline, numbers=end, parent=parent
+    )
     if continued is None and last:
         return (
             "The repository has WAL entries of this member that this host does not have, as after a reset to an image. "
             "They stay in the repository, and a new timeline begins."
         )
     return ""
-
-
-def _list_expired_entries(repository: Restic, cluster_id: str, member_id: str, expired_before: float) -> list[str]:
-    """Return the IDs of the other members' expired entries, because a member that is gone cannot forget them itself."""
-    entries = repository.list_logs()
-    others = [parse_log(entry) for entry in entries if member_id not in entry["tags"]]
-    expired = [log for log in others if log.until < expired_before]
-    if not expired:
-        return []
-    own_ids = repository.read_history(entries).prunable(cluster_id, time.time() - expired_before)
-    return [log.id for log in expired if log.cluster_id in own_ids]
 
 
 def _is_contained(log: StoredLog, own: t.Iterable[Chain]) -> bool:

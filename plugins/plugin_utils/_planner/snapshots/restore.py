@@ -123,6 +123,7 @@ def make_provide_options(
         keep=keep,
         download=download,
         allow_data_loss=source.kind == "data" and view.options.allow_data_loss,
+        skip_entries=view.options.restore_skip_entries if source.kind == "restic" else (),
         wanted=wanted,
         moment=source.moment,
         complete=source.kind == "moment" and not source.moment and source.time >= now,

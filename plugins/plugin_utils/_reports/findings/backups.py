@@ -55,10 +55,12 @@ class Repository:
 
     :ivar proof: the latest record of any host for this cluster and for the repository that the hosts use now.
     :ivar doubt: why the content of the repository counts as not checked, or an empty string.
+    :ivar unread: what restic could not read in the latest listing of any host, or an empty string.
     """
 
     proof: RepositoryProof | None = None
     doubt: str = ""
+    unread: str = ""
 
     @property
     def restorable_until(self) -> float:
@@ -121,6 +123,10 @@ def assess_repository(evidence: BackupEvidence) -> Repository | None:
     differences = (difference for member in members for difference in member.schedule.differences or ())
     if any(difference.startswith(variable_difference("RESTIC_")) for difference in differences):
         return Repository(proof, "etcd_backup_restic differs from the values on the hosts")
+    listings = (member.backup for member in members if member.backup.listed_at >= member.backup.scheduled_at)
+    listed = max(listings, key=lambda each: _latest([each.listed_at], evidence.now), default=ObservedBackup())
+    if listed.unread:
+        return Repository(proof, "restic cannot read all of its entries", listed.unread)
     if proof is None:
         unseen = ", ".join([*evidence.absent, *evidence.unreadable])
         return Repository(None, f"the records on {unseen} are unknown" if unseen else "no upload has verified it yet")
@@ -184,7 +190,9 @@ def _diagnose_repository(cluster: str, evidence: BackupEvidence, repository: Rep
     interval_seconds = max(member.schedule.log_every or member.schedule.every for member in evidence.scheduled)
     if repository.doubt:
         yield NotChecked("what can be restored from the repository", repository.doubt)
-    if proof is None:
+    if repository.unread:
+        yield finding("repository-unreadable", cluster, repository.unread)
+    elif proof is None:
         # The host tool of an earlier release uploads backups, but records no proof.
         uploaded = _latest((member.backup.stored for member in evidence.scheduled), evidence.now)
         if _is_overdue(evidence, uploaded, interval_seconds):

@@ -278,7 +278,7 @@ def test_remedy_for_an_unknown_repository(tmp_path: Path, monkeypatch: pytest.Mo
         return Snapshot(file, cluster, "c1", "n1", "3.6.16", 7, 5.0, 0)
 
     monkeypatch.setattr(sources, "write_snapshot_from_repository", stored)
-    monkeypatch.setattr(OwnBackups, "_list_entries", lambda _self, *_filters: [])
+    monkeypatch.setattr(OwnBackups, "_run", lambda _self, *_words: (0, "[]", ""))
     tried("module_utils/_backup/restore/sources.py", make, lambda: make(RESTIC_REPOSITORY="/mnt/nas"))
 
 
@@ -293,7 +293,7 @@ def test_a_copy_does_not_overwrite_its_original(tmp_path: Path, monkeypatch: pyt
 
     snapshot = Snapshot("", "etcd", "c1", "n1", "3.6.16", 7, 5.0, 0)
     monkeypatch.setattr(sources, "write_snapshot_from_repository", lambda *_arguments: snapshot)
-    monkeypatch.setattr(OwnBackups, "_list_entries", lambda _self, *_filters: [])
+    monkeypatch.setattr(OwnBackups, "_run", lambda _self, *_words: (0, "[]", ""))
     tried(
         "module_utils/_backup/restore/sources.py",
         lambda: make(on_hosts="c1", wanted="c1"),

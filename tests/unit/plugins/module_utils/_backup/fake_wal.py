@@ -182,7 +182,8 @@ class ArchivedMember:
     def upload_archive(self) -> None:
         """Store the WAL archive in the repository of the fixture ``restic``."""
         directory = archive_directory(str(self.backups), "etcd")
-        store_archive(Restic("etcd", ENVIRONMENT), directory, [self.chain], [self.cluster_id])
+        repository = Restic("etcd", ENVIRONMENT)
+        store_archive(repository, directory, [self.chain], [self.cluster_id], repository.list_entries())
 
     def clone(self, backups: Path) -> ArchivedMember:
         """Return the same member on a disk image that is made now."""

@@ -9,11 +9,16 @@
 
 from __future__ import annotations
 
+import gzip
+import itertools
+import math
 import os
+import random
 import re
 import tempfile
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -33,9 +38,19 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     is_intact,
     list_local_snapshots,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.order import read_position
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import Chain, Piece
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
+    Chain,
+    Piece,
+    pieces_for_planning,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.remote_archive import RemoteArchive
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.timeline import (
+    contradicts_snapshot,
+    read_end,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import time_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
@@ -56,7 +71,7 @@ class Repository:
         path.write_bytes(b"x")
         return Snapshot(str(path), "etcd", "c", "n1", "3.6.16", 7, 5.0, 1, proven=True)
 
-    def fetch_logs(self, _directory: str, _ids: t.Sequence[str], _moment: float | None) -> t.Iterator[str]:
+    def open_logs(self, _directory: str, _cluster_id: str, _moment: float | None) -> t.NoReturn:
         raise SnapshotError("ENOSPC")
 
 
@@ -273,6 +288,10 @@ def uploaded(archived: ArchivedMember, restic: PlainRestic) -> ArchivedMember:
     return archived
 
 
+def count_downloaded_snapshots(restic: PlainRestic) -> int:
+    return sum(name.endswith(".db") for name in restic.restored)
+
+
 @pytest.mark.usefixtures("uploaded")
 @pytest.mark.parametrize(("moment", "expected"), [(150, [120, 140]), (None, [120, 140, 160])])
 def test_a_point_in_time_is_restored_from_a_repository(
@@ -307,7 +326,7 @@ def test_an_archive_that_ends_before_the_newest_snapshot_does_not_replace_it(
     archived.upload_snapshot(230)
     restored = download(etcd, tmp_path, None)
     assert (times_in(restored), restored.time, bool(restored.problem)) == ([220], 230, True)
-    assert restic.calls.count("restore") == 2, "no older snapshot can help"
+    assert count_downloaded_snapshots(restic) == 1, "no older snapshot can help"
 
 
 def test_an_older_base_replaces_a_snapshot_that_the_archive_has_not_reached(
@@ -330,7 +349,7 @@ def test_after_a_reset_to_an_image_the_base_is_a_snapshot_that_both_timelines_sh
     image.archive(1010)
     image.upload_archive()
     assert times_in(download(etcd, tmp_path, moment)) == [120, 140, 160, *range(1000, 1006)]
-    assert restic.calls.count("restore") == 3, "the other snapshots of the lost timeline are not downloaded"
+    assert count_downloaded_snapshots(restic) == 2, "the other snapshots of the lost timeline are not downloaded"
 
 
 def test_only_snapshots_that_the_archive_reaches_are_downloaded_as_other_bases(
@@ -346,7 +365,7 @@ def test_only_snapshots_that_the_archive_reaches_are_downloaded_as_other_bases(
         archived.upload_snapshot(moment)
     with pytest.raises(SnapshotError):
         download(etcd, tmp_path, 190)
-    assert restic.calls.count("restore") == 2
+    assert count_downloaded_snapshots(restic) == 1
 
 
 def test_snapshots_of_earlier_releases_are_tried_as_bases_one_at_a_time(
@@ -401,7 +420,7 @@ def test_a_snapshot_of_a_former_cluster_is_not_downloaded_as_another_base(
     archived.upload_snapshot(180, former_ids=["c0"])
     with pytest.raises(SnapshotError):
         download(etcd, tmp_path, 190)
-    assert restic.calls.count("restore") == 2
+    assert count_downloaded_snapshots(restic) == 1
 
 
 def test_no_other_base_is_downloaded_for_an_archive_that_ends_before_the_time(
@@ -410,4 +429,105 @@ def test_no_other_base_is_downloaded_for_an_archive_that_ends_before_the_time(
     uploaded.upload_snapshot(190)
     with pytest.raises(SnapshotError):
         download(etcd, tmp_path, 250)
-    assert restic.calls.count("restore") == 2
+    assert count_downloaded_snapshots(restic) == 1
+
+
+@pytest.mark.parametrize(("moment", "most_pieces"), [(None, 9), (1130, 8)])
+def test_only_the_pieces_around_the_replay_are_downloaded(
+    etcd: FakeEtcd, tmp_path: Path, archived: ArchivedMember, restic: PlainRestic, moment: int | None, most_pieces: int
+) -> None:
+    written = range(150, 2050, 60)
+    for number, time in enumerate(written, 1):
+        archived.put_times(time)
+        archived.archive(time + 30, raft_snapshot=number % 5 == 0)
+        if number % 10 == 5:
+            archived.upload_snapshot(time + 31)
+    archived.upload_archive()
+    assert times_in(download(etcd, tmp_path, moment)) == [time for time in written if time <= (moment or math.inf)]
+    assert sum(name.endswith(".gz") for name in restic.restored) <= most_pieces
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_a_replay_is_planned_without_other_pieces_than_those_for_planning(
+    archived: ArchivedMember, monkeypatch: pytest.MonkeyPatch, seed: int
+) -> None:
+    """Some checks ignore a piece that cannot be read, so a missing piece would weaken them unnoticed."""
+    chance = random.Random(seed)
+    snapshots: list[Snapshot] = []
+    for time in range(150, 1600, 50):
+        if chance.random() < 0.5:
+            if chance.random() < 0.2 and len(archived.entries) > 1:
+                archived.lose_uncommitted(1)
+            archived.put_times(time)
+        if chance.random() < 0.2 or not snapshots:
+            snapshots.append(archived.save_snapshot(time + 1))
+        archived.archive(time + 25, raft_snapshot=chance.random() < 0.2)
+    chain, opened = archived.chain, mock.Mock(wraps=gzip.open)
+    monkeypatch.setattr(gzip, "open", opened)
+    for snapshot, moment in itertools.product(snapshots, (None, *chance.sample(range(175, 1575), 10))):
+        opened.reset_mock()
+        position = read_position(snapshot)
+        point_in_time.choose_intact_replay([chain], [snapshot], moment)
+        contradicts_snapshot(chain, position, snapshot.time)
+        read_end(chain)
+        fetched = {piece.path for piece in pieces_for_planning(chain.pieces, position.index, moment)}
+        assert {call.args[0] for call in opened.call_args_list} <= fetched
+
+
+def test_a_restore_continues_with_the_next_upload_if_a_running_member_prunes(
+    etcd: FakeEtcd, tmp_path: Path, uploaded: ArchivedMember, restic: PlainRestic, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def prune_first(*arguments: t.Any) -> set[Piece]:
+        uploaded.upload_archive()
+        del restic.entries[-2]
+        return pieces_for_planning(*arguments)
+
+    monkeypatch.setattr(point_in_time, "pieces_for_planning", prune_first)
+    assert times_in(download(etcd, tmp_path, None)) == [120, 140, 160]
+
+
+def test_a_restore_from_an_older_archive_says_why_it_did_not_use_the_newest_archive(
+    etcd: FakeEtcd, tmp_path: Path, uploaded: ArchivedMember
+) -> None:
+    other = uploaded.clone(tmp_path / "other")
+    other.member_id = "2f"
+    chain = next((tmp_path / "other").glob("etcd.log/*"))
+    chain.rename(chain.with_name(chain.name.replace("-1f-", "-2f-")))
+    other.put_times(210)
+    damaged = Path(other.archive(220).path)
+    damaged.write_bytes(damaged.read_bytes()[:-4])
+    other.upload_archive()
+    restored = download(etcd, tmp_path, None)
+    assert (times_in(restored), damaged.name in restored.problem) == ([120, 140, 160], True)
+
+
+@pytest.mark.usefixtures("uploaded")
+def test_a_restore_names_an_unreadable_entry_and_can_skip_it(tmp_path: Path, restic: PlainRestic) -> None:
+    def fetch(*skipped: str) -> Snapshot:
+        return OwnBackups(WantedCluster(), "etcd", ENVIRONMENT, skipped_entries=skipped).fetch(str(tmp_path / "to"))
+
+    def repair() -> Snapshot:
+        restic.warnings = ""
+        return fetch()
+
+    file = "module_utils/_backup/wal_archive/own_backups.py"
+    restic.warnings = "could not load snapshot 0a1b2c3d: 403 Forbidden\n"
+    option = "-e etcd_restore_skip_entries=0a1b2c3d"
+    tried(file, lambda: fetch("99999999"), lambda: fetch("0a1b2c3d"), repair, mentions=[option])
+    restic.warnings = "could not load snapshots: 503 Service Unavailable\n"
+    tried(file, lambda: fetch("0a1b2c3d"), repair)
+
+
+@pytest.mark.parametrize(
+    "path", ["/b/etcd.log/{chain}/../{name}", "/../etcd.log/{chain}/h/{name}", "/{chain}/h/{name}"]
+)
+def test_a_stored_path_outside_an_archive_is_no_piece(tmp_path: Path, path: str) -> None:
+    stored = path.format(chain="19700101T000000Z-1f-c1", name="00000000-19700101T000000Z-1.gz")
+    assert not RemoteArchive({stored: 1}, "etcd.log", str(tmp_path), mock.Mock()).chains
+
+
+def test_a_piece_that_restic_has_not_restored_is_an_error(tmp_path: Path) -> None:
+    stored = "/b/etcd.log/19700101T000000Z-1f-c1/h/00000000-19700101T000000Z-1.gz"
+    archive = RemoteArchive({stored: 1}, "etcd.log", str(tmp_path), mock.Mock())
+    with pytest.raises(SnapshotError, match=stored):
+        archive.fetch(archive.chains[0].pieces)

@@ -65,6 +65,8 @@ class Etcd:
 class Place:
     """A location as a host sees it. ``id`` is the ID of the repository there, or empty if there is none."""
 
+    unread, cache_directory = None, ""
+
     def __init__(self, place: str, identity: str = "") -> None:
         self.place, self.id = place, identity
         self.masked_place = place

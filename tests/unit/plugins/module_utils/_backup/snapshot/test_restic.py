@@ -14,23 +14,25 @@ import time
 import types
 import typing as t
 from pathlib import Path
-from unittest import mock
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryMissing, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import (
-    Restic,
-    parse_json_output,
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_entries import (
     stored_numbers,
     tagged_branches,
     tagged_cluster_ids,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_program import (
+    ResticProgram,
+    parse_json_output,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import format_timestamp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock, write_script
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
@@ -44,7 +46,7 @@ def test_restic_gives_back_the_newest_snapshot_of_hosts_in_different_time_zones(
         {
             "id": one,
             "time": moment,
-            "tags": ["cluster=c1"],
+            "tags": ["quorum.etcd", "cluster=c1"],
             "paths": [f"/b/etcd-{stamp}-{one}.db", f"/b/etcd-{stamp}-{one}.db.json"],
         }
         for one, moment, stamp in (
@@ -61,7 +63,7 @@ def test_restic_gives_back_the_newest_snapshot_of_hosts_in_different_time_zones(
     )
     program.chmod(0o755)
     assert OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path)).time == 5
-    assert "restore london " in (tmp_path / "calls").read_text()
+    assert "restore --no-lock london " in (tmp_path / "calls").read_text()
     (tmp_path / "calls").unlink()
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=6 << 20))
     with pytest.raises(Refused, match=r" 6 MiB.* 8 MiB"):
@@ -82,7 +84,10 @@ def test_a_clock_that_is_far_ahead_empties_no_restic_repository(
     tmp_path: Path, days: t.Sequence[float], forgotten: str
 ) -> None:
     stamps = {str(day): time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(day * DAY)) for day in days}
-    listed = [{"id": day, "tags": ["cluster=c1"], "paths": [f"/b/etcd-{stamp}-n1.db"]} for day, stamp in stamps.items()]
+    listed = [
+        {"id": day, "tags": ["quorum.etcd", "cluster=c1"], "paths": [f"/b/etcd-{stamp}-n1.db"]}
+        for day, stamp in stamps.items()
+    ]
     (tmp_path / "listed").write_text(json.dumps(listed))
     program = tmp_path / "restic"
     program.write_text(f'#!/bin/sh\ncd {tmp_path}\necho "$@" >>calls\n[ "$1" != snapshots ] || cat listed\n')
@@ -104,7 +109,11 @@ def test_an_append_only_repository_accepts_backups_and_is_pruned_once_a_day(tmp_
     for newest in range(2):
         taken = [5 * DAY, (day - 1) * DAY, *moments[: newest + 1]]
         listed = [
-            {"id": str(moment), "tags": ["cluster=c1"], "paths": [f"/b/etcd-{format_timestamp(moment)}-n1.db"]}
+            {
+                "id": str(moment),
+                "tags": ["quorum.etcd", "cluster=c1"],
+                "paths": [f"/b/etcd-{format_timestamp(moment)}-n1.db"],
+            }
             for moment in taken
         ]
         (tmp_path / "listed").write_text(json.dumps(listed))
@@ -112,14 +121,6 @@ def test_an_append_only_repository_accepts_backups_and_is_pruned_once_a_day(tmp_
     assert re.search("restic forget.* 403", str(outcomes[0]))
     assert outcomes[1] is None
     assert (tmp_path / "calls").read_text().split().count("forget") == 1, "it locks out other clusters"
-
-
-def test_wal_archives_are_forgotten_without_waiting_for_a_lock(monkeypatch: pytest.MonkeyPatch) -> None:
-    run = mock.Mock(side_effect=[(11, "", "repository is already locked by PID 7 on h by root\nstorage ID a1")])
-    monkeypatch.setattr(Restic, "_run", run)
-    Restic("etcd", {}).forget_logs([])
-    Restic("etcd", {}).forget_logs(["1c0ffee"])
-    assert run.call_args_list == [mock.call("forget", "1c0ffee")]
 
 
 def test_errors_of_restic_have_no_secrets(tmp_path: Path) -> None:
@@ -213,7 +214,7 @@ def test_a_stalled_call_names_the_location_and_the_last_answer(
     def stall(command: list[str], patience: float, **_options: object) -> t.NoReturn:
         raise subprocess.TimeoutExpired(command, patience, stderr=stderr)
 
-    monkeypatch.setattr(f"{Restic.__module__}.run_until_stalled", stall)
+    monkeypatch.setattr(f"{ResticProgram.__module__}.run_until_stalled", stall)
     repository = Restic("etcd", {"RESTIC_REPOSITORY": "rest:https://u:open@sesame@host:8000/a@b"}, silence=7)
     with pytest.raises(SnapshotError, match=r": rest:https://host:8000/a@b .* 7 s") as raised:
         repository.identify()
@@ -298,3 +299,19 @@ def test_output_without_json_is_an_error() -> None:
 def test_an_entry_without_tags_and_excludes_has_no_history() -> None:
     """restic leaves out empty lists."""
     assert (tagged_cluster_ids({}), tagged_branches({}), stored_numbers({})) == ((), (), ())
+
+
+def test_remedy_for_a_restic_that_is_too_old(tmp_path: Path) -> None:
+    old, new = tmp_path / "old", tmp_path / "new"
+    write_script(old, "echo restic 0.11.0; echo 'Fatal: unsupported repository version' >&2; exit 1")
+    write_script(new, """echo '{"id": "a1"}'""")
+    attempt, way = (Restic("etcd", {}, str(program)).identify for program in (old, new))
+    tried("module_utils/_backup/snapshot/restic_program.py", attempt, way, mentions=["0.14"])
+
+
+def test_an_error_in_json_is_unwrapped(tmp_path: Path) -> None:
+    error = json.dumps({"message_type": "exit_error", "code": 12, "message": "Fatal: wrong password\nRead the manual."})
+    (tmp_path / "said").write_text(error)
+    write_script(tmp_path / "restic", f"cat {tmp_path}/said >&2; exit 12")
+    with pytest.raises(SnapshotError, match=r"failed: wrong password\.$"):
+        Restic("etcd", {}, str(tmp_path / "restic")).list_entries()

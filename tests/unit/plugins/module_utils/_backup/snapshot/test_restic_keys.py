@@ -18,6 +18,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
 class Repository(Restic):
     """Chooses a key as restic does: the key that a hint matches uniquely, or else the first key."""
 
+    names_the_key = True
+
     def __init__(self, keys: list[str], fitting: str, removal_errors: tuple[str, ...] = ()) -> None:
         super().__init__("etcd", {"RESTIC_REPOSITORY": "/repository"})
         self.keys, self.fitting, self.removal_errors = sorted(keys), fitting, list(removal_errors)
@@ -26,7 +28,10 @@ class Repository(Restic):
         hinted = [key for key in self.keys if "--key-hint" in words and key.startswith(words[-1])]
         chosen = hinted[0] if len(hinted) == 1 else self.keys[0]
         if words[0] != "init" and chosen != self.fitting:
-            return 1, "", f"Fatal: config or key {chosen} is damaged: ciphertext verification failed"
+            subject = f"config or key {chosen} is damaged" if self.names_the_key else "config cannot be loaded"
+            return 1, "", f"Fatal: {subject}: ciphertext verification failed"
+        if words[:2] == ("key", "list"):
+            return 0, json.dumps([{"id": key, "current": key == chosen} for key in self.keys]), ""
         if words[:2] == ("key", "remove"):
             if self.removal_errors:
                 return 1, "", self.removal_errors.pop(0)
@@ -48,6 +53,13 @@ def test_the_key_that_fits_is_found_by_any_id(keys: list[str]) -> None:
     repository = Repository(keys, fitting=keys[-1])
     assert repository.create() == "repository-id"
     assert repository.keys == keys[-1:]
+
+
+@pytest.mark.parametrize("keys", [["01d3", "7a00", "c4ff"], ["01d3", "0700"]])
+def test_other_keys_are_removed_although_restic_before_0_14_does_not_name_them(keys: list[str]) -> None:
+    repository = Repository(keys, fitting=keys[-1])
+    repository.names_the_key = False
+    assert (repository.create(), repository.keys) == ("repository-id", keys[-1:])
 
 
 def test_no_key_is_removed_if_none_fits() -> None:

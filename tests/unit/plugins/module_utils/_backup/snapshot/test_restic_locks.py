@@ -17,8 +17,9 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryLocked, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_program import ResticProgram
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
 
 DEAD_PID = 1 << 23  # above the highest process ID of Linux
@@ -32,12 +33,12 @@ class LockedRepository:
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.errors: t.Iterator[str] = iter(())
-        self.hostname = ""
+        self.hostname, self.output = "", "null"
         self.unlocked_as: list[str] = []
         self.libc = mock.Mock(unshare=lambda _flags: 0)
         monkeypatch.setattr(ctypes, "CDLL", lambda _name: self.libc)
         monkeypatch.setattr(socket, "sethostname", lambda name: setattr(self, "hostname", name))
-        monkeypatch.setattr(f"{Restic.__module__}.run_until_stalled", self._run)
+        monkeypatch.setattr(f"{ResticProgram.__module__}.run_until_stalled", self._run)
 
     def _run(
         self, command: list[str], _patience: float, preexec_fn: t.Callable[[], None], **_options: object
@@ -46,7 +47,7 @@ class LockedRepository:
         if command[1] == "unlock":
             self.unlocked_as.append(self.hostname)
         error = "" if command[1] == "unlock" else next(self.errors, "")
-        return subprocess.CompletedProcess(command, int(bool(error)), "null", error)
+        return subprocess.CompletedProcess(command, int(bool(error)), self.output, error)
 
 
 @pytest.fixture
@@ -62,7 +63,7 @@ def lock_error(pid: int = 7, host: str = "other", age: str = "1m2s", lock_id: st
 
 
 def list_logs() -> object:
-    return Restic("etcd", {}, patience=10).list_logs()
+    return Restic("etcd", {}, patience=10).list_entries().logs
 
 
 def test_a_call_gives_up_if_the_same_lock_stays(locked: LockedRepository, clock: FakeClock) -> None:
@@ -112,7 +113,7 @@ def test_a_new_lock_is_only_removed_if_its_process_on_this_machine_has_ended(
 def test_cloned_machines_have_different_hostnames_in_locks(
     locked: LockedRepository, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(f"{Restic.__module__}._MACHINE_ID_FILES", [tmp_path / "uuid"])
+    monkeypatch.setattr(f"{ResticProgram.__module__}._MACHINE_ID_FILES", [tmp_path / "uuid"])
     hostnames = set()
     for uuid in ("original", "clone"):
         (tmp_path / "uuid").write_text(uuid)
@@ -129,3 +130,16 @@ def test_restic_is_interrupted_when_its_parent_ends_so_that_it_removes_its_lock(
 def test_a_wait_continues_if_a_later_message_names_no_holder(locked: LockedRepository) -> None:
     locked.errors = iter([lock_error(), "repository is already locked"])
     assert list_logs() == []
+
+
+def test_the_id_of_a_locked_repository_is_read_after_a_stale_lock_is_removed(locked: LockedRepository) -> None:
+    """restic 0.11 takes a lock to read the configuration."""
+    locked.errors, locked.output = iter([lock_error(age="2h0m1s")]), '{"id": "a1"}'
+    assert (Restic("etcd", {}).identify(), len(locked.unlocked_as)) == ("a1", 1)
+
+
+def test_pruning_with_limited_attempts_does_not_wait_for_a_lock_that_is_renewed(locked: LockedRepository) -> None:
+    locked.errors = iter([lock_error(lock_id=f"a{number}") for number in range(4)])
+    with pytest.raises(RepositoryLocked):
+        Restic("etcd", {}).forget(["1c0ffee"], attempts=3)
+    assert len(list(locked.errors)) == 1

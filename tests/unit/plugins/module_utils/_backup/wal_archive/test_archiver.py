@@ -27,14 +27,19 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     RESTORED_FROM,
+    RepositoryLocked,
     Snapshot,
     SnapshotError,
     list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_path, read_proof
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import (
+    note_path,
+    read_proof,
+    read_upkeep,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver, log_pruning
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.archiver import (
     Archive,
     Config,
@@ -878,23 +883,77 @@ def test_without_a_repository_a_chain_with_a_base_needs_no_cluster(
     assert (maintain_archive(maintained, "1f"), etcd.calls) == ("", [])
 
 
-@pytest.mark.parametrize(("now", "entries"), [(300, 2), (10_800, 1)])
-def test_a_stored_archive_is_marked_and_replaced_entries_are_forgotten_once_in_60_periods(
-    maintained: Config,
-    archived: ArchivedMember,
-    restic: PlainRestic,
-    clock: FakeClock,
-    monkeypatch: pytest.MonkeyPatch,
-    now: float,
-    entries: int,
+@pytest.fixture
+def prunable(
+    maintained: Config, archived: ArchivedMember, restic: PlainRestic, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> Config:
+    """Return a member whose next upload prunes the replaced uploads of another member, but none of another cluster."""
+    monkeypatch.setattr(log_pruning, "MAX_REPLACED_UPLOADS", 2)
+    archived.upload_snapshot(110)
+    for member_id, cluster_id in (("2f", "c1"), ("3f", "e1")):
+        other = ArchivedMember(tmp_path / member_id, member_id, cluster_id)
+        other.archive(110)
+        for _upload in range(3):
+            other.upload_archive()
+    restic.index_files = 100
+    return maintained
+
+
+def list_uploaders(restic: PlainRestic) -> list[str]:
+    return sorted(entry["tags"][1] for entry in restic.entries if "quorum.etcd.log" in entry["tags"])
+
+
+def has_pruning_failed(config: Config) -> bool:
+    return Path(config.values["metrics"], "etcd_repository_pruning_.prom").read_text().endswith(" 1\n")
+
+
+def test_an_upload_prunes_for_all_members_once_enough_uploads_are_replaced(
+    prunable: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setenv("RESTIC_REPOSITORY", "plain")
-    archived.save_snapshot(110)
-    archived.upload_archive()
-    clock.now = now
-    maintain_archive(maintained, "1f")
-    assert len(Restic("etcd", os.environ).list_logs()) == entries
+    upload(prunable, clock, monkeypatch)
+    assert (list_uploaders(restic), restic.index_files) == (["1f", "2f", "3f", "3f", "3f"], 1)
     assert (archived.backups / "etcd.log/stored-1f").exists()
+    upload(prunable, clock, monkeypatch)
+    assert (restic.calls.count("forget"), restic.entries[-1]["parent"]) == (1, restic.entries[-2]["id"])
+
+
+def test_an_append_only_repository_is_not_pruned_and_is_tried_once_a_day(
+    prunable: Config, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    restic.removes = False
+    upload(prunable, clock, monkeypatch)
+    upload(prunable, clock, monkeypatch)
+    assert (restic.calls.count("forget"), "prune" in restic.calls, has_pruning_failed(prunable)) == (1, False, True)
+    restic.removes = True
+    clock.now += 86400
+    maintain_archive(prunable, "1f")
+    assert ("prune" in restic.calls, has_pruning_failed(prunable)) == (True, False)
+
+
+def test_pruning_that_meets_a_lock_is_tried_again_with_the_next_upload(
+    prunable: Config, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with mock.patch.object(Restic, "forget", side_effect=RepositoryLocked("already locked")):
+        assert upload(prunable, clock, monkeypatch)
+    upload(prunable, clock, monkeypatch)
+    assert "prune" in restic.calls
+
+
+def test_nothing_is_pruned_while_an_entry_is_unreadable(
+    prunable: Config, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    note = note_path(prunable.values["directory"], "etcd", prunable.values["config_dir"])
+    restic.warnings = "could not load snapshot 0a1b2c3d: 403 Forbidden\n"
+    upload(prunable, clock, monkeypatch)
+    assert ("1f" in list_uploaders(restic), "forget" in restic.calls, has_pruning_failed(prunable)) == (
+        True,
+        False,
+        True,
+    )
+    assert "0a1b2c3d" in read_upkeep(note).unread
+    restic.warnings = ""
+    upload(prunable, clock, monkeypatch)
+    assert ("forget" in restic.calls, has_pruning_failed(prunable), read_upkeep(note).unread) == (True, False, "")
 
 
 def upload(config: Config, clock: FakeClock, monkeypatch: pytest.MonkeyPatch) -> RepositoryProof | None:
@@ -946,7 +1005,7 @@ def test_an_incomplete_listing_proves_nothing(
     maintained: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     archived.upload_snapshot(110)
-    restic.warnings = 'Ignoring "0a1b", could not load snapshot: 403 Forbidden\n'
+    restic.warnings = 'Ignoring "0a1b2c3d", could not load snapshot: 403 Forbidden\n'
     assert upload(maintained, clock, monkeypatch) is None
     assert list_stored_files(restic)[1:] == ["etcd.log"]
 

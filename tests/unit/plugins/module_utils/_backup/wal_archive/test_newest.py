@@ -21,7 +21,9 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.sources import later_backup_text
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic, stored_numbers
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_entries import stored_numbers
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.log_pruning import Uploader, prune_logs
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Chain,
@@ -146,6 +148,27 @@ def test_nothing_is_pruned_while_snapshots_cannot_be_removed(tmp_path: Path, res
     assert "prune" not in restic.calls
 
 
+@pytest.mark.parametrize(("removes", "index_files", "entries"), [(True, 1, 3), (False, 101, 4)])
+def test_the_index_is_merged_daily_before_any_snapshot_expires(
+    tmp_path: Path, restic: PlainRestic, removes: bool, index_files: int, entries: int
+) -> None:
+    """An append-only repository keeps one probe, and is never pruned."""
+    store(tmp_path, NOW - 2 * DAY, 7)
+    restic.removes = removes
+    for days in (1, 0):
+        restic.index_files = 100
+        store(tmp_path, NOW - days * DAY, 7, keep=90 * DAY)
+    assert (restic.index_files, len(restic.entries)) == (index_files, entries)
+
+
+def test_no_snapshot_expires_while_an_entry_is_unreadable(tmp_path: Path, restic: PlainRestic) -> None:
+    for days in (9, 5, 1):
+        store(tmp_path, NOW - days * DAY, 7)
+    restic.warnings = f'Ignoring "{"0a1b2c3d" * 8}": failed to load snapshot 0a1b2c3d: invalid data returned\n'
+    assert "0a1b2c3d" in str(store(tmp_path, NOW, 7, keep=6 * DAY))
+    assert (len(restic.entries), "forget" in restic.calls) == (4, False)
+
+
 class Host:
     """The archive of a member. Each entry of its WAL is a write, so revisions equal indexes."""
 
@@ -169,10 +192,12 @@ class Host:
             os.unlink(piece.path)
 
     def store(self, expired_before: float | None = None) -> str:
-        directory = archive_directory(str(self.backups), "etcd")
-        return store_archive(
-            Restic("etcd", ENVIRONMENT), directory, [self.chain], ["c1"], expired_before=expired_before
-        )
+        """Upload the archive, and with ``expired_before`` prune the repository afterwards."""
+        directory, repository = archive_directory(str(self.backups), "etcd"), Restic("etcd", ENVIRONMENT)
+        message = store_archive(repository, directory, [self.chain], ["c1"], repository.list_entries())
+        if expired_before is not None:
+            prune_logs(repository, repository.list_entries(), Uploader(self._member, "c1"), expired_before)
+        return message
 
 
 def ends_of_logs(directory: Path, moment: float | None = None) -> list[int]:
@@ -205,6 +230,22 @@ def test_the_timeline_before_a_reset_stays_as_long_as_backups_do(tmp_path: Path,
     assert ends_of_logs(tmp_path, 1030)[0] == 13
     host.store(expired_before=301)
     assert ends_of_logs(tmp_path) == [13]
+
+
+@pytest.mark.parametrize("unread_count", [2, 3], ids=["the last uploads", "all uploads"])
+def test_an_upload_during_an_incomplete_listing_is_the_newest_afterwards(
+    tmp_path: Path, restic: PlainRestic, unread_count: int
+) -> None:
+    host = Host(tmp_path / "backups")
+    for until in (100, 200, 300):
+        host.grow(until, until // 10)
+        host.store()
+    restic.entries, unread = restic.entries[:-unread_count], restic.entries[-unread_count:]
+    restic.warnings = "could not load snapshot 0a1b2c3d: 403 Forbidden\n"
+    host.grow(400, 40)
+    host.store()
+    restic.entries, restic.warnings = [*restic.entries, *unread], ""
+    assert ends_of_logs(tmp_path)[0] == 40
 
 
 def test_a_timeline_that_has_caught_up_does_not_replace_the_previous_one(tmp_path: Path, restic: PlainRestic) -> None:
@@ -342,9 +383,8 @@ def test_the_archives_of_former_members_expire(tmp_path: Path, restic: PlainRest
     host = Host(tmp_path / "backups")
     host.grow(NOW, 5)
     branch = str(Branch("c1", "c0", REPLACEMENT, NOW - 8.5 * DAY))
-    store_archive(
-        repository, str(directory), [host.chain], ["c1", "c0"], branches=[branch], expired_before=NOW - 7 * DAY
-    )
+    store_archive(repository, str(directory), [host.chain], ["c1", "c0"], repository.list_entries(), [branch])
+    prune_logs(repository, repository.list_entries(), Uploader(host.chain.member_id, "c1"), NOW - 7 * DAY)
     members = {entry["tags"][1] for entry in restic.entries}
     assert members == {"unrelated", "down", host.chain.member_id}
 
@@ -396,7 +436,8 @@ def test_the_first_piece_after_pruning_does_not_date_its_entries(archived: Archi
     ("days", "removed_count"),
     [
         pytest.param([20], 0, id="only the new snapshot"),
-        pytest.param([12, 16, 20], 0, id="expired for a day at most"),
+        pytest.param([14, 16, 20], 0, id="nothing has expired"),
+        pytest.param([12, 16, 20], 1, id="expired for a day"),
         pytest.param([11, 13, 16, 20], 1, id="expired for longer"),
         pytest.param([11, 16, 20, 20.5], 0, id="the second snapshot of a day"),
     ],

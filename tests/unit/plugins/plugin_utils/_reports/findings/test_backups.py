@@ -96,6 +96,12 @@ def test_a_failed_upload_voids_earlier_proofs(failed_at: float, stored: float) -
     assert (codes(*members), status(*members).stored) == (["backup-not-stored"], stored)
 
 
+@pytest.mark.parametrize(("listed_at", "expected"), [(NOW - 10, ["repository-unreadable"]), (NOW - 100, [])])
+def test_the_latest_listing_decides_whether_the_repository_is_readable(listed_at: float, expected: list[str]) -> None:
+    members = member(1, listed_at=NOW - 30), member(2, listed_at=listed_at, unread="entry 0a1b2c3d")
+    assert (codes(*members), bool(status(*members).stored)) == (expected, not expected)
+
+
 def test_a_cluster_without_a_schedule_has_no_findings() -> None:
     old = dataclasses.replace(PROOF, checked=2.0, snapshot_time=1.0, restorable_until=1.0)
     assert codes(member(1, old, None, scheduled=False, time=1.0)) == []
@@ -145,6 +151,7 @@ def test_an_absent_host_may_have_a_later_backup(age_hours: int, is_overdue: bool
         (member(1, not_stored="denied", not_stored_at=NOW), "backup-not-stored", ["etcd_backup_restic"]),
         (member(1, EMPTY_PROOF), "repository-no-snapshot", ["quorum.etcd.backup"]),
         (member(1, schedule=dataclasses.replace(SCHEDULE, differences=(STOPPED,))), "backup-stopped", ["site"]),
+        (member(1, listed_at=NOW, unread="entry 0a1b2c3d"), "repository-unreadable", ["snapshots/"]),
         (member(1, failed=True), "backup-failed", ["systemctl"]),
         (member(1, damaged=("/b/2.db",)), "backup-damaged", ["quorum.etcd.backup"]),
         (member(1, time=1.0), "backup-overdue", ["journalctl"]),

@@ -128,7 +128,8 @@ def count_files(directory: Path) -> int:
 def age_repository(directory: Path, server: RestServer, ages: t.Sequence[int]) -> t.Iterator[dict[str, float]]:
     """Run the members' backups, and yield the figures at each age, which is a number of uploads."""
     members = [Member(directory / member_id, member_id) for member_id in ("1f", "2f", "3f")]
-    start, index_files, cache_files = time.time() // 3600 * 3600, [], []
+    start = (time.time() // 86400 + 1) * 86400  # the daily pruning of snapshots must not fall into a measurement
+    index_files, cache_files = [], []
     costs: list[Cost] = []
     for index in range(1, max(ages) + 1):
         period = int(start // PERIOD_SECONDS) + index
@@ -174,8 +175,8 @@ def main() -> int:
         os.environ.update(create_repository(directory / "repository", "secret"))
         server = stack.enter_context(stack.enter_context(RestServer(directory / "repository")).running())
         os.environ["RESTIC_REPOSITORY"] = server.location
-        stack.enter_context(mock.patch.object(archiver, "Cluster", lambda _programs: cluster))
-        stack.enter_context(mock.patch.object(archiver, "scheduled_binaries", lambda *_arguments: ETCDCTL))
+        stack.enter_context(mock.patch.object(archiver, "Cluster", return_value=cluster))
+        stack.enter_context(mock.patch.object(archiver, "scheduled_binaries", return_value=ETCDCTL))
         young, old = age_repository(directory, server, ages)
     print(f"{'uploads':20}{ages[0]:10,}{ages[1]:10,}")
     for figure in young:

@@ -98,6 +98,8 @@ class Host:
         self.did.append("stop")
         self.process, self.looping = None, False
 
+    log_command = "journalctl --unit=etcd"
+
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         return ("begin", f"bind: in use since {since:g}")
 

@@ -253,6 +253,8 @@ class Machine:
     def start(self) -> None:
         self.machines.start(self.host)
 
+    log_command = "journalctl --unit=etcd"
+
     def log(self, **_options: t.Any) -> tuple[str, ...]:
         return ()
 

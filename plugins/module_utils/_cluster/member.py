@@ -110,7 +110,7 @@ def reconcile(
                 obstacle = time.monotonic()
             # An accepted change is in the next member list, which is read even if the time is up.
             if waiting.is_over(time.monotonic()) and (result is not None or accepted_changes > MAX_CHANGES):
-                raise _timed_out(desired, result, timeout)
+                raise _timed_out(desired, reconciler.first_listed, result, timeout)
             pause = FIRST_PAUSE_SECONDS if result is None else min(pause * 1.5, MAX_PAUSE_SECONDS)
             time.sleep(pause)
 
@@ -127,6 +127,11 @@ class _Reconciler:
         self._before: tuple[Member, ...] | None = None
         self._requested = False
         self._failures = 0
+
+    @property
+    def first_listed(self) -> Member | None:
+        """The member as the first member list had it, or ``None`` if it was not listed or no list was read."""
+        return find_desired_member(self._desired, self._before or ())
 
     def attempt(self, call_timeout: float) -> MemberResult | QuorumError | None:
         """Observe the cluster, and request at most one change.
@@ -329,17 +334,17 @@ def _warnings(desired: DesiredMember, now: ClusterHealth, member: Member | None)
         yield f"{member.name or desired.label} has never been started and counts as a voter that is down: start it now."
 
 
-def _timed_out(desired: DesiredMember, problem: QuorumError | None, timeout: float) -> Refused:
+def _timed_out(desired: DesiredMember, listed: Member | None, problem: QuorumError | None, timeout: float) -> Refused:
     """Build the error for a member that has not reached its state in time, including the last ``problem``."""
     what = {
         "learner": "could not be added as a learner",
         "voter": "could not become a voter",
         "absent": "could not be removed",
     }[desired.state]
-    if desired.id and desired.peer_urls and desired.state != "absent":
-        what = f"could not be listed as a {desired.state} at {', '.join(desired.peer_urls)}"
+    is_moved = listed is None or set(listed.peer_urls) != set(desired.peer_urls)
+    if desired.id and desired.peer_urls and desired.state != "absent" and is_moved:
+        what = f"could not get the peer URL {', '.join(desired.peer_urls)}"
+    name = listed.name if listed is not None and listed.name else desired.label
     if problem is None:
         problem = Refused("etcd accepted the change, but the member list does not show it yet.", remedy="Run again.")
-    return Refused(
-        f"{desired.label} {what} within {timeout:g} s. {problem.message}", remedy=problem.remedy, **problem.details
-    )
+    return Refused(f"{name} {what} within {timeout:g} s. {problem.message}", remedy=problem.remedy, **problem.details)

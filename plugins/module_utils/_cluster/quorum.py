@@ -101,7 +101,7 @@ def evaluate_quorum_gate(
     if not self_healthy and not up:
         return GateDecision(True, "no voter is healthy, so a restart cannot make it worse")
     if not others:
-        return GateDecision(True, "it is the only voter: writes stop until it is back", downtime=True)
+        return GateDecision(True, "it is the only voter", downtime=True)
     if apart and len(up) >= needed:
         peers = ", ".join(f"{member.label} ({','.join(member.peer_urls)})" for member in up)
         reason = f"without it, the other members cannot reach each other: {peers}"

@@ -31,6 +31,11 @@ PAUSE_SECONDS = 0.05
 # first change avoids spending that time while the two data centers depend on each other.
 MIN_CONNECTED_SECONDS = 5.0
 
+_OBSTACLE_REMEDY = (
+    "Run quorum.etcd.status, which shows the alarms, the health and the lag of each member. quorum.etcd.site starts "
+    "the members that are down. Then run again."
+)
+
 
 class VoteChange(t.NamedTuple):
     """One step of a switchover. ``kind`` is ``promote``, ``remove`` or ``lead`` (make ``member`` the leader)."""
@@ -137,7 +142,7 @@ class Switchover:
                 return members, now.leader.id, clients
         raise Refused(
             f"The other data center cannot take over: {'; '.join(reasons)}. Nothing was changed.",
-            remedy=LOCK_HELD_REMEDY if "another run" in reasons[0] else "Repair this, then run again.",
+            remedy=LOCK_HELD_REMEDY if "another run" in reasons[0] else _OBSTACLE_REMEDY,
         )
 
     def _find_obstacles(self) -> tuple[tuple[Member, ...], ClusterHealth, list[str]]:

@@ -74,7 +74,7 @@ class Engine:
                 "Run `systemctl restart docker`, which also restarts the member. Do that on one host at a time, and "
                 "only while the other members are healthy. If the error remains, see `journalctl -u docker`."
             )
-        return "Fix the cause that podman reports. Alternatively, reset podman's state with quorum.etcd.reboot."
+        return "Run `podman info` on the host to test podman. To reset its state, reboot with quorum.etcd.reboot."
 
     def container(self, service: str) -> Container | None:
         """Return the PID and image ID of the container that is both named and labelled ``service``.

@@ -208,6 +208,11 @@ class ProcfileService(Service):
         with contextlib.suppress(OSError):
             os.unlink(self.pid_path)
 
+    @property
+    def log_command(self) -> str:
+        """The command with which a user reads the entry's log file."""
+        return f"less {os.path.abspath(self.log_path)}"
+
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         """Return the last ``lines`` lines of the entry's log file that were written after ``since``.
 

@@ -26,6 +26,14 @@ _ROOT_CAUSES = ("the member has been permanently removed from the cluster", "no 
 _RECOVERED = re.compile(r" \[recovered.*\]\Z")
 # Matches the usage hints that container engines print after an error.
 _USAGE_HINT = re.compile(r"\s*(See '|Run '|Usage: )")
+# Lines in etcd's text formats with a level below error, and systemd's routine messages about a unit.
+_ROUTINE = re.compile(
+    r" [DINW] \| |\t(debug|info|warn)\t|\b(INFO|WARNING)[]:]|^(Start|Stopp)(ing|ed) |^Failed to start "
+    r"|\.service: (Scheduled restart|Failed with result|Deactivated|Succeeded|Consumed|Start request repeated)"
+)
+_FROM_SYSTEMD = re.compile(r"\S+\.service: ")
+_EXIT_OF_UNIT = ".service: Main process exited"
+_PEER_TIMEOUT = re.compile(r"rejected connection.*read tcp.*i/o timeout|TLS handshake timeout")
 
 
 def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
@@ -36,7 +44,8 @@ def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
     lines = [_STACK_TRACE.sub("", line) for line in lines if not any(name in line for name in SECRETS)]
     if len(lines) <= MAX_LINES:
         return tuple(lines)
-    severe = [number for number, line in enumerate(lines) if _is_severe(line)][-MAX_LINES // 2 :]
+    severe = [number for number, line in enumerate(lines) if _is_severe(line)]
+    severe = (severe or [number for number, line in enumerate(lines) if _is_plain_complaint(line)])[-MAX_LINES // 2 :]
     tail = range(len(lines) - (MAX_LINES - len(severe)), len(lines))
     return tuple(lines[number] for number in sorted({*severe, *tail}))
 
@@ -48,7 +57,8 @@ def summarize_failure(lines: t.Sequence[str]) -> str:
     severe = [line for line in lines if _is_severe(line) and _RECOVERED.sub("", line.strip()) not in repetitions]
     # etcd logs invalid settings as warnings before it exits.
     errors = [line for line in lines if _parse_line(line).get("error")]
-    others = [line for line in lines if line.strip() and not _USAGE_HINT.match(line)]
+    plain = [line for line in lines if _is_plain_complaint(line)]
+    others = [line for line in plain if _EXIT_OF_UNIT not in line] or plain
     for line in (causes or severe or errors or others)[-1:]:
         record = _parse_line(line)
         parts = [str(record[key]) for key in ("msg", "error") if record.get(key)]
@@ -59,6 +69,18 @@ def summarize_failure(lines: t.Sequence[str]) -> str:
 def is_engine_failure(lines: t.Sequence[str]) -> bool:
     """Return whether the message that best explains a failure comes from a container engine, and not from etcd."""
     return summarize_failure(lines).startswith(_ENGINE_PREFIXES)
+
+
+def name_source(lines: t.Sequence[str]) -> str:
+    """Return who has written the message that best explains a failure, as the start of a sentence."""
+    if is_engine_failure(lines):
+        return "The container engine reported"
+    return "systemd logged" if _FROM_SYSTEMD.match(summarize_failure(lines)) else "etcd logged"
+
+
+def has_stalled_handshakes(lines: t.Sequence[str]) -> bool:
+    """Return whether connections between peers were opened, and then timed out before their TLS handshake ended."""
+    return any(map(_PEER_TIMEOUT.search, lines))
 
 
 def fatal_error(lines: t.Sequence[str]) -> str:
@@ -75,6 +97,11 @@ def _level(line: str) -> str:
 def _is_severe(line: str) -> bool:
     """Return whether a line has the level ``error`` or higher, or is a fatal message of Go or a container engine."""
     return _level(line) in _SEVERE_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)
+
+
+def _is_plain_complaint(line: str) -> bool:
+    """Return whether a line has no level and is no routine message, as when etcd rejects its options."""
+    return bool(line.strip()) and not (_level(line) or _USAGE_HINT.match(line) or _ROUTINE.search(line))
 
 
 def _parse_line(line: str) -> dict[str, t.Any]:

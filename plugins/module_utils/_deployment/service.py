@@ -50,6 +50,11 @@ class Service(t.Protocol):
         """Stop the service like ``stop``, but leave the restart policy of an unmanaged container unchanged."""
         self.stop()
 
+    @property
+    def log_command(self) -> str:
+        """The command with which a user reads the server's log on the host."""
+        return f"journalctl --unit={self.name}"
+
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         """Return the last ``lines`` log lines after ``since`` (seconds since the epoch), oldest first.
 

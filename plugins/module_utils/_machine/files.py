@@ -261,7 +261,10 @@ def reporting_os_errors(path: str, done: str, kind: type[QuorumError] = Refused)
     except (OSError, UnicodeError) as error:
         raise kind(
             f"{path} cannot be {done}: {getattr(error, 'strerror', None) or error}.",
-            remedy=_REMEDIES.get(getattr(error, "errno", None) or 0, "Fix the cause, and run again."),
+            remedy=_REMEDIES.get(
+                getattr(error, "errno", None) or 0,
+                f"Check the path and its permissions with `namei -l {path}`, and run again.",
+            ),
         ) from None
 
 

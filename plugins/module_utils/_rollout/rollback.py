@@ -22,7 +22,7 @@ from .._data_directory.datadir import find_damage_message
 from .._deployment import files as _instance
 from .._deployment.containers import engine_in_command
 from .._deployment.releases.archive import reports_full_disk
-from .._deployment.server_log import is_engine_failure
+from .._deployment.server_log import has_stalled_handshakes, is_engine_failure
 from .._machine.service_user import Owner, ensure_private_directory
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .relocate import Relocation
@@ -243,7 +243,7 @@ class Rollback:
             return failure.remedy
         is_damaged = bool(find_damage_message(log))
         if self.request.failed_peers and not is_damaged:
-            return f"Fix the failure on {', '.join(self.request.failed_peers)}, then run again."
+            return f"Follow the remedy for {', '.join(self.request.failed_peers)}, then run again."
         name = self.request.environment.get("ETCD_NAME", "")
         if isinstance(failure, RejectsLeader) and not rolled_back:
             return (
@@ -254,10 +254,23 @@ class Rollback:
             return "If it does not answer at all, restart its service. Then run again."
         if is_damaged and name:
             return self._remedy_for_damage(name)
+        return self._remedy_from_log(log, rolled_back=rolled_back)
+
+    def _remedy_from_log(self, log: t.Sequence[str], *, rolled_back: bool) -> str:
+        """Choose the remedy for a server with intact data that has not started or has not become healthy."""
         engine = engine_in_command(self.request.unit, self.context.run) if is_engine_failure(log) else None
         if engine is not None:
             return "Correct the etcd_container_* variables, then run again." if rolled_back else engine.repair_advice
-        return "Fix the cause that etcd reports, then run again."
+        if has_stalled_handshakes(log):
+            return (
+                "The peers connect, but their handshakes time out, as when the network drops large packets. Test with "
+                "`ping -M do -s 1472 PEER` on this host. If only smaller sizes get an answer, lower the MTU of the "
+                "hosts' interfaces. Then run again."
+            )
+        reading = f"For the whole log, run `{self.context.service.log_command}` on the host."
+        if rolled_back:
+            return f"Correct or undo the change that the plan lists for this member, and run again. {reading}"
+        return f"{reading} Correct the setting or the file that the log names, and run again."
 
     def _remedy_for_damage(self, name: str) -> str:
         """Return the remedy for the damaged data of the member ``name``, which depends on the other members."""

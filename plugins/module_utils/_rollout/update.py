@@ -26,7 +26,7 @@ from .._core.duration import time_text
 from .._core.errors import ClientError, InvalidInput, QuorumError, Refused
 from .._core.model import Change, ObservedData, ObservedFiles, ObservedProcess, ObservedService, Supervisor
 from .._core.settings import environment as _environment
-from .._core.settings.listen_addresses import listen_addresses, port_conflicts
+from .._core.settings.listen_addresses import describe_port_settings, listen_addresses, port_conflicts
 from .._core.settings.unit import conflicting_drop_ins, unit_drift
 from .._core.version import Version
 from .._data_directory.other_files import find_occupying_files
@@ -291,10 +291,12 @@ class ServerUpdate:
             stop_listeners(listeners, {port for _host, port in places})
         conflicts = port_conflicts(places, listeners, service=host.service.name)
         if conflicts:
+            taken = (place[1] for place in places if port_conflicts([place], listeners, service=host.service.name))
+            settings = ", and ".join(dict.fromkeys(describe_port_settings(port, request.environment) for port in taken))
             raise Refused(
                 f"{host.service.name} cannot start: {', and '.join(conflicts)}.",
                 remedy="If the process is this member, set etcd_service to its unit. Otherwise, stop and disable the "
-                "process, or set etcd_client_port and etcd_peer_port.",
+                f"process, or set {settings}.",
             )
 
     def _validate_binary(self, host: _HostState) -> None:

@@ -29,7 +29,7 @@ from .._data_directory.catching_up import (
     stored_size,
     stuck_term,
 )
-from .._deployment.server_log import is_engine_failure, relevant_lines, summarize_failure
+from .._deployment.server_log import name_source, relevant_lines, summarize_failure
 from .._instance.start_check.obstacles import StartObstacle
 from .._machine.progress import IDLE_SERVER_WORK_PER_SECOND
 from .._machine.systemd.jobs import describe_awaited_units
@@ -44,6 +44,7 @@ MAX_INACTIVE_SECONDS = 2.0  # systemd may report "inactive" until it carries out
 MAX_EXITS = 2
 QUEUE_PAUSE_SECONDS = 1.0
 _REJECTION_CHECK_SECONDS = 10.0
+_QUICKLY_READ_BYTES = 160 << 20  # more than the two WAL files that even a new member allocates
 _READ_LINES = 200
 _HEALTH = "the server to become healthy"
 
@@ -98,8 +99,7 @@ class NotHealthy(Exception):
         """Return sentences that say why the service is not healthy, and summarize what etcd has logged."""
         logged = summarize_failure(log)
         text = f"{service} did not become healthy: {self.reason.rstrip('.')}."
-        source = "The container engine reported" if is_engine_failure(log) else "etcd logged"
-        return f"{text} {source}: {logged}." if logged else text
+        return f"{text} {name_source(log)}: {logged}." if logged else text
 
 
 class StartQueued(NotHealthy):
@@ -292,10 +292,11 @@ class Wait:
         return measure_progress(usage, stored, received_size(self.request.data_dir))
 
     def _describe_progress(self) -> str:
-        """Return "NAME has received SIZE of TOTAL" for a snapshot from the leader, or "NAME is reading its data"."""
+        """Return "NAME has received SIZE of TOTAL" for a snapshot from the leader, or else what the server is doing."""
         name, received = self.request.environment.get("ETCD_NAME", ""), received_size(self.request.data_dir)
         if not received:
-            return f"{name} is reading its data"
+            has_much_data = stored_size(self.request.places) > _QUICKLY_READ_BYTES
+            return f"{name} is reading its data" if has_much_data else f"{name} is waiting for its peers"
         peers = self.context.check_endpoints(self.servers.usable_clients(self.request.peers), CHECK_TIMEOUT_SECONDS)
         whole = max((peer.status.db_size for peer in peers if peer.status is not None), default=0)
         return f"{name} has received {format_size(received)}" + (f" of {format_size(whole)}" if whole else "")

@@ -486,6 +486,13 @@ Data:
       remedy: >-
         Restore the missing disks and run again. If they are permanently lost, run quorum.etcd.restore with -e
         etcd_restore=survivors, which keeps the remaining data, or with -e etcd_restore=latest.
+    unstarted:
+      reason: >-
+        the cluster has no quorum, because it waits for a member that was added but has never started: {members}. No
+        host of this run has that peer URL
+      remedy: >-
+        If the URL is right, add its host to the inventory and run again. Otherwise, run quorum.etcd.restore with -e
+        etcd_restore=survivors, which keeps the data and forgets that member.
     nothing-left:
       reason: "the cluster has no quorum: none of its {size} members is known to have its data"
       remedy: >-

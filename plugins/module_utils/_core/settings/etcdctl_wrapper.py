@@ -65,8 +65,7 @@ def render_command(command: Command, environment: t.Mapping[str, str]) -> str:
     """Render the wrapper as a shell script that runs etcdctl on the host, or in ``command.container`` if that is set.
 
     On the host, ``environment`` has the default variables, and the caller's own variables take precedence. A container
-    already has its variables, so ``environment`` is ignored, and only the connection variables that are set are passed
-    on.
+    already has its variables, so only the connection variables that the caller has set are passed on.
     """
     names = [f"ETCDCTL_{option.upper()}" for option in _OPTIONS]
     lines = ["#!/bin/sh", "# etcdctl for one instance, written by quorum.etcd. Options and variables take precedence."]
@@ -85,7 +84,10 @@ def render_command(command: Command, environment: t.Mapping[str, str]) -> str:
     ]
     program = " ".join(map(shlex.quote, command.program))
     if command.container:
-        passed = " ".join(f"${{{name}+--env={name}}}" for name in names)
+        # Without TLS, the container's variables for files are empty, and etcdctl warns of them. Docker removes a
+        # variable that is passed without a value.
+        removed = FILE_VARIABLES.values() if environment.get("ETCDCTL_ENDPOINTS", "").startswith("http:") else ()
+        passed = " ".join(f"--env={name}" if name in removed else f"${{{name}+--env={name}}}" for name in names)
         program = f"{program} {passed} {shlex.quote(command.container)} etcdctl"
     return "\n".join([*lines, f'exec {program} "$@"', ""])
 

@@ -51,6 +51,24 @@ def settings_listening_on(text: str, environment: t.Mapping[str, str]) -> tuple[
     )
 
 
+def describe_listen_settings(host_or_port: str, environment: t.Mapping[str, str]) -> str:
+    """Return a phrase that names the ``etcd_settings`` which listen on an address or port, or an empty string.
+
+    The phrase is empty if no setting listens there, or if the value presumably comes from role variables. That is
+    assumed for a port in ``listen-client-urls`` or ``listen-peer-urls``, and for an address in both, because the
+    variables set one address for both clients and peers, and one port for each.
+    """
+    names = settings_listening_on(host_or_port, environment)
+    own = {"listen-client-urls", "listen-peer-urls"} & {*names}
+    is_derived = bool(own) if host_or_port.isdigit() else len(own) == 2
+    return "" if is_derived or not names else f"{' and '.join(names)} in etcd_settings"
+
+
+def describe_port_settings(port: int, environment: t.Mapping[str, str]) -> str:
+    """Return a phrase that names the variables or the ``etcd_settings`` with which a user changes a listening port."""
+    return describe_listen_settings(str(port), environment) or "etcd_client_port and etcd_peer_port"
+
+
 def unassigned_addresses(addresses: t.Iterable[Address], assigned: t.Collection[str]) -> tuple[str, ...]:
     """Return the distinct IP addresses in ``addresses`` that are not among the host's ``assigned`` addresses.
 

@@ -43,6 +43,7 @@ with contextlib.suppress(ImportError):  # see the same import in certificates.py
 _CURVES = ("secp224r1", "secp256r1", "secp384r1", "secp521r1")
 _MIN_RSA_KEY_BITS = 2048  # required by OpenSSL's security level 2, which distributions set
 _RSA_PSS = "1.2.840.113549.1.1.10"
+LACKS_CLIENT_USAGE = "is not valid for both a server and a client (extended key usage), and a member is both"
 _BROKEN_DIGESTS = ("md5", "sha1")
 
 E = t.TypeVar("E", bound="x509.ExtensionType")
@@ -123,8 +124,9 @@ def member_certificate_problem(certificate: x509.Certificate, *, connects: bool)
     needed = MEMBER_USAGES if connects else {ExtendedKeyUsageOID.SERVER_AUTH}
     if usages is None or set(usages) >= needed or ExtendedKeyUsageOID.ANY_EXTENDED_KEY_USAGE in usages:
         return ""
-    both = "both a server and a client (extended key usage), and a member is both"
-    return f"is not valid for {both if connects else 'a server (extended key usage)'}"
+    if ExtendedKeyUsageOID.SERVER_AUTH in usages:
+        return LACKS_CLIENT_USAGE
+    return "is not valid for a server (extended key usage)"
 
 
 def rejected_names(authority: x509.Certificate, names: t.Iterable[str]) -> t.Iterator[str]:

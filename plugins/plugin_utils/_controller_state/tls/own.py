@@ -17,7 +17,7 @@ from ..._desired.member import desired_member
 from ..._desired.tls import server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs
 from . import certificates
-from .acceptance import member_certificate_problem, parsing_problem
+from .acceptance import LACKS_CLIENT_USAGE, member_certificate_problem, parsing_problem
 from .cipher_suites import check_cipher_suites
 
 EXPIRY_WARNING_PERIOD = dt.timedelta(days=30)
@@ -69,7 +69,7 @@ def check_user_certificates(
             leaves = certificates.readable_certificates(certificate.text)[:1]
             if problem and uses.get(variable) != certificate.path:
                 subject = f"{spec.host}: etcd_settings: {name}"
-                errors.append(ValidationError(subject, f"{certificate.path} {problem}.", "Replace it."))
+                errors.append(ValidationError(subject, f"{certificate.path} {problem}.", _advise(name, problem)))
             elif problem or any(certificates.not_after(leaf) - now < EXPIRY_WARNING_PERIOD for leaf in leaves):
                 notes.append(f"{spec.host}: {certificate.path} {problem or 'expires soon'}")
     return errors, list(dict.fromkeys(notes))  # one file may serve both clients and peers
@@ -102,6 +102,14 @@ def first_expiry(observed: ObservedHost) -> dt.datetime | None:
     presented = [file.text for file in observed.certificates if set(file.settings) & set(_LEAVES)]
     leaves = [leaf for text in presented for leaf in certificates.readable_certificates(text)[:1]]
     return min(map(certificates.not_after, leaves), default=None)
+
+
+def _advise(setting: str, problem: str) -> str:
+    """Return the remedy for the unusable certificate in an etcd setting."""
+    if not problem.endswith(LACKS_CLIENT_USAGE):
+        return "Replace it."
+    separate = setting.replace("cert-file", "client-cert-file")
+    return f"Replace it, or set {separate} and {separate.replace('cert', 'key')} to a separate client certificate."
 
 
 def _certificate_problem(

@@ -10,13 +10,16 @@ import typing as t
 
 from ..._planner.plan import BACKUP, RESTORE
 
-_NOTHING_REPLACED = "No data was replaced. Fix this cause and run again, or set etcd_restore to another source."
+_NOTHING_REPLACED = (
+    "No data was replaced. Set etcd_restore to another source, or repair the file or the storage that this message "
+    "names. Then run again."
+)
 _BY_ACTION = {
-    BACKUP: "Fix this cause, and run the same command again. quorum.etcd.status shows the members and their backups.",
+    BACKUP: "Run quorum.etcd.status, which shows the members and their backups. Then run the same command again.",
     "provide": _NOTHING_REPLACED,
     "prepare": _NOTHING_REPLACED,
-    RESTORE: "Fix this cause, and run the same command again. The previous data of each member is kept.",
-    "verify": "The data is restored. Fix this cause, and run quorum.etcd.site.",
+    RESTORE: "Each member's previous data is kept. Read the server's log, and run the same command again.",
+    "verify": "The data is restored. Run quorum.etcd.status to see the members, and quorum.etcd.site to finish.",
 }
 
 

@@ -10,9 +10,10 @@ import typing as t
 
 from ....module_utils._core.model import MOUNT_POINT, Desired, ObservedHost, Space, format_size
 from ....module_utils._core.settings.listen_addresses import (
+    describe_listen_settings,
+    describe_port_settings,
     listen_addresses,
     port_conflicts,
-    settings_listening_on,
     unassigned_addresses,
 )
 from ....module_utils._core.settings.unit import conflicting_drop_ins
@@ -161,23 +162,10 @@ def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Ref
         on_port = [listener for listener in wanted if listener[1] == port]
         conflicts = port_conflicts(on_port, observed.listeners, service=desired.service, proxy=observed.files.proxy)
         for conflict in conflicts:
-            settings = _describe_listen_settings(str(port), desired) or "etcd_client_port and etcd_peer_port"
+            settings = describe_port_settings(port, desired.environment)
             yield Refusal.of("port-taken", desired.host, conflict=conflict, settings=settings)
     for address in unassigned_addresses(wanted, observed.system.addresses):
-        settings = _describe_listen_settings(address, desired)
+        settings = describe_listen_settings(address, desired.environment)
         code = "address-without-interface/setting" if settings else "address-without-interface/variable"
         present = ", ".join(observed.system.addresses)
         yield Refusal.of(code, desired.host, address=address, present=present, settings=settings)
-
-
-def _describe_listen_settings(host_or_port: str, desired: Desired) -> str:
-    """Return a phrase that names the ``etcd_settings`` which listen on an address or port, or an empty string.
-
-    The phrase is empty if no setting listens there, or if the value presumably comes from role variables. That is
-    assumed for a port in ``listen-client-urls`` or ``listen-peer-urls``, and for an address in both, because the
-    variables set one address for both clients and peers, and one port for each.
-    """
-    names = settings_listening_on(host_or_port, desired.environment)
-    own = {"listen-client-urls", "listen-peer-urls"} & {*names}
-    is_derived = bool(own) if host_or_port.isdigit() else len(own) == 2
-    return "" if is_derived or not names else f"{' and '.join(names)} in etcd_settings"

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._cluster.quorum import quorum
-from ....module_utils._core.model import Desired, ObservedHost
+from ....module_utils._core.model import Desired, Member, ObservedHost
 from ..draft import Draft, make_first_start_step, make_step, warn_of_incomplete_data
 from ..hosts.cluster_identity import choose_cluster, cluster_id_on, ignore_other_clusters
 from ..hosts.damaged_data import describe_damage, is_damaged, refuse_too_few_members
@@ -230,7 +230,24 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
         yield Refusal.of("quorum-lost/member", desired.host, name=desired.name, state=state)
     for missing in view.absent:
         yield Refusal.of("hosts-missing/quorum", missing.host, why=missing.why)
-    yield refuse_too_few_members(view, len(with_data), size)
+    strays = _find_unstarted_voters_without_host(view)
+    if strays and len(with_data) + len(strays) >= quorum(size):
+        members = " and ".join(f"{member.id} at {','.join(member.peer_urls)}" for member in strays)
+        yield Refusal.of("quorum-lost/unstarted", view.options.cluster, members=members)
+    else:
+        yield refuse_too_few_members(view, len(with_data), size)
+
+
+def _find_unstarted_voters_without_host(view: ClusterView) -> list[Member]:
+    """Return the voters that were added but have never started, and whose peer URL no observed host has."""
+    added = _list_added_voters(find_last_member_list(view) or ())
+    matched = match_members(view, added).values()
+    return [member for member in added if member not in matched]
+
+
+def _list_added_voters(members: t.Iterable[Member]) -> list[Member]:
+    """Return the voters that have never started. Only a founding member has a name before its first start."""
+    return [member for member in members if not (member.started or member.is_learner or member.name)]
 
 
 def _refuse_doubtful_votes(view: ClusterView, voters: t.Sequence[Desired]) -> t.Iterator[Refusal]:
@@ -289,9 +306,7 @@ def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -
             for desired in candidates
             if states[desired.host] == "existing"
         ]
-    # Only a founding member has a name before its first start.
-    added = [member for member in members if not (member.started or member.is_learner or member.name)]
-    unstarted = match_members(view, added)
+    unstarted = match_members(view, _list_added_voters(members))
     return [
         make_first_start_step(view, desired, unstarted[desired.host], members)
         for desired in candidates

@@ -186,7 +186,7 @@ def test_remove_the_member_of_the_only_endpoint() -> None:
 def test_removal_keeps_the_quorum() -> None:
     cluster = FakeCluster()
     cluster.members["n3"].up = False
-    with pytest.raises(Refused, match=r"^a2 .*n2") as refused:
+    with pytest.raises(Refused, match=r"^n2 .*n3") as refused:
         run(cluster, DesiredMember("absent", id="a2"), timeout=3.0)
     assert "n3 (unreachable)" in refused.value.remedy
     assert cluster.now >= 3.0

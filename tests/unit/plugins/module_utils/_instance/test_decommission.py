@@ -56,6 +56,8 @@ class FakeService:
         self.calls.append("stop")
         self.running = False
 
+    log_command = "journalctl --unit=etcd"
+
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         raise NotImplementedError
 

@@ -255,6 +255,8 @@ class Host:
         self.process = None
         self.loops = 0
 
+    log_command = "journalctl --unit=etcd"
+
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         return self.log_lines
 

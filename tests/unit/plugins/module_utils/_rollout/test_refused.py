@@ -236,6 +236,13 @@ def test_port_conflict_is_refused_before_first_start(host: Host) -> None:
     )
 
 
+def test_a_busy_port_is_blamed_on_the_setting_that_uses_it(formed: Host) -> None:
+    formed.listeners = (dataclasses.replace(OTHER, port=2381),)
+    with pytest.raises(Refused) as caught:
+        update(formed, request_for(formed, settings={"ETCD_LISTEN_METRICS_URLS": "http://0.0.0.0:2381"}))
+    assert ("listen-metrics-urls" in caught.value.remedy, "etcd_client_port" in caught.value.remedy) == (True, False)
+
+
 def test_port_conflict_is_refused_before_restart(formed: Host) -> None:
     formed.listeners = (OTHER, dataclasses.replace(OTHER, port=12379))
     update(formed, request_for(formed, settings={"ETCD_X": "1"}))

@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     running,
     update,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.remedies import note_as_followed, tried
 
 
 @pytest.mark.parametrize("behaviour", ["exit", "end", "sick"])
@@ -59,11 +59,22 @@ def test_complete_report_of_a_rollback(formed: Host) -> None:
         update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"}))
     assert str(caught.value) == (
         "etcd did not become healthy: not healthy within 120 s: no leader. etcd logged: bad: setting. Rolled back: the "
-        f"previous configuration is running and healthy (process {running(formed).pid}). Fix the cause that etcd "
-        "reports, then run again."
+        f"previous configuration is running and healthy (process {running(formed).pid}). Correct or undo the "
+        "change that the plan lists for this member, and run again. For the whole log, run `journalctl --unit=etcd` "
+        "on the host."
     )
     assert caught.value.details["changes"][0]["key"] == "ETCD_BEHAVE"
     assert caught.value.details["changed"] is True
+
+
+def test_handshakes_that_time_out_point_to_the_mtu(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    error = "read tcp 10.0.0.1:2380->10.0.0.2:51234: i/o timeout"
+    line = f'{{"level":"warn","msg":"rejected connection on peer endpoint","error":"{error}"}}'
+    monkeypatch.setattr(formed, "log", lambda **_options: (line,))
+    with pytest.raises(ServerFailed) as caught:
+        update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"}))
+    assert "MTU" in caught.value.remedy
+    note_as_followed("module_utils/_rollout/rollback.py", caught.value.remedy, "only the network can be changed")
 
 
 def test_wrong_version_or_member_id_fails_at_once(formed: Host) -> None:

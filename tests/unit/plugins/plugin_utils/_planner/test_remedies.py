@@ -27,11 +27,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Alarm,
     DataMove,
     Listener,
+    Member,
     ObservedBackup,
+    ObservedEndpoint,
     ObservedFence,
     ObservedPath,
     ObservedPolicy,
     ObservedRelease,
+    Status,
     Supervisor,
     UnsafePath,
 )
@@ -154,6 +157,17 @@ def destroy_then_restore(scene: Scene) -> Options:
 def desired(number: int, **changes: t.Any) -> Follow:
     """Return a remedy that changes the desired state of a host."""
     return lambda scene: scene.set_desired(number, **changes)
+
+
+def with_added_voter() -> Scene:
+    """Return a single member that has lost its quorum to a second voter, whose host is not in the inventory."""
+    scene = Scene(1)
+    data, added = scene.observed["etcd1"].data, Member("a2", "", Scene(2).desired[1].peer_urls, ())
+    status = Status(data.member_id, data.cluster_id, "3.6.16")
+    local = ObservedEndpoint(
+        "http://10.0.0.1:2379", False, "no leader", status=status, last_known=(*scene.listed, added)
+    )
+    return scene.change(1, local=local)
 
 
 def with_wal_dir(scene: Scene, path: str, problem: str) -> Scene:
@@ -822,6 +836,13 @@ CASES: dict[str, Case] = {
             "restore the missing disks and run again": lambda scene: restored(scene, 1),
             "run `quorum.etcd.restore` with `-e etcd_restore=survivors`": again,
             "with `-e etcd_restore=latest`": lambda _scene: {"operation": RESTORE, "allow_data_loss": True},
+        },
+    ),
+    "quorum-lost/unstarted": Case(
+        with_added_voter,
+        {
+            "add its host to the inventory and run again": lambda scene: scene.more(2) and {},
+            "run `quorum.etcd.restore` with `-e etcd_restore=survivors`": again,
         },
     ),
     "quorum-lost/nothing-left": Case(

@@ -34,7 +34,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.remedies import note_as_followed, tried
 
 NOW = dt.datetime.now(dt.timezone.utc)
 SETTINGS = {
@@ -154,7 +154,9 @@ def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
     )
     server = ObservedCertificate("/pki/server.crt", certificates.to_pem(leaf), ("cert-file",))
     host = dataclasses.replace(observed(""), certificates=(server,))
-    assert len(check(host)[0]) == 1
+    (error,) = check(host)[0]
+    assert "client-cert-file and client-key-file" in error.remedy
+    note_as_followed("plugin_utils/_controller_state/tls/own.py", error.remedy, "separate client certificate")
     client_settings = {"client-cert-file": "/pki/client.crt", "client-key-file": "/pki/client.key"}
     assert not check(host, settings={**SETTINGS, **client_settings})[0]
     assert not check(host, connect_client_cert="/pki/client.crt")[0]

@@ -10,14 +10,21 @@
   hosts: "{{ query('quorum.etcd.site', 'members_if_dns') }}"
   gather_facts: false
   tasks:
-    - name: Observe the members
-      ansible.builtin.include_role:
-        name: quorum.etcd.etcd
-        rolespec_validate: false
-        tasks_from: observe
-      vars:
-        __etcd_installs_client: true
-      when: etcd_bootstrap | default('static') == 'dns'
+    - name: Observe the clusters
+      block:
+        - name: Observe the members
+          ansible.builtin.include_role:
+            name: quorum.etcd.etcd
+            rolespec_validate: false
+            tasks_from: observe
+          vars:
+            __etcd_installs_client: true
+          when: etcd_bootstrap | default('static') == 'dns'
+      always:
+        - name: Summarize the failures
+          quorum.etcd.summary:
+            operation: dns
+          run_once: true
 
 - name: Serve DNS records for etcd
   hosts: "{{ query('quorum.etcd.site', 'dns_hosts') }}"
@@ -30,32 +37,47 @@
       when: inventory_hostname not in __site_dns_hosts
       tags: always
 
-    - name: Configure dnsmasq
-      ansible.builtin.include_role:
-        name: quorum.etcd.dnsmasq
-        rolespec_validate: false
-      vars:
-        __dnsmasq_domains: "{{ __site_all_domains }}"
-        __dnsmasq_usage: "{{ __site_first_usage }}"
+    - name: Serve the records
+      block:
+        - name: Configure dnsmasq
+          ansible.builtin.include_role:
+            name: quorum.etcd.dnsmasq
+            rolespec_validate: false
+          vars:
+            __dnsmasq_domains: "{{ __site_all_domains }}"
+            __dnsmasq_usage: "{{ __site_first_usage }}"
 
-    - name: Remember whether the host has records
-      quorum.etcd.dns_marker:
-        has_records: "{{ __site_has_records }}"
+        - name: Remember whether the host has records
+          quorum.etcd.dns_marker:
+            has_records: "{{ __site_has_records }}"
+          register: __site_marker
+      always:
+        - name: Summarize the failures
+          quorum.etcd.summary:
+            operation: dns
+          run_once: true
 
 - name: Configure the members' resolvers
   hosts: "{{ query('quorum.etcd.site', 'dns_clients') }}"
   gather_facts: false
   vars_files: [vars/_dns.yml]
   tasks:
-    - name: Configure resolv.conf
-      ansible.builtin.include_role:
-        name: quorum.etcd.dnsmasq
-        rolespec_validate: false
-        tasks_from: resolver
-      vars:
-        __dnsmasq_domains: "{{ __site_domains }}"
-        __dnsmasq_nameservers: "{{ __site_nameservers }}"
-        __dnsmasq_other_records: "{{ __site_other_records }}"
-        __dnsmasq_state: "{{ __site_resolver_state }}"
-        __dnsmasq_usage: "{{ __site_first_usage }}"
-      when: dnsmasq_manage_resolv_conf | default(false) | bool
+    - name: Use the nameservers
+      block:
+        - name: Configure resolv.conf
+          ansible.builtin.include_role:
+            name: quorum.etcd.dnsmasq
+            rolespec_validate: false
+            tasks_from: resolver
+          vars:
+            __dnsmasq_domains: "{{ __site_domains }}"
+            __dnsmasq_nameservers: "{{ __site_nameservers }}"
+            __dnsmasq_other_records: "{{ __site_other_records }}"
+            __dnsmasq_state: "{{ __site_resolver_state }}"
+            __dnsmasq_usage: "{{ __site_first_usage }}"
+          when: dnsmasq_manage_resolv_conf | default(false) | bool
+      always:
+        - name: Summarize the failures
+          quorum.etcd.summary:
+            operation: dns
+          run_once: true

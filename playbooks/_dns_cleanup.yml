@@ -45,15 +45,25 @@
   gather_facts: false
   vars_files: [vars/_dns.yml]
   tasks:
-    - name: Configure dnsmasq
-      ansible.builtin.include_role:
-        name: quorum.etcd.dnsmasq
-        rolespec_validate: false
-      vars:
-        __dnsmasq_domains: "{{ __site_all_domains }}"
-        __dnsmasq_usage: "{{ __site_final_usage }}"
-      when: __site_has_deferred or __site_has_changed_clusters
+    - name: Update the records
+      block:
+        - name: Configure dnsmasq
+          ansible.builtin.include_role:
+            name: quorum.etcd.dnsmasq
+            rolespec_validate: false
+          vars:
+            __dnsmasq_domains: "{{ __site_all_domains }}"
+            __dnsmasq_usage: "{{ __site_final_usage }}"
+          when: __site_has_deferred or __site_has_changed_clusters
 
-    - name: Remember whether the host has records
-      quorum.etcd.dns_marker:
-        has_records: "{{ __site_has_records }}"
+        - name: Remember whether the host has records
+          quorum.etcd.dns_marker:
+            has_records: "{{ __site_has_records }}"
+          register: __site_marker
+      always:
+        - name: Summarize the run
+          quorum.etcd.summary:
+            operation: dns
+            # These plays have pushed the summary of the clusters off the screen.
+            members: "{{ query('quorum.etcd.site', 'members_if_dns') }}"
+          run_once: true

@@ -20,10 +20,16 @@ body:
     id: output
     attributes:
       label: Command and output
-      description: All of the output, with the plan. Remove passwords.
+      description: All of the output of a run with `-v`, and the output of `quorum.etcd.status`. Remove passwords.
       render: console
     validations:
       required: true
+  - type: textarea
+    id: logs
+    attributes:
+      label: Logs of the host that has failed
+      description: "`journalctl --unit='etcd*'` from the time of the run, and `/etc/etcd/changes.log`"
+      render: text
   - type: textarea
     id: versions
     attributes:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import functools
+import uuid
 
 from ..module_utils._core.errors import QuorumError
 from ..plugin_utils._ansible.action import Action, Result
@@ -14,6 +15,7 @@ from ..plugin_utils._ansible.hosts import play_hosts
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter, require_linear_strategy
 from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
+from ..plugin_utils._pipeline.changes.planned_work import continue_records
 from ..plugin_utils._pipeline.changes.proxy_unit import render_proxy_unit
 from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run
@@ -39,11 +41,17 @@ class ActionModule(Action):
         A ``QuorumError`` that concerns all clusters is not raised: it becomes the failed result of every host.
         """
         last = _find_continued_result(arguments, variables)
-        result = {"changed": False, "number": last["number"] + 1 if last else 0}
         try:
-            return {**result, **self._plan_all(arguments, variables, last)}
+            planned = self._plan_all(arguments, variables, last)
         except QuorumError as error:
-            return {**result, **fail_all_hosts(error, variables)}
+            planned = fail_all_hosts(error, variables)
+        return {
+            "changed": False,
+            "number": last["number"] + 1 if last else 0,
+            "run": last.get("run") or uuid.uuid4().hex,
+            **planned,
+            "records": continue_records(last.get("records", {}), planned.get("records", {})),
+        }
 
     def _plan_all(self, arguments: Result, variables: Result, last: Result) -> Result:
         """Plan each cluster, and print the plans.

@@ -6,20 +6,39 @@
 
 from __future__ import annotations
 
+from ansible.errors import AnsibleConnectionFailure
+
 from ..module_utils._core.model import dataclass_from_mapping
 from ..plugin_utils._ansible.action import Result
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.transfer import TransferringAction
 from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
 from ..plugin_utils._pipeline.turn.module_calls import Call
+from ..plugin_utils._pipeline.turn.reports import read_reports, read_run_id
 from ..plugin_utils._pipeline.turn.run_step import TurnIo, TurnRequest, run_step
 
 
 class ActionModule(TransferringAction):
     """An action that runs the modules that a step needs, and merges their results."""
 
+    def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
+        """Add what the run's summary needs to the result: the turn of a failure, and the reports of earlier turns.
+
+        A task without a step also returns these reports, because each turn replaces the registered result.
+        """
+        try:
+            result = super().run(tmp, task_vars)
+        except AnsibleConnectionFailure as error:
+            result = {"unreachable": True, "msg": str(error)}
+        if result.get("failed") or result.get("unreachable"):
+            result["turn"] = int(self._task.args.get("number", 0))
+        reports = [*read_reports(task_vars or {}), *result.get("reports", ())]
+        return {**result, "reports": reports, "run": read_run_id(task_vars or {})} if reports else result
+
     def act(self, arguments: Result, variables: Result) -> Result:
-        """Run this host's step in the turn ``number``."""
+        """Run this host's step in the turn ``number``, or skip the task if the host has no step there."""
+        if not any(variables[arguments["plan"]]["steps"][arguments["number"] : arguments["number"] + 1]):
+            return {"changed": False, "skipped": True}
 
         def run_module(call: Call) -> Result:
             """Run a module on the host, with the call's file transfers."""

@@ -123,11 +123,11 @@ RETURN:
   tasks:
     description:
       - The task files of the role that carry out the plans, in order. All hosts in RV(hosts) run these files. The field
-        C(turn) is the number of a turn.
+        C(turn) is the number of a turn, and C(title) is the name of its task.
     returned: success
     type: list
     elements: dict
-    sample: [{"tasks": "install"}, {"tasks": "turn", "turn": 0}]
+    sample: [{"tasks": "install"}, {"tasks": "turn", "turn": 0, "title": "Restart etcd2"}]
   changes:
     description:
       - The changes that these plans make, as in the file that the callback P(quorum.etcd.outcome#callback) writes.
@@ -163,6 +163,18 @@ RETURN:
     returned: success
     type: int
     sample: 0
+  run:
+    description: A random ID, which is the same for all plans that continue each other.
+    returned: success
+    type: str
+    version_added: 1.3.0
+    sample: 5f0c91aa2b7d4e0f8c3a6d1e9b4f7a20
+  records:
+    description: The work of each cluster in all plans of this run, for M(quorum.etcd.summary).
+    returned: success
+    type: dict
+    version_added: 1.3.0
+    sample: {}
   client_urls:
     description: The client URLs of each host's server, including the servers that do not change.
     returned: success

@@ -20,12 +20,12 @@ DOCUMENTATION:
   author:
     - The quorum.etcd authors (@quorum-etcd)
 EXAMPLES: |
-  - name: Show the members
+  - name: Name the hosts that have no server
     quorum.etcd.show:
-      text: "{{ __etcd_plan.members_text }}"
+      text: "{{ inventory_hostname }}: nothing to stop"
 RETURN:
   msg:
     description: The message.
     returned: success
     type: str
-    sample: "cluster etcd: all turns are done"
+    sample: "etcd1: nothing to stop"

@@ -12,7 +12,7 @@ DOCUMENTATION:
       healthy.
     - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it. The plan comes
       from M(quorum.etcd.plan).
-    - Fails without changes if a host that this step depends on has failed.
+    - Fails without changes if a host that this step depends on has failed. Is skipped if the host has no step.
   extends_documentation_fragment:
     - quorum.etcd._attributes
   attributes:
@@ -88,3 +88,22 @@ RETURN:
     returned: if the host was not changed for this reason
     type: bool
     sample: true
+  turn:
+    description: The value of O(number).
+    returned: failure
+    type: int
+    version_added: 1.3.0
+    sample: 0
+  reports:
+    description: The lines that M(quorum.etcd.summary) repeats, including those of the host's earlier turns.
+    returned: if a step has reported something
+    type: list
+    elements: str
+    version_added: 1.3.0
+    sample: ["etcd starts with the snapshot, which has revision 42"]
+  run:
+    description: RV(quorum.etcd.plan#module:run) of the plans to which RV(reports) belong.
+    returned: with RV(reports)
+    type: str
+    version_added: 1.3.0
+    sample: 5f0c91aa2b7d4e0f8c3a6d1e9b4f7a20

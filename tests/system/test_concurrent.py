@@ -64,7 +64,7 @@ def test_two_members_are_never_down_at_once(cluster: Cluster, writer: Writer) ->
         runs = one.wait(), other.wait()
     for run in runs:
         assert run.code == 0 or re.search(r"another run|run again", run.output, re.IGNORECASE)
-        assert "TASK [quorum.etcd.etcd : Take turn 1]" in run.output, "both had something to do"
+        assert "TASK [quorum.etcd.etcd : Restart " in run.output, "both had something to do"
     assert any(run.code for run in runs), "the changes of one are not there"
     found = downtimes(cluster)
     assert found

@@ -30,6 +30,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
 
 SWITCHOVER = "quorum.etcd.switchover"
 SIDES = {"fra": ("etcd1", "etcd2", "etcd3"), "ams": ("etcd4", "etcd5", "etcd6")}
+TURN_HEADING = ")] *"  # the end of a task name such as "Restart etcd2 (1 of 3)"
 
 
 @pytest.fixture(scope="module")
@@ -125,9 +126,9 @@ def test_standby_members_serve_metrics_and_the_status_shows_a_cut_link(sides: Cl
 def test_a_killed_switchover_is_completed_by_the_next_run(sides: Cluster, tmp_path: Path) -> None:
     """The run is killed while members restart, after the voters have changed, and while the old voters rejoin."""
     points = (
-        KillPoint("the second member restarts", text="Take turn", times=2, modules=True),
+        KillPoint("the second member restarts", text=TURN_HEADING, times=2, modules=True),
         KillPoint("the votes have changed", text="Plan the remaining steps", modules=True),
-        KillPoint("the second member joins", text="Take turn", times=2, modules=True),
+        KillPoint("the second member joins", text=TURN_HEADING, times=2, modules=True),
     )
     to = other_side(sides)
     with written(sides, tmp_path):
@@ -146,7 +147,7 @@ def test_a_switchover_completes_although_the_link_is_cut_in_each_turn(sides: Clu
         with sides.start(SWITCHOVER, etcd_switchover_to=to) as run:
             turns = 0
             while run.process.poll() is None:
-                if run.output.count("Take turn") > turns:
+                if run.output.count(TURN_HEADING) > turns:
                     turns += 1
                     link(sides, "cut")
                     time.sleep(5)

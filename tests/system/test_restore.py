@@ -29,11 +29,11 @@ from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_7
 BACKUP, RESTORE = "quorum.etcd.backup", "quorum.etcd.restore"
 _IS_STOPPED = "! systemctl --quiet is-active etcd"
 KILL_POINTS = (
-    KillPoint("the snapshot is being tested", text="Take turn 2"),
-    KillPoint("the new data is prepared", text="Take turn 3", modules=True),
+    KillPoint("the snapshot is being tested", text=": Prepare the restored data"),
+    KillPoint("the new data is prepared", text="with the restored data (3 of", modules=True),
     KillPoint("one member is stopped", test=_IS_STOPPED, modules=True, forks=1),
     KillPoint("all members are stopped", test=_IS_STOPPED, times=3, modules=True),
-    KillPoint("the members have restarted", text="Take turn 4", modules=True),
+    KillPoint("the members have restarted", text=": Verify the restored cluster", modules=True),
 )
 
 

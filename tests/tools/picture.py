@@ -32,9 +32,9 @@ _TITLE_BAR_HEIGHT = 34
 
 _COLOURED_PARTS = re.compile(
     r"""  (?P<command>  ^\$\ .*         )
-        | (?P<cluster>  ^cluster\ \S+:  )
+        | (?P<cluster>  ^(summary\ of\ )?cluster\ \S+:  )
         | (?P<turn>     ^\ +turn\ \d+:  )
-        | (?P<heading>  ^[A-Z ]{20,}$   )
+        | (?P<heading>  NAME[A-Z ]+$    )
         | (?P<reason>   \(.*\)$         )
         | (?P<former>   \S+(?=\ →)      )
         | (?P<present>  (?<=→\ )\S+     )
@@ -53,7 +53,7 @@ text { font: 13px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mo
 
 def extract_reports(output: str) -> list[str]:
     """Return the lines that the collection has printed: the headline of each cluster, and the indented lines below."""
-    blocks = re.findall(r"^cluster .*\n(?: +\S.*\n)+", output, re.MULTILINE)
+    blocks = re.findall(r"^(?:summary of )?cluster .*\n(?: +\S.*\n)+", output, re.MULTILINE)
     lines = "\n".join(blocks).replace(f"{DIRECTORY}/", "").splitlines()
     return [line for line in lines if not line.startswith(("  note:", "  next:"))]
 

@@ -218,7 +218,7 @@ def test_every_page_is_in_the_navigation_of_the_site() -> None:
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
 def test_the_picture_of_a_run_shows_what_plans_print_today() -> None:
     shown = html.unescape(re.sub("<[^>]+>", "", (ROOT / "docs" / "run.svg").read_text())).replace("\xa0", " ")
-    reasons = "; ".join(re.findall(r"(?m)(?<=\()[^()]+(?=\)$)|(?<=turn \d: ).+$", shown)).split("; ")
+    reasons = "; ".join(re.findall(r"(?m)(?<=\()[^()]+(?=\)$)", shown)).split("; ")
     planner = "".join(path.read_text() for path in ROOT.glob("plugins/plugin_utils/_planner/**/*.py"))
     assert len(set(reasons)) == 3
     assert [reason for reason in reasons if reason not in planner] == [], "Run tests/tools/picture.py"

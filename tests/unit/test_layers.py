@@ -97,7 +97,13 @@ FILTER_IMPORTS = {"ansible.errors", *(f"{PREFIX}plugin_utils._ansible.{name}" fo
 COMPATIBILITY_FILES = (PLUGINS / "module_utils/_module_support/compat.py", PLUGINS / "plugin_utils/_ansible/compat.py")
 # The imports that Ansible's developer guide documents for plugins. All of ansible.module_utils is public, too.
 DOCUMENTED_IMPORTS = {
-    "ansible.errors": {"AnsibleError", "AnsibleActionFail", "AnsibleParserError", "AnsibleUndefinedVariable"},
+    "ansible.errors": {
+        "AnsibleError",
+        "AnsibleActionFail",
+        "AnsibleConnectionFailure",
+        "AnsibleParserError",
+        "AnsibleUndefinedVariable",
+    },
     "ansible.parsing.dataloader": {"DataLoader"},
     "ansible.plugins.action": {"ActionBase"},
     "ansible.plugins.callback": {"CallbackBase"},

@@ -12,7 +12,11 @@ tool while the subcommand is running.
 from __future__ import annotations
 
 import sys
+import traceback
 import typing as t
+
+from .._core.errors import QuorumError
+from .._machine.bugs import bug_text
 
 _USAGE = """\
 usage: python3 -I quorum-etcd.pyz SUBCOMMAND ...
@@ -29,6 +33,17 @@ _EXIT_USAGE = 2
 
 def main(arguments: t.Sequence[str]) -> int:
     """Run the subcommand in ``arguments``, and return the exit status."""
+    try:
+        return _run_subcommand(arguments)
+    except QuorumError as error:
+        sys.stderr.write(f"{error}\n")
+    except Exception as error:  # noqa: BLE001 - the journal's last line must say that this is a bug
+        traceback.print_exc()
+        sys.stderr.write(f"{bug_text(error)} Send the traceback above to the collection's maintainers.\n")
+    return 1
+
+
+def _run_subcommand(arguments: t.Sequence[str]) -> int:
     subcommand = arguments[0] if len(arguments) > 1 else ""
     if subcommand == "drain":
         from . import drain

@@ -19,6 +19,7 @@ from .._client.transport import Connection
 from .._core.errors import InvalidInput, QuorumError
 from .._deployment.host_tool.installer import DEFAULT_DIRECTORY
 from .._deployment.host_tool.launcher import read_options
+from .._machine.bugs import bug_text
 from .._rollout.drain import change_drain_state
 from .._rollout.local import build_context, run_locked
 from .commands import run_command
@@ -60,7 +61,7 @@ def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
         return Outcome(error=str(error), temporary=bool(error.details.get("temporary")))
     except Exception as error:  # noqa: BLE001 - the caller must still start the members that it has already stopped
         lacks_privileges = isinstance(error, PermissionError) and os.geteuid() != 0
-        return Outcome(error="Run this as root." if lacks_privileges else traceback.format_exc().rstrip())
+        return Outcome(error="Run this as root." if lacks_privileges else f"{traceback.format_exc()}{bug_text(error)}")
     return Outcome((*result.actions, *result.notes))
 
 

@@ -18,6 +18,7 @@ from .._client.transport import Connection
 from .._core.errors import InvalidInput, QuorumError
 from .._core.model import dataclass_from_mapping
 from .._core.text import without_control_characters
+from .._machine.bugs import describe_bug
 from .secret_options import hide_secret_options
 
 Result = t.Dict[str, t.Any]
@@ -51,20 +52,23 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     try:
         result = {"changed": False, **act(module)}
     except QuorumError as error:
-        # Ansible prints this message unchanged, and the message may quote a key or value that a client has written.
-        module.fail_json(
-            msg=without_control_characters(str(error)),
-            remedy=error.remedy,
-            **error.details,
-            **hide_secret_options(module),
-        )
+        _fail(module, error)
     except errors as error:
-        module.fail_json(msg=without_control_characters(str(error)), remedy="", **hide_secret_options(module))
+        _fail(module, QuorumError(str(error)))
+    except Exception as error:  # noqa: BLE001 - Ansible's own report does not say that this is a bug
+        _fail(module, describe_bug(error))
     for warning in result.pop("warnings", ()):
         module.warn(without_control_characters(warning))
     if not module._diff:
         result.pop("diff", None)
     module.exit_json(**result, **hide_secret_options(module))
+
+
+def _fail(module: basic.AnsibleModule, error: QuorumError) -> None:
+    """End the module with an error's message, remedy and details."""
+    # Ansible prints this message unchanged, and the message may quote a key or value that a client has written.
+    message = without_control_characters(str(error))
+    module.fail_json(msg=message, remedy=error.remedy, **error.details, **hide_secret_options(module))
 
 
 def diff_entry(name: str, before: t.Any, after: t.Any) -> Result:

@@ -16,10 +16,10 @@ import secrets
 import socket
 import struct
 import time
-import traceback
 import typing as t
 
 from .._core.errors import QuorumError
+from .._machine.bugs import describe_bug
 from .._machine.process import detach_from_module
 from .._machine.waiting import Waiting
 
@@ -109,7 +109,8 @@ def _run_job(work: t.Callable[[], Result], listener: socket.socket) -> None:
     except QuorumError as error:
         outcome = {"message": error.message, "remedy": error.remedy, "details": error.details}
     except Exception as error:  # noqa: BLE001 - the module reports it
-        outcome = {"message": repr(error), "remedy": "", "details": {"exception": traceback.format_exc()}}
+        bug = describe_bug(error)
+        outcome = {"message": bug.message, "remedy": bug.remedy, "details": bug.details}
     listener.settimeout(_OUTCOME_RETENTION_SECONDS)
     is_delivered = False
     while not is_delivered:

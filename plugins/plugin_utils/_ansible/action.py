@@ -8,25 +8,28 @@ from __future__ import annotations
 
 import functools
 import os
+import time
 import typing as t
 
+from ansible.errors import AnsibleError
 from ansible.module_utils.common.yaml import yaml_load
 from ansible.plugins.action import ActionBase
 
 from ...module_utils._core.duration import parse_time
 from ...module_utils._core.errors import InvalidInput, QuorumError
 from ...module_utils._machine import config_file_exchange
+from ...module_utils._machine.bugs import describe_bug
 from ...module_utils._machine.files import read_text
 from .compat import CORE
 from .host_tool_builder import build_archive, tool_checksum
 from .injected_facts import is_in_own_role, refuse_injected_facts
-from .output import show
-from .progress import ProgressReporter, describe_module_call
+from .output import show, show_detail
+from .progress import ProgressReporter, describe_module_call, describe_module_result
 from .results import escape_control_characters, filter_result
 
 Result = t.Dict[str, t.Any]
 _PRINTS_LINES = CORE >= (2, 19)  # older versions print a multi-line message as one line of JSON
-_DEFAULT_REMEDY = "Fix this cause, and run the same command again."
+_DEFAULT_REMEDY = "Correct what this message names, and run the same command again."
 _NEWER_PYTHON_REMEDY = (
     "Install a newer Python, such as the package python3.11, and set ansible_python_interpreter to its path, such as "
     "/usr/bin/python3.11."
@@ -48,17 +51,20 @@ class Action(ActionBase):
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
-        """Validate the options and return the result of ``act``, or a failed result if it raises ``QuorumError``."""
+        """Validate the options and return the result of ``act``, or a failed result if it raises an exception."""
         super().run(tmp, task_vars)
         try:
             refuse_injected_facts(task_vars or {})
             with self._progress.watching((task_vars or {}).get("inventory_hostname", "")):
                 result = self.act(self._options(), task_vars or {})
-            lacks_remedy = bool(result.get("failed")) and result.get("remedy") == ""
-        except QuorumError as error:
-            result = {"failed": True, "msg": str(error), **error.details}
-            lacks_remedy = not error.remedy
-        if lacks_remedy and is_in_own_role(task_vars or {}):
+        except AnsibleError:
+            raise
+        except Exception as error:  # noqa: BLE001 - Ansible's own report does not say that this is a bug
+            known = error if isinstance(error, QuorumError) else describe_bug(error)
+            result = {"failed": True, "msg": str(known), "remedy": known.remedy, **known.details}
+        if "traceback" in result:
+            show_detail(str(result.pop("traceback")))
+        if result.get("failed") and result.get("remedy") == "" and is_in_own_role(task_vars or {}):
             result.update(msg=f"{result.get('msg')} {_DEFAULT_REMEDY}", remedy=_DEFAULT_REMEDY)
         # The controller's own messages contain values from hosts, too.
         result.update({key: escape_control_characters(result[key]) for key in ("msg", "warnings") if key in result})
@@ -78,8 +84,11 @@ class Action(ActionBase):
         :raises InvalidInput: the module's output proves that the host's Python is too old.
         """
         options = {**options, **host_tool_options(module, options)}
+        began = time.monotonic()
         with self._progress.activity(lambda: describe_module_call(module, options)):
             result = filter_result(module, self._execute(module, options, variables))
+        outcome = describe_module_result(module, options, result, time.monotonic() - began)
+        show_detail(f"{variables.get('inventory_hostname')}: {outcome}")
         return _explain_syntax_error(result) if result.get("failed") else result
 
     def _execute(self, module: str, options: Result, variables: Result) -> Result:

@@ -45,3 +45,9 @@ def show(text: str, *, secret: bool = False) -> None:
     """
     if is_output_human_readable():
         Display().display(escape_unprintable(text), screen_only=secret)
+
+
+def show_detail(text: str) -> None:
+    """Print text like ``show``, but only with ``-v``."""
+    if Display().verbosity:
+        show(text)

@@ -10,6 +10,7 @@ Ansible prints nothing until a module returns, and that takes minutes with a lar
 from __future__ import annotations
 
 import contextlib
+import re
 import threading
 import time
 import typing as t
@@ -19,6 +20,7 @@ from .output import show
 
 MAX_SILENCE_SECONDS = 30.0
 
+_PLAIN_CHOICE = re.compile("[a-z]+=[a-z_]{1,12}")
 _UNKNOWN_ACTIVITY = "the task is still running"
 # The keys are the name of a module, or its name and its option ``state``.
 _ACTIVITIES = {
@@ -46,6 +48,16 @@ _ACTIVITIES = {
 def describe_module_call(module: str, options: t.Mapping[str, t.Any]) -> str:
     """Return a phrase for a progress line that says what a module does, such as "stopping the server"."""
     return _ACTIVITIES.get(f"{module} {options.get('state')}") or _ACTIVITIES.get(module, f"running {module}")
+
+
+def describe_module_result(
+    module: str, options: t.Mapping[str, t.Any], result: t.Mapping[str, t.Any], seconds: float
+) -> str:
+    """Return a line such as ``member state=voter: changed after 0.4 s``. Only options with fixed choices are named."""
+    choices = [f"{name}={options[name]}" for name in ("state", "action", "phase", "source") if name in options]
+    words = [module, *(choice for choice in choices if _PLAIN_CHOICE.fullmatch(choice))]
+    outcome = next((key for key in ("failed", "waiting", "changed") if result.get(key)), "ok")
+    return f"{' '.join(words)}: {outcome} after {seconds:.1f} s"
 
 
 class ProgressReporter:

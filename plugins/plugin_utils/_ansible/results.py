@@ -34,7 +34,7 @@ _FILE_KEYS = frozenset({"gid", "group", "mode", "owner", "secontext", "size", "s
 DETAIL_KEYS = frozenset(
     {
         *("challenge", "endpoint", "log", "missing", "reason", "remedy", "root", "temporary", "timeout"),
-        *("copied", "needs", "wanted"),
+        *("copied", "needs", "traceback", "wanted"),
     }
 )
 # ansible-core removes such keys from a module's result, and then adds its own.

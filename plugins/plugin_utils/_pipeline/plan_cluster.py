@@ -18,11 +18,11 @@ import typing as t
 
 from ansible.parsing.dataloader import DataLoader
 
+from ...module_utils._core.duration import time_text
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
 from ...module_utils._core.version import Version
 from .._ansible.compat import command_line_option
 from .._ansible.hosts import PlayHost, find_ignored_variable_files, read_member_name
-from .._ansible.output import playbook_command
 from .._controller_state.ownership import claim_snapshot_directory
 from .._controller_state.tls.directory import Directory
 from .._controller_state.tls.secure import with_connections
@@ -47,13 +47,15 @@ from .._planner.plan import (
     USAGE,
     AbsentHost,
     HostPlan,
-    Plan,
+    Source,
 )
 from .._planner.planned_changes import PlannedChange
-from .._planner.planner import members_text, plan, plan_text
+from .._planner.planner import plan, plan_text
 from .._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from .._planner.step_changes import list_step_changes
+from .._planner.text import format_members
 from .changes.list_changes import PlannedCluster, list_changes
+from .changes.planned_work import PlanRecord, list_work
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
@@ -120,6 +122,7 @@ class ClusterPlan(t.NamedTuple):
     :ivar client_urls: the client URLs of each host's server, even if nothing changes on the host.
     :ivar endpoints: each host's ``PlannedHost``, for the filters. It is empty unless the plan converges the cluster.
     :ivar changes: everything that the plan changes, including its steps.
+    :ivar record: what the summary at the end of the run needs to know.
     :ivar warnings: the Ansible warnings that do not belong to a change.
     """
 
@@ -128,6 +131,7 @@ class ClusterPlan(t.NamedTuple):
     client_urls: dict[str, list[str]]
     endpoints: dict[str, dict[str, t.Any]]
     changes: tuple[PlannedChange, ...]
+    record: PlanRecord
     warnings: t.Sequence[str] = ()
 
 
@@ -289,11 +293,11 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     text = plan_text(shown, notes, changes, diff=run.diff, continues=continues) if is_printed else ""
     if install_only:
         return _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies)
-    ends = (cluster_plan.turns or cluster.round) and not run.check_mode and not hosts[0].again
-    has_summary = ends and run.operation == CONVERGE
-    done = format_final_summary(cluster, desired, cluster_plan, run.variables) if has_summary else ""
+    shows_members = (cluster_plan.turns or cluster.round) and run.operation == CONVERGE
+    staying = [own for own in desired if own.host not in cluster_plan.proxies and own.name not in specs[0].remove]
+    table = format_members(staying, cluster_plan.proxies) if shows_members else []
     changes += tuple(list_step_changes(shown, desired, cluster.observed))
-    planned = _make_cluster_plan(cluster, text, hosts, changes, done, proxies=cluster_plan.proxies)
+    planned = _make_cluster_plan(cluster, text, hosts, changes, table, proxies=cluster_plan.proxies)
     if "tls-setting-ineffective" in accepted:
         return planned
     return planned._replace(warnings=warn_of_ineffective_tls_settings(cluster))
@@ -318,31 +322,40 @@ def _make_cluster_plan(
     text: str,
     hosts: t.Sequence[HostPlan],
     changes: tuple[PlannedChange, ...],
-    done: str = "",
+    table: t.Sequence[str] = (),
     *,
     proxies: t.Container[str] = (),
 ) -> ClusterPlan:
     """Return the ``ClusterPlan`` with the text, the encoded parts of hosts that are not idle, and all client URLs.
 
-    :param done: the summary to print after the last turn. It becomes the key ``done`` of the first part, or is appended
-        to ``text`` if all hosts are idle.
+    :param table: the table of members for the summary of the run.
     """
     parts = {
         plan.desired.host: {**encode_host_plan(plan), "nonce": cluster.observed[plan.desired.host].nonce}
         for plan in hosts
         if not is_idle(plan)
     }
-    if done and parts:
-        next(iter(parts.values()))["done"] = done
-    elif done:
-        text = "\n".join(filter(None, [text, done]))
+    record = PlanRecord(
+        kind=hosts[0].kind,
+        work=list_work(hosts),
+        nonces=tuple(observed.nonce for observed in cluster.observed.values()),
+        continues=bool(hosts[0].again),
+        source=_describe_source(cluster.source),
+        members=tuple(table),
+    )
     client_urls = {plan.desired.host: list(plan.desired.client_urls) for plan in hosts}
     endpoints = {
         spec.host: dataclasses.asdict(PlannedHost.from_spec(spec, is_proxy=spec.host in proxies))
         for spec in cluster.specs
         if cluster.operation == CONVERGE
     }
-    return ClusterPlan(text, parts, client_urls, endpoints, changes)
+    return ClusterPlan(text, parts, client_urls, endpoints, changes, record)
+
+
+def _describe_source(source: Source) -> str:
+    """Describe the source of a restore. The turn that reads a WAL archive or a repository reports the exact time."""
+    is_dated = source.kind in ("controller", "file") and source.revision and source.time
+    return f"{source.text}, taken at {time_text(source.time)}" if is_dated else source.text
 
 
 def note_unread_variable_files(cluster: Cluster, run: Run) -> list[str]:
@@ -357,22 +370,6 @@ def note_unread_variable_files(cluster: Cluster, run: Run) -> list[str]:
             list(cluster.observed), run.variables, command_line_option("args"), run.loader
         )
     ]
-
-
-def format_final_summary(
-    cluster: Cluster, desired: t.Sequence[Desired], cluster_plan: Plan, variables: t.Mapping[str, t.Any]
-) -> str:
-    """Return the summary to print after the plan is carried out."""
-    hosts, groups = {member.host for member in desired}, variables["groups"]
-    own = [name for name in groups if name not in ("all", "ungrouped") and hosts <= set(groups[name])]
-    group = own[0] if own and "etcd" not in own else ""
-    members = [
-        member
-        for member in desired
-        if member.host not in cluster_plan.proxies and member.name not in cluster.specs[0].remove
-    ]
-    status = playbook_command("quorum.etcd.status", {**variables, "etcd_inventory_group": group})
-    return members_text(cluster_plan.cluster, members, cluster_plan.proxies, status)
 
 
 def with_observed_settings(desired: Desired, observed: ObservedHost) -> Desired:

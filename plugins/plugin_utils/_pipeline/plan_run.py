@@ -6,12 +6,13 @@
 
 from __future__ import annotations
 
-import traceback
 import typing as t
 
 from ansible.errors import AnsibleError
 
 from ...module_utils._core.errors import QuorumError, Refused
+from ...module_utils._core.model import encode
+from ...module_utils._machine.bugs import describe_bug
 from .._ansible.compat import mark_unsafe, raw_variables
 from .._ansible.hosts import OBSERVED, PlayHost
 from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, move_out_of_inventory
@@ -80,6 +81,7 @@ def plan_run(
         warnings += warn_of_skipped_clusters(run.hosts, destroys=run.operation == DESTROY)
     parts = refuse_unlisted_hosts(run.hosts, run.variables)
     changes: list[dict[str, t.Any]] = []
+    records = {}
     for name, number in rounds.items():
         try:
             planned = plan_cluster(name, run, number, releases[name].fallbacks)
@@ -87,6 +89,7 @@ def plan_run(
             parts.update(refusal_results(name, clusters[name], error, again=number > 0))
         else:
             parts.update(planned.parts)
+            records[name] = encode(planned.record)
             client_urls.update(planned.client_urls)
             endpoints.update(planned.endpoints)
             texts += filter(None, [planned.text])
@@ -99,6 +102,7 @@ def plan_run(
         "client_urls": client_urls,
         "endpoints": endpoints,
         "changes": changes,
+        "records": records,
         **({"warnings": warnings} if warnings else {}),
     }
 
@@ -215,14 +219,16 @@ def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exceptio
     part = to_failed_result(error)
     if not isinstance(error, QuorumError):
         part["msg"] = f"{refusal_headline(cluster, again=again)}: {part['msg']}"
-    return {first: part, **{host: {**part, "msg": f"cluster {cluster}: refused, see {first}"} for host in others}}
+    reference = f"cluster {cluster}: {'failed' if 'traceback' in part else 'refused'}, see {first}"
+    shared = {key: value for key, value in part.items() if key not in ("exception", "traceback")}
+    return {first: part, **{host: {**shared, "msg": reference, "left": True} for host in others}}
 
 
 def to_failed_result(error: Exception) -> dict[str, t.Any]:
-    """Convert an error to a failed task result, with its ``details``, or with the traceback if it is unexpected.
-
-    Call this function while the error is being handled, because the traceback is that of the current exception.
-    """
-    is_expected = isinstance(error, (QuorumError, AnsibleError))
-    details = getattr(error, "details", {}) if is_expected else {"exception": traceback.format_exc()}
-    return {"failed": True, "msg": str(error), **details}
+    """Convert an error to a failed task result, with its ``details``, or as a bug if it is unexpected."""
+    if isinstance(error, QuorumError):
+        return {"failed": True, "msg": str(error), "remedy": error.remedy, **error.details}
+    if isinstance(error, AnsibleError):
+        return {"failed": True, "msg": str(error)}
+    bug = describe_bug(error)
+    return {**to_failed_result(bug), "exception": bug.details["traceback"]}

@@ -40,7 +40,9 @@ from .._planner.plan import (
     Step,
 )
 from .._planner.step_options import StartAfterReconnecting
+from .._planner.titles import join_phrases, step_phrase
 from .peer_proof import PeerProof, introduces_url
+from .plan_data import decode_host_step
 from .schedule_tasks import must_install_restic, plan_schedule
 
 # A run plans a cluster in rounds, counted from 0. Rotating a CA takes four rounds, and an upgrade from 3.4 takes three.
@@ -58,7 +60,6 @@ _TASKS = {
     "run_proxy": ("proxy",),
     "manage_users": ("users",),
     "schedule_backups": ("schedule",),
-    "show_members": ("done",),
     "plan_again": ("again",),
 }
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
@@ -423,11 +424,20 @@ def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[di
     for file, fields in _TASKS.items():
         if file == "turn":
             turns = max((part["length"] for part in parts), default=0)
-            yield from ({"tasks": _choose_turn_task_file(parts, number), "turn": number} for number in range(turns))
+            for number in range(turns):
+                title = _make_turn_title(parts, number) + (f" ({number + 1} of {turns})" if turns > 1 else "")
+                yield {"tasks": _choose_turn_task_file(parts, number), "turn": number, "title": title}
         elif file == "verify_ports" and any(part.get("listen_at") for part in parts):
             yield {"tasks": "prove_peer_urls"}
         elif any(part.get(field) for part in parts for field in fields):
             yield {"tasks": file}
+
+
+def _make_turn_title(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
+    """Return the task name for the turn with index ``number`` in the encoded host plans, such as ``Restart etcd2``."""
+    host_steps = (decode_host_step(step) for part in parts for step in part["steps"][number : number + 1])
+    title = join_phrases((step_phrase(own.step), own.step.host) for own in host_steps if own is not None)
+    return title[:1].upper() + title[1:]
 
 
 def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:

@@ -561,7 +561,7 @@ def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
     steps = tuple(Step(host, CERTIFY, reason) for host, reason in reasons.items() if host not in leaving)
     if not steps:
         return cluster_plan
-    turn = Turn(steps, "no server restarts for certificates")
+    turn = Turn(steps, "no restart is needed")
     kind = "converge" if cluster_plan.kind == "nothing" else cluster_plan.kind
     return dataclasses.replace(cluster_plan, kind=kind, turns=(turn, *cluster_plan.turns))
 

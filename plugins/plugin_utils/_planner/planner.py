@@ -80,7 +80,7 @@ from .snapshots.restore import draft_restore
 from .startup.bootstrap import draft_bootstrap
 from .startup.cold_start import draft_cold_start
 from .startup.lagging_members import admit_lagging_followers
-from .text import members_text, plan_text, step_text
+from .text import plan_text, step_text
 from .upgrades.downgrade import plan_downgrade_cancellation
 from .upgrades.version_checks import check_join_versions, check_version_changes, warn_of_removal_bug
 from .view import ClusterView
@@ -93,7 +93,6 @@ __all__ = (
     "Turn",
     "classify_host",
     "find_restart_changes",
-    "members_text",
     "plan",
     "plan_text",
     "step_text",

@@ -10,8 +10,9 @@ import typing as t
 
 from ...module_utils._core.model import Desired
 from ...module_utils._core.text import format_table
-from .plan import CONVERGE, Plan, Step
+from .plan import CONVERGE, Plan, Step, Turn
 from .planned_changes import PlannedChange
+from .titles import join_phrases, step_phrase
 
 _ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates"}
 
@@ -37,12 +38,28 @@ def plan_text(
     lines += [f"  note: {warning}" for warning in dict.fromkeys(warnings)]
     lines += [f"  {change}" for change in changes]
     for position, part in enumerate((plan, *plan.later), start=1):
-        for number, turn in enumerate(part.turns, start=1):
-            lines.append(f"  {f'step {position}, ' if plan.later else ''}turn {number}: {turn.reason}")
-            for step in turn.steps:
-                lines.append(f"    {step.host}: {step_text(step)}")
-                lines += [f"      {change}" for change in step.changes if diff or not step.starts_new_member]
+        lines += _format_turns(part.turns, f"step {position}, " if plan.later else "", diff=diff)
     return "\n".join(lines)
+
+
+def _format_turns(turns: t.Sequence[Turn], prefix: str, *, diff: bool) -> t.Iterator[str]:
+    """Yield the changes that several steps have in common, and then each turn with its steps and their own changes."""
+    changing = [step for turn in turns for step in turn.steps if step.changes and (diff or not step.starts_new_member)]
+    candidates = changing[0].changes if len(changing) > 1 else ()
+    common = [change for change in candidates if all(change in step.changes for step in changing)]
+    if common:
+        yield f"  {prefix}changes on {', '.join(dict.fromkeys(step.host for step in changing))}:"
+        yield from (f"    {change}" for change in common)
+    for number, turn in enumerate(turns, start=1):
+        title = join_phrases((step_phrase(step), step.host) for step in turn.steps)
+        yield f"  {prefix}turn {number}: {title} ({turn.reason})"
+        hosts_by_text: dict[tuple[str, ...], list[str]] = {}
+        for step in turn.steps:
+            own = [str(change) for change in step.changes if step in changing and change not in common]
+            hosts_by_text.setdefault((step_text(step), *own), []).append(step.host)
+        for (text, *own), hosts in hosts_by_text.items():
+            yield f"    {', '.join(hosts)}: {text}"
+            yield from (f"      {change}" for change in own)
 
 
 def step_text(step: Step) -> str:
@@ -51,13 +68,8 @@ def step_text(step: Step) -> str:
     return step.reason if step.reason.partition(",")[0] == label else f"{label} ({step.reason})"
 
 
-def members_text(cluster: str, members: t.Sequence[Desired], proxies: t.Sequence[str], command: str) -> str:
-    """Format the members of a cluster after a plan was carried out, and the ``command`` that shows their state.
-
-    :param proxies: the hosts that run a proxy, which are listed below the table.
-    """
-    lines = [(member.name, member.version, ",".join(member.client_urls)) for member in members]
+def format_members(members: t.Sequence[Desired], proxies: t.Sequence[str]) -> list[str]:
+    """Format the members of a cluster as a table, followed by the hosts that run a proxy."""
+    rows = [(member.name, member.version, ",".join(member.client_urls)) for member in members]
     also = [f"  proxies for clients: {', '.join(proxies)}"] if proxies else []
-    title = f"cluster {cluster}: all turns are done"
-    table = format_table([("NAME", "VERSION", "CLIENTS CONNECT TO"), *lines])
-    return "\n".join([title, *table, *also, f"  next: {command}"])
+    return [*format_table([("NAME", "VERSION", "CLIENTS CONNECT TO"), *rows]), *also]

@@ -9,6 +9,7 @@
     state: enabled
     permanent: true
     immediate: true
+  register: __dnsmasq_task
   loop: [udp, tcp]
   loop_control:
     loop_var: __dnsmasq_protocol

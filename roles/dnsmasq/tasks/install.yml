@@ -5,6 +5,7 @@
 - name: Gather distribution facts
   ansible.builtin.setup:
     gather_subset: ["!all", "!min", distribution, pkg_mgr]
+  register: __dnsmasq_task
   when: ansible_facts['os_family'] is not defined or ansible_facts['pkg_mgr'] is not defined
 
 - name: Install missing packages with apt
@@ -26,6 +27,7 @@
     fail_on_autoremove: true
     lock_timeout: 300
     update_cache: true
+  register: __dnsmasq_task
   when:
     - ansible_facts['os_family'] == 'Debian'
     - __dnsmasq_apt.msg is defined
@@ -34,4 +36,5 @@
 - name: Install missing packages
   ansible.builtin.package:
     name: "{{ __dnsmasq_packages }}"
+  register: __dnsmasq_task
   when: ansible_facts['os_family'] != 'Debian'

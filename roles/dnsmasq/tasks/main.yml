@@ -4,6 +4,7 @@
 ---
 - name: Validate the variables
   quorum.etcd.validate:
+  register: __dnsmasq_task
 
 - name: Serve the records
   module_defaults:

@@ -4,6 +4,7 @@
 ---
 - name: Validate the variables
   quorum.etcd.validate:
+  register: __dnsmasq_task
 
 - name: Configure resolv.conf
   module_defaults:
@@ -27,4 +28,5 @@
 - name: Show the changes
   quorum.etcd.dns_changes:
     results: [__dnsmasq_result, __dnsmasq_served]
+  register: __dnsmasq_task
   when: __dnsmasq_result is changed or __dnsmasq_result.missing is defined

@@ -7,3 +7,4 @@
     rule: allow
     port: "{{ dnsmasq_port }}"
     comment: DNS for etcd
+  register: __dnsmasq_task

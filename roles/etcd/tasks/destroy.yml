@@ -3,6 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Destroy the clusters
-  ansible.builtin.import_tasks: converge.yml
   vars:
     __etcd_operation: destroy
+  block:
+    - name: Observe, plan and apply
+      ansible.builtin.import_tasks: converge.yml
+  always:
+    - name: Summarize the run
+      ansible.builtin.import_tasks: summarize.yml

@@ -29,15 +29,17 @@
     required_tag: install
   tags: "{{ 'never' if ansible_run_tags | list == ['all'] and not ansible_skip_tags else 'always' }}"
 
-- name: Observe the host
+- name: Converge the clusters
   tags: install
-  ansible.builtin.import_tasks: observe.yml
   vars:
     __etcd_installs_client: true
+  block:
+    - name: Observe the host
+      ansible.builtin.import_tasks: observe.yml
 
-# With --tags install, the plan only installs etcd, and starts, restarts and removes no member.
-- name: Plan the cluster, and apply the plan
-  tags: install
-  ansible.builtin.import_tasks: plan.yml
-  vars:
-    __etcd_installs_client: true
+    # With --tags install, the plan only installs etcd, and starts, restarts and removes no member.
+    - name: Plan the cluster, and apply the plan
+      ansible.builtin.import_tasks: plan.yml
+  always:
+    - name: Summarize the run
+      ansible.builtin.import_tasks: summarize.yml

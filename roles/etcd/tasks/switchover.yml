@@ -3,6 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Switch over to the standby data center
-  ansible.builtin.import_tasks: converge.yml
   vars:
     __etcd_operation: switchover
+  block:
+    - name: Observe, plan and apply
+      ansible.builtin.import_tasks: converge.yml
+  always:
+    - name: Summarize the run
+      ansible.builtin.import_tasks: summarize.yml

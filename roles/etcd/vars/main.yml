@@ -130,10 +130,6 @@ __etcd_made_plans: >-
 __etcd_planned_tasks: >-
   {{ [{'tasks': 'plan'}] if __etcd_made_plans is skipped
   else __etcd_plans.tasks if inventory_hostname in __etcd_plans.hosts else [] }}
-# The host plans that carry a cluster's closing message (done), for clusters in which no host has failed.
-__etcd_finished: >-
-  {{ __etcd_plans.hosts.values() | selectattr('done', 'defined') | selectattr('members', 'subset', ansible_play_hosts)
-  | list }}
 # Whether the cluster is planned again after this plan. It is not if a required host has failed, or in check mode.
 __etcd_plans_again: >-
   {{ __etcd_plan.again | length > 0 and __etcd_plan.again | difference(ansible_play_hosts) | length == 0

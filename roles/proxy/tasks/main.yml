@@ -4,6 +4,7 @@
 ---
 - name: Validate the variables
   quorum.etcd.validate:
+  register: __proxy_task
 
 - name: Read the version of the existing proxy
   ansible.builtin.slurp:
@@ -35,6 +36,7 @@
     passwords_from: "{{ __proxy_passwords_from | default([]) }}"
     checksums: "{{ proxy_release_checksums | quorum.etcd.typed('dict') }}"
     cache: "{{ proxy_release_cache | default(omit, true) }}"
+  register: __proxy_task
   when:
     - proxy_state == 'started'
     - proxy_install == 'release'
@@ -47,3 +49,4 @@
     port: "{{ proxy_port }}"
     state: "{{ proxy_state }}"
     timeout: "{{ proxy_start_timeout }}"
+  register: __proxy_task

@@ -10,8 +10,7 @@ import typing as t
 
 from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import rescued_failure_digest
-
-_TURN_RESULT = "__etcd_result"  # the variable in which the role registers the result of a turn
+from .reports import TURN_RESULT
 
 
 def find_active_hosts(hosts: t.AbstractSet[str], variables: t.Mapping[str, t.Any], plan_variable: str) -> set[str]:
@@ -38,5 +37,5 @@ def find_blocking_hosts(
     has failed.
     """
     failed = [host for host in required_hosts if host not in active]
-    results = {host: raw_variables(variables["hostvars"], host).get(_TURN_RESULT) or {} for host in failed}
+    results = {host: raw_variables(variables["hostvars"], host).get(TURN_RESULT) or {} for host in failed}
     return [host for host in failed if not results[host].get("left")] or failed

@@ -31,6 +31,14 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
     return "\n".join(f"cluster {cluster}: {line}" for line in lines)
 
 
+def list_reports(step: Step, result: Result, outcome: str, cluster: str) -> list[str]:
+    """Return the lines about a step that the run's summary repeats, from the result of ``describe_outcome``."""
+    lines = outcome.splitlines()
+    if step.action == "provide" and not result.get("failed"):
+        lines += str(result.get("progress") or "").splitlines()
+    return [line.removeprefix(f"cluster {cluster}: ").strip() for line in lines]
+
+
 def describe_failed_upgrade(plan: HostPlan, step: Step, result: Result) -> str:
     """Return a message that says where an upgrade over several minor versions has failed, and how to continue.
 

@@ -20,7 +20,7 @@ from ..plan_data import decode_host_plan
 from .default_remedies import with_remedy
 from .failed_hosts import find_active_hosts, find_blocking_hosts
 from .module_calls import Sign, Timing, generate_step_calls
-from .outcome import describe_failed_upgrade, describe_outcome, warn_of_missing_release
+from .outcome import describe_failed_upgrade, describe_outcome, list_reports, warn_of_missing_release
 from .run_calls import RunModule, RunOptions, run_calls
 
 _FIRST_WAIT_SECONDS = 5.0  # seconds after which a server that cannot start has usually failed
@@ -84,10 +84,13 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
     warnings = warn_of_missing_release(result) if request.check_mode else []
     if warnings:
         result["warnings"] = [*result.get("warnings", ()), *warnings]
-    for text in (describe_outcome(plan.cluster, step, result), describe_failed_upgrade(plan, step, result)):
-        if text:
-            io.show(text)
-    return result
+    outcome = "\n".join(
+        filter(None, (describe_outcome(plan.cluster, step, result), describe_failed_upgrade(plan, step, result)))
+    )
+    if outcome:
+        io.show(outcome)
+    reports = list_reports(step, result, outcome, plan.cluster)
+    return {**result, "reports": reports} if reports else result
 
 
 def step_timing(host_step: HostStep, active: t.Container[str], *, phase: str, last: bool) -> Timing:

@@ -99,7 +99,7 @@ def _draft_first_start(view: ClusterView) -> Draft:
     enough = len(steps) if any(step.token for step in steps) else quorum(len(steps))
     messages = [*_warn_of_reused_token(view), *warn_of_incomplete_data(view, steps), PlanNote(f"token {token}")]
     messages += unmatched
-    return Draft(view, "bootstrap", [Turn(tuple(steps), "first start of a new cluster", enough)], messages)
+    return Draft(view, "bootstrap", [Turn(tuple(steps), "a new cluster", enough)], messages)
 
 
 def _draft_resumption(view: ClusterView, with_data: t.Sequence[Desired], token: str) -> Draft:

@@ -11,6 +11,7 @@
     user: "{{ __etcd_plan.spec.auth_user | default(omit, true) }}"
     password: "{{ etcd_auth_password | default(omit, true) }}"
     new_password: "{{ etcd_auth_new_password | default(omit, true) }}"
+  register: __etcd_managed_users
   when:
     - __etcd_plan.users
     - not __etcd_plans_again

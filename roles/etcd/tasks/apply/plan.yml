@@ -3,6 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # A condition around the role was false for the first host of the play, so Ansible skipped the run_once planning task
-# for all hosts. Only hosts that run the role include this file, so the task is not skipped here.
-- name: Plan the cluster
-  ansible.builtin.include_tasks: "{{ role_path }}/tasks/plan.yml"
+# and the summary for all hosts. Only hosts that run the role include this file, so these tasks are not skipped here.
+- name: Plan the cluster, and apply the plan
+  block:
+    - name: Plan the cluster
+      ansible.builtin.include_tasks: "{{ role_path }}/tasks/plan.yml"
+  always:
+    - name: Summarize the run
+      ansible.builtin.import_tasks: ../summarize.yml
+      when: __etcd_operation | default('') != 'usage'

@@ -21,4 +21,5 @@
       quorum.etcd.peer_listener:
         addresses: "{{ __etcd_plan.listen_at }}"
         state: stopped
+      register: __etcd_stopped_listener
       when: __etcd_listener.pid | default(0) > 0

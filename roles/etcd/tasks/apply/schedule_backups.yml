@@ -13,6 +13,7 @@
     restic: "{{ __etcd_restic }}"
     user: "{{ __etcd_plan.spec.auth_user }}"
     password: "{{ etcd_auth_new_password | default(etcd_auth_password, true) }}"
+  register: __etcd_scheduled
   when:
     - __etcd_plan.schedule | length > 0
     - not __etcd_plans_again

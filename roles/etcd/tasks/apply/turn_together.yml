@@ -2,12 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Take turn {{ __etcd_next.turn + 1 }}
+- name: "{{ __etcd_next.title }}"
   quorum.etcd.turn:
-    phase: "{{ 'start' if __etcd_step.two_phase else 'turn' }}"
+    phase: "{{ 'start' if __etcd_step.two_phase | default(false) else 'turn' }}"
   register: __etcd_result
   failed_when: __etcd_result is failed and __etcd_result.needs is not defined
-  when: __etcd_step | length > 0
 
 - name: Complete the turn
   ansible.builtin.include_tasks: >-

@@ -16,6 +16,7 @@
     client_urls: "{{ __etcd_proof.client_urls | default({}) if __etcd_reached else {} }}"
     names_only: "{{ __etcd_proof.names_only | default(omit) }}"
     log_dir: "{{ __etcd_plan.new_log_dir | default(omit, true) }}"
+  register: __etcd_task
   vars:
     __etcd_proof: "{{ __etcd_plan.peer_proof }}"
     __etcd_serves_dns: "{{ __etcd_plan.spec.dns_hosts | length > 0 }}"

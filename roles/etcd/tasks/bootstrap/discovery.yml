@@ -34,6 +34,7 @@
       quorum.etcd.discovery_token:
         state: absent
         token: "{{ __etcd_step.token }}"
+      register: __etcd_removed_token
       when:
         - __etcd_step.first == inventory_hostname
         - __etcd_plan.desired.discovery != 'public'

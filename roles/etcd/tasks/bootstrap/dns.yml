@@ -25,6 +25,7 @@
         resolvers: "{{ (__etcd_in_container and __etcd_plan.spec.container_nameservers) | default(omit, true) }}"
         wait: true
         wait_timeout: "{{ __etcd_plan.spec.dns_timeout }}"
+      register: __etcd_task
 
 - name: Start the members
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/apply/turn_together.yml"

@@ -27,6 +27,7 @@
     fail_on_autoremove: true
     lock_timeout: 300
     update_cache: true
+  register: __etcd_task
   throttle: "{{ __etcd_throttle | default(0) }}"
   when:
     - __etcd_apt.msg is defined

@@ -9,6 +9,7 @@
     state: enabled
     permanent: true
     immediate: true
+  register: __etcd_task
   loop: "{{ __etcd_plan.closed_ports.ports }}"
   loop_control:
     loop_var: __etcd_port

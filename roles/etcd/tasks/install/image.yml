@@ -29,4 +29,5 @@
 
 - name: Pull the image with the installed engine
   quorum.etcd.image: *image
+  register: __etcd_task
   when: __etcd_pulled.missing is defined

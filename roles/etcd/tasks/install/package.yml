@@ -14,6 +14,7 @@
   ansible.builtin.systemd_service:
     name: etcd.service
     masked: true
+  register: __etcd_task
   when:
     - not __etcd_takes_its_name
     - __etcd_packaged.status.LoadState | default('not-found') == 'not-found'
@@ -36,6 +37,7 @@
   ansible.builtin.systemd_service:
     name: etcd.service
     enabled: false
+  register: __etcd_task
   when:
     - not __etcd_takes_its_name
     - __etcd_packaged.status.UnitFileState | default('') == 'disabled'

@@ -12,4 +12,5 @@
 - name: Install packages
   ansible.builtin.package:
     name: "{{ __etcd_family_packages[__etcd_packages_for] }}"
+  register: __etcd_task
   when: __etcd_observed.server.system.os_family != 'Debian'

@@ -5,6 +5,7 @@
 - name: Gather distribution facts
   ansible.builtin.setup:
     gather_subset: ["!all", "!min", distribution]
+  register: __etcd_task
   when: ansible_facts['os_family'] is not defined
 
 - name: Refuse distributions without the packages
@@ -12,6 +13,7 @@
     msg: >-
       etcd_python_client only works on Debian and Ubuntu, but this host runs {{ ansible_facts['distribution'] }}.
       Install the Python library etcd3 on the host, and unset etcd_python_client.
+  register: __etcd_task
   when: ansible_facts['os_family'] != 'Debian'
 
 - name: Install Debian packages for the gRPC client
@@ -24,6 +26,7 @@
     name: "{{ __etcd_observed.spec.python_requirements }}"
     virtualenv: "{{ __etcd_python_dir }}"
     virtualenv_command: python3 -m venv
+  register: __etcd_task
   when:
     - __etcd_observed.spec.python_client == 'venv'
     - not ansible_check_mode
@@ -34,6 +37,7 @@
     content: "{{ __etcd_observed.spec.python_requirements | join('\n') }}\n"
     dest: "{{ __etcd_python_dir }}/requirements.txt"
     mode: "0644"
+  register: __etcd_task
   when:
     - __etcd_observed.spec.python_client == 'venv'
     - not ansible_check_mode
@@ -44,6 +48,7 @@
     endpoints: http://127.0.0.1:{{ __etcd_observed.spec.client_port }}
     transport: grpc
     timeout: 1
+  register: __etcd_task
   when: not ansible_check_mode
 
 - name: Observe the host with the gRPC client

@@ -13,3 +13,4 @@
     passwords_from: "{{ etcd_release_sources | quorum.etcd.typed('list') }}"
     checksums: "{{ __etcd_plan.spec.release_checksums }}"
     cache: "{{ __etcd_plan.spec.release_cache | default(omit, true) }}"
+  register: __etcd_task

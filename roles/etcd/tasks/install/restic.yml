@@ -25,3 +25,4 @@
           restic could not be installed: {{ ansible_failed_result.msg | default('see above') }}.
           {{ 'Its package is in EPEL: enable that on the host' if __etcd_observed.server.system.os_family == 'RedHat'
           else 'Fix this error' }}, or put the binary into /usr/local/bin. Then run again.
+      register: __etcd_task

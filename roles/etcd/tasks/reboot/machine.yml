@@ -36,6 +36,7 @@
         that: __etcd_together | map('extract', hostvars, '__etcd_left') | rejectattr('actions', 'defined') | length == 0
         fail_msg: The member of another cluster on this machine could not be stopped safely.
         quiet: true
+      register: __etcd_task
       when: __etcd_together | length > 1
 
     - name: Run etcd_reboot_tasks
@@ -48,6 +49,7 @@
     - name: Verify that the member is still stopped
       quorum.etcd.server:
         state: away
+      register: __etcd_task
       when: etcd_reboot_tasks | default('', true) | length > 0
 
     - name: Reboot
@@ -79,15 +81,18 @@
     - name: End the run for this cluster, because the member is not healthy
       ansible.builtin.fail:
         msg: "{{ inventory_hostname }} was {{ __etcd_rebooted }}. {{ ansible_failed_result.msg }}"
+      register: __etcd_task
       when: (__etcd_back | default({})).log is defined
 
     - name: Start the member again
       quorum.etcd.server:
         state: back
         peer_check: none
+      register: __etcd_restarted
 
     - name: End the run for this cluster
       ansible.builtin.fail:
         msg: >-
           {{ inventory_hostname }} was {{ __etcd_rebooted }}, and its member runs again. What failed:
           {{ ansible_failed_task.name }}: {{ ansible_failed_result.msg | default('see above') }}
+      register: __etcd_task

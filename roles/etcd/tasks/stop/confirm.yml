@@ -22,6 +22,7 @@
     msg: >-
       Nothing was stopped. This would stop all servers of {{ __etcd_stopping }}. Confirm it with -e etcd_stop=true, or
       select hosts with --limit.
+  register: __etcd_task
   run_once: true
   when:
     - __etcd_stop_unconfirmed

@@ -12,4 +12,5 @@
   quorum.etcd.turn:
     phase: wait
     last: true
+  register: __etcd_awaited_quorum
   when: (__etcd_waited if __etcd_step.two_phase else __etcd_result).waiting | default(false)

@@ -205,25 +205,6 @@ def test_a_member_that_is_removed_is_not_counted() -> None:
     )
 
 
-@pytest.mark.parametrize(
-    ("groups", "option"),
-    [
-        ({"all": HOSTS, "etcd": HOSTS, "production": HOSTS}, ""),
-        (
-            {"all": [*HOSTS, "web1"], "etcd": ["web1"], "etcd_discovery": HOSTS},
-            " -e etcd_inventory_group=etcd_discovery",
-        ),
-        ({"all": HOSTS, "ungrouped": HOSTS}, ""),
-    ],
-)
-def test_the_next_command_is_for_the_group_of_the_cluster(groups: dict[str, list[str]], option: str) -> None:
-    cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world()))))
-    text = plan_cluster.format_final_summary(
-        cluster, [desired_member(one) for one in cluster.specs], Plan("etcd", "bootstrap"), {"groups": groups}
-    )
-    assert text.endswith(f"ansible-playbook quorum.etcd.status{option}")
-
-
 def test_keys_in_clear_text_are_encrypted_with_a_note(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     now = dt.datetime.now(dt.timezone.utc)
     Directory(str(tmp_path)).apply(Update("etcd"), now)

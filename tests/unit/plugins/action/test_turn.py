@@ -9,11 +9,15 @@ import re
 import types
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
+from ansible.errors import AnsibleConnectionFailure
+from ansible.utils.display import Display
 
 from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import output
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure_digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import make_key
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
@@ -87,6 +91,33 @@ def test_results_are_merged() -> None:
     assert [name for name, _options in turn.called] == ["quorum.etcd.member", "quorum.etcd.server"]
 
 
+def test_a_host_without_a_step_is_skipped_and_keeps_its_reports() -> None:
+    earlier = {"__etcd_plans": {"run": "r"}, "__etcd_result": {"run": "r", "reports": ["revision 42"]}}
+    result = Turn([], number=1).run(task_vars={**variables(LEAVING), **earlier})
+    assert result == {"changed": False, "skipped": True, "run": "r", "reports": ["revision 42"]}
+
+
+def test_a_lost_connection_names_the_turn() -> None:
+    turn = Turn([])
+    with mock.patch.object(turn, "_execute_module", side_effect=AnsibleConnectionFailure("No route to host")):
+        assert turn.run(task_vars=variables(LEAVING)) == {"unreachable": True, "msg": "No route to host", "turn": 0}
+
+
+@pytest.mark.parametrize("verbosity", [0, 1])
+def test_verbose_output_has_each_module_call_and_the_traceback_of_a_bug_but_no_secret(
+    monkeypatch: pytest.MonkeyPatch, verbosity: int
+) -> None:
+    shown: list[str] = []
+    monkeypatch.setattr(Display(), "verbosity", verbosity)
+    monkeypatch.setattr(output, "show", shown.append)
+    known = variables(LEAVING)
+    known["planned"]["spec"]["auth_user"] = "root"
+    result = Turn([{"changed": True}], password="sesame").run(task_vars=known)  # the second call has no answer
+    assert ("bug" in result["msg"], "IndexError" in result["msg"], "traceback" in result) == (True, True, False)
+    assert [text.split()[:2] for text in shown] == [["etcd1:", "member"], ["Traceback", "(most"]] * verbosity
+    assert "sesame" not in str(shown)
+
+
 def test_a_server_is_only_changed_as_the_plan_has_seen_it() -> None:
     changes = [{"time": 1000.0, "text": "start"}, {"time": 1007.0, "text": "restart"}]
     for seen, expected in ((changes, 1007.0), (changes[::-1], 1000.0), ([], 0.0)):
@@ -105,7 +136,7 @@ def test_all_changes_of_a_host_have_the_id_of_its_observation() -> None:
 
 def test_nothing_follows_a_failure() -> None:
     turn = Turn([{"failed": True, "msg": "no quorum"}, {}])
-    assert turn.run(task_vars=variables(LEAVING)) == {"changed": False, "failed": True, "msg": "no quorum"}
+    assert turn.run(task_vars=variables(LEAVING)) == {"changed": False, "failed": True, "msg": "no quorum", "turn": 0}
     assert len(turn.called) == 1
 
 

@@ -61,7 +61,7 @@ def test_errors_are_those_of_the_work() -> None:
     assert (caught.value.remedy, caught.value.details) == ("Make one.", {"attempts": [1]})
     with pytest.raises(QuorumError, match="ZeroDivisionError") as unexpected:
         run_in_background(lambda: {"a": 1 // 0}, lambda: "", LATER)
-    assert "Traceback" in unexpected.value.details["exception"]
+    assert "Traceback" in unexpected.value.details["traceback"]
 
 
 def test_killed_work_is_started_again_by_the_next_run(tmp_path: Path) -> None:

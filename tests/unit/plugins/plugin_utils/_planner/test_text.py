@@ -6,10 +6,11 @@ from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, Step, Turn, plan_text
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.text import members_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.text import format_members
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 
 COUNT = Change("ETCD_SNAPSHOT_COUNT", None, "5")
+NAME = Change("ETCD_NAME", "a", "etcd1")
 
 
 def test_text_of_an_empty_plan() -> None:
@@ -22,18 +23,19 @@ def test_text_of_turns_and_changes() -> None:
         "converge",
         (
             Turn((Step("etcd3", "start", "is down", (COUNT,)),), "nothing that serves is stopped"),
-            Turn((Step("etcd1", "restart", "runs with different settings", (COUNT,)),), "the quorum holds without it"),
+            Turn((Step("etcd1", "restart", "runs with different settings", (COUNT, NAME)),), "the quorum holds"),
         ),
     )
     assert plan_text(made, ["mind this"]).splitlines() == [
         "cluster etcd: converge",
         "  note: mind this",
-        "  turn 1: nothing that serves is stopped",
+        "  changes on etcd3, etcd1:",
+        "    ETCD_SNAPSHOT_COUNT: (none) → 5",
+        "  turn 1: start etcd3 (nothing that serves is stopped)",
         "    etcd3: start (is down)",
-        "      ETCD_SNAPSHOT_COUNT: (none) → 5",
-        "  turn 2: the quorum holds without it",
+        "  turn 2: restart etcd1 (the quorum holds)",
         "    etcd1: restart (runs with different settings)",
-        "      ETCD_SNAPSHOT_COUNT: (none) → 5",
+        "      ETCD_NAME: a → etcd1",
     ]
 
 
@@ -42,7 +44,7 @@ def test_diff_shows_changes_of_a_first_start() -> None:
     assert "→" not in plan_text(made)
     assert plan_text(made, diff=True).splitlines() == [
         "cluster etcd: bootstrap, token t",
-        "  turn 1: x",
+        "  turn 1: start etcd1 for the first time (x)",
         "    etcd1: first start",
         "      ETCD_SNAPSHOT_COUNT: (none) → 5",
     ]
@@ -53,7 +55,14 @@ def test_steps_for_certificates_are_described() -> None:
     assert "etcd1: new certificates (server.crt is missing)" in plan_text(Plan("etcd", "converge", (turn,)))
 
 
-def test_the_summary_lists_members_proxies_and_the_next_command() -> None:
-    lines = members_text("etcd", [make_desired(1)], ["web1"], "etcdctl endpoint status").splitlines()
-    assert lines[2].split() == ["etcd1", "3.6.16", "http://10.0.0.1:2379"]
-    assert [line.rpartition(": ")[2] for line in lines[3:]] == ["web1", "etcdctl endpoint status"]
+def test_equal_steps_of_a_turn_are_listed_once_and_a_long_heading_counts_hosts() -> None:
+    steps = tuple(Step(f"n{number}", "start", "is down") for number in range(7))
+    assert plan_text(Plan("etcd", "cold-start", (Turn(steps, "x"),))).splitlines()[1:] == [
+        "  turn 1: start n0, n1, n2, n3 and 3 more (x)",
+        "    n0, n1, n2, n3, n4, n5, n6: start (is down)",
+    ]
+
+
+def test_the_table_of_members_is_followed_by_the_proxies() -> None:
+    _heading, member, proxies = format_members([make_desired(1)], ["web1"])
+    assert (member.split(), proxies.split()[-1]) == (["etcd1", "3.6.16", "http://10.0.0.1:2379"], "web1")

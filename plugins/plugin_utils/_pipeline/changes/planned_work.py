@@ -1,0 +1,104 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Record what the plans of a run ask of each host, so that the run's summary can tell what was done."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.model import decode, encode
+from ..._planner.plan import HostPlan, Step
+from ..._planner.step_options import StartWithoutWaiting
+from ..._planner.titles import step_phrase
+
+# The stages of a plan, in order. The turns are the stages from 0 on.
+PREPARATION, PROXY, USERS, SCHEDULE = -1, 1_000_000, 1_000_001, 1_000_002
+# What is known about a member.
+HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN, REMOVED = "healthy", "not healthy", "stopped", "unknown", "removed"
+
+
+@dataclasses.dataclass(frozen=True)
+class Work:
+    """One thing that a host has to do.
+
+    :ivar phrase: what is done, with ``{}`` in the place of the host.
+    :ivar effect: the member's state afterwards, or an empty string if the work leaves the server alone.
+    """
+
+    phrase: str
+    host: str
+    stage: int
+    effect: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class PlanRecord:
+    """The work of a cluster's latest plan, and of the plans before it in the same run.
+
+    :ivar kind: the kind of the run's first plan.
+    :ivar nonces: the nonces of the observations for the latest plan.
+    :ivar continues: whether the cluster is to be planned again.
+    :ivar source: a description of the source of a restore.
+    :ivar members: the lines of the table of members, for the end of a successful run.
+    """
+
+    kind: str = ""
+    work: tuple[Work, ...] = ()
+    earlier: tuple[Work, ...] = ()
+    nonces: tuple[str, ...] = ()
+    continues: bool = False
+    source: str = ""
+    members: tuple[str, ...] = ()
+
+    @property
+    def work_before_next_plan(self) -> tuple[Work, ...]:
+        """The work that is done once the cluster is observed again. Stages after the turns wait for the last plan."""
+        return (*self.earlier, *(work for work in self.work if work.stage < PROXY))
+
+
+def list_work(plans: t.Sequence[HostPlan]) -> tuple[Work, ...]:
+    """Return the work of a cluster's hosts in the order of its stages."""
+    return tuple(sorted((work for plan in plans for work in _list_host_work(plan)), key=lambda work: work.stage))
+
+
+def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:
+    host = plan.desired.host
+    if plan.closed_ports:
+        yield Work("open the ports on {}", host, PREPARATION)
+    for release in plan.releases:
+        yield Work(f"install etcd {release['version']} on {{}}", host, PREPARATION)
+    if plan.restic:
+        yield Work("install restic on {}", host, PREPARATION)
+    for number, own in enumerate(plan.steps):
+        if own is not None:
+            yield Work(step_phrase(own.step), host, number, _find_effect(own.step))
+    if plan.proxy:
+        yield Work("run a proxy on {}", host, PROXY)
+    if plan.users:
+        yield Work("update authentication and users", host, USERS)
+    if plan.schedule:
+        verb = "update" if plan.schedule["every"] else "remove"
+        yield Work(f"{verb} the backup schedule on {{}}", host, SCHEDULE)
+
+
+def _find_effect(step: Step) -> str:
+    """Return the state of a member after its step has succeeded, or an empty string if the state stays the same."""
+    if step.starts:
+        return UNKNOWN if isinstance(step.options, StartWithoutWaiting) else HEALTHY
+    if step.decommission:
+        return REMOVED
+    return STOPPED if step.action == "stop" else ""
+
+
+def continue_records(earlier: t.Mapping[str, t.Any], latest: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Combine the encoded records of a run's earlier plans with those of its latest plans, by cluster name."""
+    records = {**earlier, **latest}
+    for name in earlier.keys() & latest.keys():
+        before, now = decode(PlanRecord, earlier[name]), decode(PlanRecord, latest[name])
+        records[name] = encode(
+            dataclasses.replace(now, kind=before.kind, source=before.source, earlier=before.work_before_next_plan)
+        )
+    return records

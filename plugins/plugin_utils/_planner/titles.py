@@ -1,0 +1,62 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Say what steps do to whom, for the headings of plans, the names of tasks and the summary of a run."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .plan import BACKUP, CERTIFY, DEFRAGMENT, DESTROY, RESTORE, RESTORE_KEYS, SWITCHOVER, USAGE, Step
+
+_MAX_NAMED_HOSTS = 5
+_PHRASES = {
+    "bootstrap": "start {} for the first time",
+    "start": "start {}",
+    "restart": "restart {}",
+    "sync_files": "correct the files of {}",
+    "join": "add {} to the cluster",
+    "remove": "remove {}",
+    "stop": "stop {}",
+    CERTIFY: "install certificates on {}",
+    BACKUP: "take a snapshot on {}",
+    DEFRAGMENT: "defragment {}",
+    USAGE: "measure the keys on {}",
+    RESTORE_KEYS: "restore keys through {}",
+    "provide": "read the backup on {}",
+    "prepare": "prepare the restored data on {}",
+    RESTORE: "start {} with the restored data",
+    "verify": "verify the restored cluster through {}",
+    SWITCHOVER: "move the votes to the standby members through {}",
+    DESTROY: "destroy the server on {}",
+}
+
+
+def step_phrase(step: Step) -> str:
+    """Return what a step does, with ``{}`` in the place of its host, such as ``restart {}``."""
+    if step.action == "join" and step.remove:
+        return "replace the member on {}"
+    if step.action == "remove" and not step.decommission:
+        return "remove a member through {}"
+    if step.action == "sync_files" and step.move:
+        return "change the peer URL of {}"
+    if step.action == "sync_files" and step.promote:
+        return "promote {}"
+    return _PHRASES[step.action]
+
+
+def join_phrases(work: t.Iterable[tuple[str, str]]) -> str:
+    """Join pairs of a phrase and a host to a text such as ``start etcd1; restart etcd2, etcd3``."""
+    hosts: dict[str, list[str]] = {}
+    for phrase, host in work:
+        hosts.setdefault(phrase, []).append(host)
+    return "; ".join(phrase.replace("{}", name_hosts(names)) for phrase, names in hosts.items())
+
+
+def name_hosts(hosts: t.Iterable[str]) -> str:
+    """Join the distinct names of hosts, and only count the rest of a long list."""
+    names = list(dict.fromkeys(hosts))
+    if len(names) <= _MAX_NAMED_HOSTS:
+        return ", ".join(names)
+    return f"{', '.join(names[: _MAX_NAMED_HOSTS - 1])} and {len(names) - _MAX_NAMED_HOSTS + 1} more"

@@ -1,0 +1,98 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find out from a host's registered results why the host has failed.
+
+Ansible only passes on the failed result to a ``rescue`` section, which would change the recap. The roles therefore
+register the result of every task that can fail.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._ansible.hosts import OBSERVED
+from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, PREPARATION, PROXY, SCHEDULE, UNKNOWN, USERS
+from ..._pipeline.turn.reports import TURN_RESULT
+from .judge import Failure
+
+Result = t.Mapping[str, t.Any]
+
+LAST_TASK = "__etcd_task"  # the result of any task that has no variable of its own
+_PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
+_TURN_RESULTS = (TURN_RESULT, "__etcd_waited", "__etcd_awaited_quorum")
+_STAGES = {"__proxy_": PROXY, "__etcd_managed_users": USERS, "__etcd_scheduled": SCHEDULE}
+
+
+def read_failure(host: str, host_variables: Result) -> Failure:
+    """Describe the failure of a host that is known to have failed."""
+    name, result = find_failed_result(host_variables)
+    if not result:
+        return Failure(host, ("The first error above has the cause.",))
+    if result.get("unreachable"):
+        cause = _read_message(result).splitlines()[-1]
+        remedy = f"Make {host} reachable for Ansible."
+        return Failure(host, (cause,), (remedy,), _find_stage(name, result), is_unreachable=True, server=UNKNOWN)
+    causes, remedies = _split_message(result)
+    return Failure(
+        host,
+        causes,
+        remedies,
+        stage=_find_stage(name, result),
+        follows=bool(result.get("left")),
+        is_refusal=bool(result.get("refusals")),
+        server=_find_server_state(name, result),
+    )
+
+
+def find_failed_result(host_variables: Result) -> tuple[str, Result]:
+    """Return the name and the value of the registered result that has failed, which are empty if there is none."""
+    names = sorted((name for name in host_variables if name.startswith(_PREFIXES)), key=lambda name: name != LAST_TASK)
+    for name in names:
+        result = host_variables[name]
+        if isinstance(result, dict) and (result.get("failed") or result.get("unreachable")):
+            return name, result
+    return "", {}
+
+
+def _find_stage(name: str, result: Result) -> int | None:
+    """Return the stage of the plan whose task has registered a failed result under this name."""
+    if name in _TURN_RESULTS:
+        return int(result["turn"]) if "turn" in result else None
+    return next((stage for prefix, stage in _STAGES.items() if name.startswith(prefix)), PREPARATION)
+
+
+def _find_server_state(name: str, result: Result) -> str:
+    """Return the state in which a failed step has left its server, or an empty string if the step changed nothing."""
+    if name == OBSERVED or result.get("left"):
+        return ""
+    if result.get("rolled_back"):
+        return HEALTHY
+    if "log" in result:
+        return NOT_HEALTHY
+    return UNKNOWN if result.get("changed") or not result.get("remedy") else ""
+
+
+def _split_message(result: Result) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    """Return the causes and the remedies in a failed result."""
+    refusals = result.get("refusals")
+    if refusals:
+        remedies = dict.fromkeys(refusal["remedy"] for refusal in refusals if refusal["remedy"])
+        return tuple(map(_describe_refusal, refusals)), tuple(remedies)
+    message, remedy = _read_message(result), str(result.get("remedy") or "")
+    lines = [line.strip() for line in message.removesuffix(remedy).splitlines() if line.strip()]
+    return tuple(lines), (remedy,) if remedy and message.endswith(remedy) else ()
+
+
+def _describe_refusal(refusal: Result) -> str:
+    """Return the reason and the code of a refusal. The reason for an invalid variable does not name the variable."""
+    subject = f"{refusal['subject']}: " if refusal["code"] == "variable-invalid" else ""
+    return f"{subject}{refusal['reason'].rstrip('.')}. [{refusal['code']}]"
+
+
+def _read_message(result: Result) -> str:
+    """Return the message of a failed task, or of the first failed item of its loop."""
+    items = [item for item in result.get("results") or () if isinstance(item, dict) and item.get("failed")]
+    first = next(iter(items), result)
+    return str(first.get("msg") or first.get("stderr") or "The first error above has the cause.").strip()

@@ -1,0 +1,95 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Conclude from a plan and its failures what was done, and whether the cluster serves. This module does no I/O."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._cluster.quorum import quorum
+from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, Work
+
+
+@dataclasses.dataclass(frozen=True)
+class Failure:
+    """The failure of one host.
+
+    :ivar stage: the stage of the plan in which the host has failed, or ``None`` if that is unknown.
+    :ivar follows: whether the host only stopped because of another host's failure.
+    :ivar server: the state in which a failed step has left the server, or an empty string if the step changed nothing.
+    """
+
+    host: str
+    causes: tuple[str, ...]
+    remedies: tuple[str, ...] = ()
+    stage: int | None = None
+    follows: bool = False
+    is_refusal: bool = False
+    is_unreachable: bool = False
+    server: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class Progress:
+    """The work of a run, divided by whether it was done."""
+
+    done: tuple[Work, ...] = ()
+    not_done: tuple[Work, ...] = ()
+    unknown: tuple[Work, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class ClusterState:
+    """What is known about a cluster's members, by host, or by member name if the run has no such host.
+
+    :ivar standbys: the members without a vote.
+    :ivar has_lost_member: whether the run has taken down a member since any member last proved a quorum.
+    """
+
+    members: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    standbys: frozenset[str] = frozenset()
+    alarms: tuple[str, ...] = ()
+    has_lost_member: bool = False
+
+    @property
+    def serves(self) -> bool | None:
+        """Whether the cluster has a quorum, or ``None`` if that is unknown."""
+        voters = [state for name, state in self.members.items() if name not in self.standbys and state != REMOVED]
+        healthy_count, needed_count = voters.count(HEALTHY), quorum(len(voters))
+        # A member is only healthy if it has a quorum.
+        if healthy_count >= needed_count or (healthy_count and not self.has_lost_member):
+            return True
+        return None if healthy_count + voters.count(UNKNOWN) >= needed_count else False
+
+
+def judge_progress(work: t.Iterable[Work], failures: t.Iterable[Failure]) -> Progress:
+    """Divide the work of a plan. A host does all of its work until it fails, and none afterwards."""
+    stages = {failure.host: failure.stage for failure in failures}
+    done, not_done, unknown = [], [], []
+    for each in work:
+        stage = stages.get(each.host, each.stage + 1)
+        if stage is None:
+            unknown.append(each)
+        elif each.stage < stage:
+            done.append(each)
+        else:
+            not_done.append(each)
+    return Progress(tuple(done), tuple(not_done), tuple(unknown))
+
+
+def update_state(observed: ClusterState, progress: Progress, failures: t.Iterable[Failure]) -> ClusterState:
+    """Return the state after the work and the failures of a plan that was made for the ``observed`` state."""
+    members = {**observed.members, **{work.host: work.effect for work in progress.done if work.effect}}
+    members.update((work.host, UNKNOWN) for work in progress.unknown if work.effect)
+    affecting = {(work.host, work.stage) for work in progress.not_done if work.effect}
+    for failure in failures:
+        if failure.server and (failure.host, failure.stage) in affecting:
+            members[failure.host] = failure.server
+        elif failure.is_unreachable and failure.host in members:
+            members[failure.host] = UNKNOWN
+    were_up = {name for name, state in observed.members.items() if state == HEALTHY}
+    has_lost_member = any(members[name] in (NOT_HEALTHY, STOPPED, UNKNOWN) for name in were_up)
+    return dataclasses.replace(observed, members=members, has_lost_member=has_lost_member)

@@ -1,0 +1,191 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Format the summary at the end of a run, so that it fits on one screen. This module does no I/O."""
+
+from __future__ import annotations
+
+import dataclasses
+import textwrap
+import typing as t
+
+from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
+from ..._planner.plan import CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE
+from ..._planner.titles import join_phrases, name_hosts
+from .judge import ClusterState, Failure, Progress
+
+_COLUMNS = 120
+_LABEL_COLUMNS = 14
+_MAX_CAUSE_LINES = 7
+_MAX_REMEDY_LINES = 5
+_MAX_REPORT_LINES = 8
+_MAX_DISTINCT_FAILURES = 2
+_STATE_ORDER = (HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN)
+_SERVICE = {True: "serves clients", False: "does NOT serve clients", None: "it is unknown whether the cluster serves"}
+_RUN_NAMES = {CONVERGE: "the run", DEFRAGMENT: "the defragmentation", DESTROY: "the removal", "unadopt": "the return"}
+_AFTER_RESTORE = (
+    "Writes after that state are gone, and watchers must read their keys again. Restart the applications that cannot "
+    "do that or that cache keys, such as Kubernetes. With etcd 3.4, restart all clients."
+)
+_AFTER_FAILOVER = "Point the applications at the members in this data center."
+
+
+@dataclasses.dataclass(frozen=True)
+class Summary:
+    """What a run has done with one cluster, or with the hosts of a play for DNS, which have no ``state``.
+
+    :ivar reports: the lines that steps have reported, such as the revision of a backup.
+    :ivar command: the command line for another playbook on the same hosts, with ``{}`` for its short name.
+    """
+
+    subject: str
+    operation: str = CONVERGE
+    progress: Progress = dataclasses.field(default_factory=Progress)
+    failures: tuple[Failure, ...] = ()
+    state: ClusterState | None = None
+    record: PlanRecord = dataclasses.field(default_factory=PlanRecord)
+    reports: tuple[str, ...] = ()
+    check_mode: bool = False
+    command: str = ""
+
+
+def format_summaries(summaries: t.Iterable[Summary]) -> str:
+    """Format the summaries, with the failures last."""
+    return "\n".join(map(format_summary, sorted(summaries, key=lambda summary: bool(summary.failures))))
+
+
+def format_summary(summary: Summary) -> str:
+    """Format one summary as a title and labelled paragraphs."""
+    progress, failures = summary.progress, summary.failures
+    is_complete = bool(progress.done) and not (progress.not_done or progress.unknown or summary.check_mode)
+    lines = [
+        f"summary of {summary.subject}: {_make_title(summary)}",
+        *_format_work("would do" if summary.check_mode else "done", progress.done),
+        *_label("done", ["nothing"] if progress.not_done and not progress.done else []),
+        *_format_work("not done", progress.not_done),
+        *_format_work("maybe done", progress.unknown),
+        *_paragraphs("source", [summary.record.source]),
+        *_paragraphs("data" if summary.record.source else "result", summary.reports, _MAX_REPORT_LINES),
+        *_paragraphs("last state", [_describe_state(summary, has_changed=is_complete)]),
+        *_label("members", [line.strip() for line in summary.record.members if is_complete and not failures]),
+        *_paragraphs("cause", _list_causes(failures), _MAX_CAUSE_LINES),
+        *_paragraphs("clients", _advise_applications(summary)),
+        *_paragraphs("next", _list_remedies(failures), _MAX_REMEDY_LINES),
+    ]
+    label, step = _choose_next_step(summary)
+    return "\n".join([*lines, *_label(label, [step] if step else [])])
+
+
+def _make_title(summary: Summary) -> str:
+    """Return the outcome in a few words."""
+    progress = summary.progress
+    errors = [failure for failure in summary.failures if not failure.is_unreachable or failure.host in _hosts(progress)]
+    run = "the dry run" if summary.check_mode else _RUN_NAMES.get(summary.operation, f"the {summary.operation}")
+    has_changed = bool(progress.done) and not summary.check_mode
+    if errors and all(failure.is_refusal for failure in errors):
+        return f"{run} was REFUSED, and nothing {'more ' if has_changed else ''}was changed"
+    if errors:
+        is_untouched = summary.check_mode or (summary.state is not None and not _hosts(progress))
+        return f"{run} has FAILED" + (", and nothing was changed" if is_untouched else "")
+    unreachable = name_hosts(failure.host for failure in summary.failures)
+    outcome = f"is INCOMPLETE without {unreachable}" if unreachable else "has succeeded"
+    return f"{run} {outcome}" + ("" if has_changed else ", and nothing was changed")
+
+
+def _hosts(progress: Progress) -> set[str]:
+    return {work.host for work in (*progress.done, *progress.not_done, *progress.unknown)}
+
+
+def _format_work(label: str, work: t.Iterable[Work]) -> list[str]:
+    return _paragraphs(label, [join_phrases((each.phrase, each.host) for each in work)])
+
+
+def _describe_state(summary: Summary, *, has_changed: bool) -> str:
+    """Return whether the cluster serves, and the state of its members."""
+    state = summary.state
+    if state is None:
+        return "this play has not changed any etcd server"
+    by_state = {kind: [name for name in state.members if state.members[name] == kind] for kind in _STATE_ORDER}
+    groups = [f"{kind}: {name_hosts(names)}" for kind, names in by_state.items() if names]
+    if not groups:
+        return "no server is left" if REMOVED in state.members.values() else "no server exists yet"
+    if set(state.members.values()) == {UNKNOWN} and not _hosts(summary.progress):
+        return "unknown, because the run has not observed any member"
+    # A run that disarms an alarm does not observe the cluster again.
+    alarms = [f"alarm {kind}" for kind in state.alarms if not (has_changed and kind == "NOSPACE")]
+    service = "serves only reads" if alarms and state.serves else _SERVICE[state.serves]
+    if has_changed and state.alarms and summary.operation != DEFRAGMENT:
+        alarms = [f"alarm {kind} before the run" for kind in state.alarms]
+    return "; ".join([service, *alarms, *groups])
+
+
+def _group_failures(failures: t.Sequence[Failure]) -> list[tuple[Failure, list[str]]]:
+    """Return each distinct failure with its hosts, without the failures that only follow from another failure."""
+    groups: dict[tuple[str, ...], tuple[Failure, list[str]]] = {}
+    roots = [failure for failure in failures if not failure.follows] or failures
+    for failure in sorted(roots, key=lambda each: each.is_unreachable):
+        groups.setdefault(failure.causes, (failure, []))[1].append(failure.host)
+    return list(groups.values())
+
+
+def _list_causes(failures: t.Sequence[Failure]) -> list[str]:
+    """Return the causes of the first failures, and the names of the other hosts that have failed."""
+    groups, causes = _group_failures(failures), []
+    for failure, hosts in groups[:_MAX_DISTINCT_FAILURES]:
+        is_about_cluster = failure.is_refusal or failure.causes[0].startswith("cluster ")
+        prefix = "" if is_about_cluster else f"on {name_hosts(hosts)}: "
+        causes += [prefix + failure.causes[0], *failure.causes[1:]]
+    others = [host for _failure, hosts in groups[_MAX_DISTINCT_FAILURES:] for host in hosts]
+    return [*causes, *([f"{name_hosts(others)} failed too, see above."] if others else [])]
+
+
+def _list_remedies(failures: t.Sequence[Failure]) -> list[str]:
+    """Return the distinct remedies of the first failures, ending with the request to run again if they name no run."""
+    groups = _group_failures(failures)[:_MAX_DISTINCT_FAILURES]
+    remedies = list(dict.fromkeys(remedy for failure, _hosts in groups for remedy in failure.remedies))
+    if not failures or any("again" in remedy or "quorum.etcd." in remedy for remedy in remedies):
+        return remedies
+    if not remedies:
+        return ["Correct what the cause names, and run the same command again."]
+    return [*remedies[:-1], f"{remedies[-1]} Then run the same command again."]
+
+
+def _advise_applications(summary: Summary) -> list[str]:
+    """Return what applications must do, once any member has started with restored data."""
+    has_restored = summary.record.kind == RESTORE and any(work.effect == HEALTHY for work in summary.progress.done)
+    if not has_restored or summary.check_mode:
+        return []
+    return [f"{_AFTER_FAILOVER} {_AFTER_RESTORE}" if summary.operation == FAILOVER else _AFTER_RESTORE]
+
+
+def _choose_next_step(summary: Summary) -> tuple[str, str]:
+    """Return the label and the text of the last line, which is never wrapped because it may be a command."""
+    status = summary.command.replace("{}", "status")
+    if summary.failures:
+        return "status", status
+    if not summary.progress.done:
+        return "next", f"nothing. To see the details: {status}"
+    if summary.check_mode:
+        return "next", "To make these changes, run the same command without --check."
+    if summary.operation == "stop":
+        return "to start", summary.command.replace("{}", "site")
+    if summary.operation == DESTROY:
+        return "next", "Remove the hosts from the inventory. Otherwise, quorum.etcd.site creates a new cluster."
+    if summary.operation == "unadopt":
+        return "next", "Manage the servers with their previous tool."
+    return "next", status
+
+
+def _paragraphs(label: str, texts: t.Iterable[str], max_lines: int | None = None) -> list[str]:
+    """Wrap texts next to a label. The result is empty without any text."""
+    wrapper = textwrap.TextWrapper(_COLUMNS - _LABEL_COLUMNS, break_long_words=False, break_on_hyphens=False)
+    lines = [line for text in texts for line in wrapper.wrap(text)]
+    if max_lines is not None and len(lines) > max_lines:
+        lines[max_lines - 1 :] = ["[The rest is in the output above.]"]
+    return _label(label, lines)
+
+
+def _label(label: str, lines: t.Iterable[str]) -> list[str]:
+    """Indent lines, and put a label before the first line."""
+    return [("" if number else f"  {label}:").ljust(_LABEL_COLUMNS) + line for number, line in enumerate(lines)]

@@ -1,0 +1,228 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test what the summary of a run concludes from the results that the role has registered."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+from pathlib import Path
+
+import pytest
+import yaml
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.planned_work import (
+    HEALTHY,
+    NOT_HEALTHY,
+    PREPARATION,
+    SCHEDULE,
+    STOPPED,
+    UNKNOWN,
+    USERS,
+    PlanRecord,
+    Work,
+    continue_records,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.collect import collect_summaries
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summaries
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+
+ROLES = Path(__file__).parents[6] / "roles"
+HOSTS = ("etcd1", "etcd2", "etcd3")
+RESTARTS = tuple(Work("restart {}", host, turn, HEALTHY) for turn, host in enumerate(HOSTS))
+LEFT = {"failed": True, "left": True, "msg": "etcd2 failed earlier.", "turn": 2}
+REFUSED = {"failed": True, "msg": "…", "refusals": [{"code": "port-taken", "reason": "why", "remedy": "Do this."}]}
+
+Result = t.Dict[str, t.Any]
+
+
+class Run:
+    """The variables of a play after its hosts were observed, and the role has planned some work."""
+
+    def __init__(self, *work: Work, scene: Scene | None = None, **record: t.Any) -> None:
+        self.record = PlanRecord(**{"kind": "converge", "work": work, "nonces": ("first",), **record})
+        self.hostvars: dict[str, Result] = {host: {} for host in HOSTS}
+        self.active, self.hosts, self.groups = list(HOSTS), list(HOSTS), {"etcd": list(HOSTS)}
+        self.observe(scene or Scene(), "first")
+        self.register("__etcd_plans", {"number": 0, "run": "r", "records": {"etcd": encode(self.record)}}, *HOSTS)
+
+    def observe(self, scene: Scene, nonce: str) -> Run:
+        for host in HOSTS:
+            server = encode(dataclasses.replace(scene.observed[host], nonce=nonce))
+            self.register("__etcd_observed", {"server": server, "spec": {"cluster": "etcd", "name": host}}, host)
+        return self
+
+    def register(self, name: str, result: Result, *hosts: str) -> Run:
+        for host in hosts:
+            self.hostvars[host][name] = result
+            if (result.get("failed") or result.get("unreachable")) and host in self.active:
+                self.active.remove(host)
+        return self
+
+    def summarize(self, operation: str = "converge", *, check_mode: bool = False) -> list[Summary]:
+        variables = {"hostvars": self.hostvars, "groups": self.groups, "ansible_play_hosts_all": self.hosts}
+        variables.update(ansible_play_hosts=self.active, ansible_play_batch=self.active)
+        return collect_summaries(operation, variables, check_mode=check_mode)
+
+    def text(self, operation: str = "converge") -> str:
+        return format_summaries(self.summarize(operation))
+
+
+def conclude(run: Run, operation: str = "converge") -> tuple[list[str], list[str], list[str], bool | None]:
+    """Return the hosts of the work that is done and that is not done, the members' states, and whether they serve."""
+    (summary,) = run.summarize(operation)
+    assert summary.state is not None
+    done, not_done = ([work.host for work in part] for part in (summary.progress.done, summary.progress.not_done))
+    return done, not_done, list(summary.state.members.values()), summary.state.serves
+
+
+def test_a_successful_run_has_done_all_work() -> None:
+    assert conclude(Run(*RESTARTS, scene=Scene().down(2))) == ([*HOSTS], [], [HEALTHY] * 3, True)
+
+
+@pytest.mark.parametrize(
+    ("details", "state"),
+    [
+        ({"log": [], "rolled_back": True, "changed": True}, HEALTHY),
+        ({"log": [], "rolled_back": False, "changed": True}, NOT_HEALTHY),
+        ({"changed": False}, HEALTHY),
+        ({"changed": True}, UNKNOWN),
+        ({"remedy": ""}, UNKNOWN),
+        ({"failed": False, "unreachable": True}, UNKNOWN),
+    ],
+    ids=["rolled back", "left stopped", "not stopped", "changed", "crashed", "unreachable"],
+)
+def test_a_failed_turn_ends_the_work_and_says_what_became_of_the_member(details: Result, state: str) -> None:
+    failure = {"failed": True, "msg": "It broke. Mend it.", "remedy": "Mend it.", "turn": 1, **details}
+    run = Run(*RESTARTS).register("__etcd_result", failure, "etcd2").register("__etcd_result", LEFT, "etcd3")
+    assert conclude(run) == (["etcd1"], ["etcd2", "etcd3"], [HEALTHY, state, HEALTHY], True)
+    assert ("It broke." in run.text(), "failed earlier" in run.text()) == (True, False)
+
+
+@pytest.mark.parametrize(("details", "serves"), [({"log": []}, False), ({"changed": True}, None)])
+def test_a_cluster_that_has_lost_another_member_is_not_said_to_serve(details: Result, serves: bool | None) -> None:
+    run = Run(RESTARTS[0], scene=Scene().down(3))
+    run.register("__etcd_waited", {"failed": True, "msg": "x", "turn": 0, **details}, "etcd1")
+    assert conclude(run)[3] is serves
+
+
+@pytest.mark.parametrize(
+    ("variable", "done_count"), [("__etcd_task", 0), ("__etcd_managed_users", 2), ("__etcd_scheduled", 3)]
+)
+def test_the_failed_task_tells_how_far_a_host_has_come(variable: str, done_count: int) -> None:
+    work = (Work(f"{stage}", "etcd1", stage) for stage in (PREPARATION, 0, USERS, SCHEDULE))
+    failure = {
+        "failed": True,
+        "msg": "One or more items failed",
+        "results": [{}, {"failed": True, "msg": "No package"}],
+    }
+    run = Run(*work).register(variable, failure, "etcd1")
+    assert (len(conclude(run)[0]), "No package" in run.text()) == (done_count, True)
+
+
+def test_work_is_neither_done_nor_undone_after_a_failure_without_a_result() -> None:
+    run = Run(*RESTARTS[:1])
+    run.active.remove("etcd1")
+    assert conclude(run) == ([], [], [UNKNOWN, HEALTHY, HEALTHY], True)
+
+
+def test_a_failure_counts_although_a_rescue_section_around_the_role_will_handle_it() -> None:
+    run = Run().register("__etcd_plan", REFUSED, *HOSTS).register("ansible_failed_result", REFUSED, *HOSTS)
+    run.active = list(HOSTS)
+    assert run.text().count("[port-taken]") == 1
+
+
+def test_an_invalid_variable_is_named() -> None:
+    refusal = {"code": "variable-invalid", "subject": "etcd_tls", "reason": "is wrong.", "remedy": ""}
+    assert "etcd_tls: is wrong. [" in Run().register("__etcd_plan", {**REFUSED, "refusals": [refusal]}, *HOSTS).text()
+
+
+def test_a_refused_second_plan_does_not_undo_the_first_plan() -> None:
+    run = Run(*RESTARTS, Work("users", "etcd1", USERS), continues=True).observe(Scene().down(3), "second")
+    assert conclude(run.register("__etcd_plan", REFUSED, *HOSTS)) == ([*HOSTS], [], [HEALTHY, HEALTHY, STOPPED], True)
+
+
+def test_the_plan_of_an_earlier_run_of_the_role_is_ignored() -> None:
+    run = Run(*RESTARTS).register("__etcd_observed", {"failed": True, "msg": "Variables are not valid"}, *HOSTS)
+    assert conclude(run) == ([], [], [UNKNOWN] * 3, None)
+
+
+def test_a_restore_keeps_its_source_and_its_reports_through_later_plans() -> None:
+    first = PlanRecord("restore", RESTARTS, source="the repository", continues=True)
+    run = Run()
+    records = continue_records({"etcd": encode(first)}, {"etcd": encode(run.record)})
+    run.register("__etcd_plans", {"number": 1, "run": "r", "records": records}, *HOSTS)
+    run.register("__etcd_result", {"skipped": True, "run": "r", "reports": ["revision 42"]}, "etcd2")
+    run.register("__etcd_result", {"run": "earlier", "reports": ["revision 7"]}, "etcd3")
+    found = [word in run.text("restore") for word in ("the repository", "revision 42", "watchers", "revision 7")]
+    assert (found, conclude(run)[0]) == ([True, True, True, False], [*HOSTS])
+
+
+@pytest.mark.parametrize(("operation", "has_failed"), [("converge", True), ("failover", False)])
+def test_an_unreachable_host_is_no_failure_of_a_failover(operation: str, has_failed: bool) -> None:
+    run = Run().register("__etcd_observed", {"unreachable": True, "msg": "No route to host"}, "etcd3")
+    assert bool(run.summarize(operation)[0].failures) is has_failed
+    assert conclude(run, operation)[2:] == ([HEALTHY, HEALTHY, UNKNOWN], True)
+
+
+@pytest.mark.parametrize(("stopped", "serves"), [(HOSTS[:1], None), (HOSTS[:2], False)])
+def test_members_outside_the_limit_count_for_the_quorum(stopped: tuple[str, ...], serves: bool | None) -> None:
+    run = Run().register("__etcd_stopped_follower", {"changed": True}, *stopped)
+    run.hosts = run.active = list(stopped)
+    assert conclude(run, "stop") == ([*stopped], [], [STOPPED] * len(stopped) + [UNKNOWN] * (3 - len(stopped)), serves)
+
+
+def test_a_failed_reboot_names_the_machines_that_were_not_rebooted() -> None:
+    run = Run().register("__etcd_reboots", {"steps": {host: {"stays": False} for host in HOSTS}}, *HOSTS)
+    run.register("__etcd_back", {"changed": True}, "etcd1").register("__etcd_reboot", LEFT, "etcd3")
+    run.register("__etcd_back", {"failed": True, "log": []}, "etcd2")
+    run.register("__etcd_task", {"failed": True, "msg": "etcd2 was rebooted."}, "etcd2")
+    assert conclude(run, "reboot") == (["etcd1"], ["etcd2", "etcd3"], [HEALTHY, NOT_HEALTHY, HEALTHY], True)
+
+
+def test_a_dry_run_changes_no_state() -> None:
+    (summary,) = Run(*RESTARTS, scene=Scene().down(2)).summarize(check_mode=True)
+    assert summary.state is not None
+    assert summary.state.members["etcd2"] == STOPPED
+
+
+def test_failures_come_last_and_each_summary_fits_on_a_screen() -> None:
+    long = " ".join(["word"] * 500)
+    run = Run(*RESTARTS)
+    for host in HOSTS:
+        run.register("__etcd_result", {"failed": True, "msg": f"{host} {long} {long}", "remedy": long, "turn": 0}, host)
+    (failed,), (other,) = run.summarize(), Run().summarize()
+    lines = format_summaries([failed, dataclasses.replace(other, subject="cluster other")]).splitlines()
+    assert "cluster other" in lines[0]
+    assert (len(run.text().splitlines()) <= 21, max(map(len, lines)) <= 120) == (True, True)
+
+
+@pytest.mark.parametrize(
+    ("group", "option"), [("etcd", ""), ("etcd_discovery", " -e etcd_inventory_group=etcd_discovery")]
+)
+def test_the_next_command_is_for_the_group_of_the_cluster(group: str, option: str) -> None:
+    run = Run(*RESTARTS)
+    run.groups = {"all": list(HOSTS), group: list(HOSTS)}
+    assert run.text().endswith(f"ansible-playbook quorum.etcd.status{option}")
+
+
+def list_tasks(tasks: t.Iterable[Result]) -> t.Iterator[Result]:
+    for task in tasks:
+        sections = [task[name] for name in ("block", "rescue", "always") if name in task]
+        yield from (inner for section in sections for inner in list_tasks(section)) if sections else [task]
+
+
+def test_every_task_that_can_fail_registers_its_result() -> None:
+    """Otherwise, the summary cannot name the cause. The read-only entry points have no summary."""
+    harmless = ("include_tasks", "import_tasks", "include_role", "meta", "show")
+    unregistered = [
+        task["name"]
+        for path in ROLES.glob("*/tasks/**/*.yml")
+        if not {"adopt", "history", "status", "usage"} & {path.stem, path.parent.name}
+        for task in list_tasks(yaml.safe_load(path.read_text()))
+        if "register" not in task and not any(key.rpartition(".")[2] in harmless for key in task)
+    ]
+    assert unregistered == ["Validate the tags and variables"]

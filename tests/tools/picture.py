@@ -55,7 +55,7 @@ def extract_reports(output: str) -> list[str]:
     """Return the lines that the collection has printed: the headline of each cluster, and the indented lines below."""
     blocks = re.findall(r"^(?:summary of )?cluster .*\n(?: +\S.*\n)+", output, re.MULTILINE)
     lines = "\n".join(blocks).replace(f"{DIRECTORY}/", "").splitlines()
-    return [line for line in lines if not line.startswith(("  note:", "  next:"))]
+    return [line for line in lines if not line.startswith(("  note:", "  to check:"))]
 
 
 def _escape(line: str) -> str:

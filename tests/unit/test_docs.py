@@ -221,7 +221,9 @@ def test_the_picture_of_a_run_shows_what_plans_print_today() -> None:
     reasons = "; ".join(re.findall(r"(?m)(?<=\()[^()]+(?=\)$)", shown)).split("; ")
     planner = "".join(path.read_text() for path in ROOT.glob("plugins/plugin_utils/_planner/**/*.py"))
     assert len(set(reasons)) == 3
-    assert [reason for reason in reasons if reason not in planner] == [], "Run tests/tools/picture.py"
+    assert [reason for reason in reasons if re.split(r" \d", reason)[0] not in planner] == [], (
+        "Run tests/tools/picture.py"
+    )
 
 
 @pytest.mark.parametrize("role", ROLES, ids=by_name)

@@ -28,6 +28,8 @@ from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, Upd
 from .relocate import Relocation
 from .wait import ExpectedProcess, NotConnected, NotHealthy, RejectsLeader, StartQueued, Wait, read_log_since
 
+_MAX_NAMED_CHANGES = 5
+
 
 def _awaited_condition(log: t.Sequence[str]) -> str:
     """Return the condition under which a server that keeps exiting will start without help, or an empty string.
@@ -269,7 +271,8 @@ class Rollback:
             )
         reading = f"For the whole log, run `{self.context.service.log_command}` on the host."
         if rolled_back:
-            return f"Correct or undo the change that the plan lists for this member, and run again. {reading}"
+            changed = ", ".join(change.key for change in self.result.changes[:_MAX_NAMED_CHANGES]) or "the inventory"
+            return f"Correct or undo the change of {changed}, and run again. {reading}"
         return f"{reading} Correct the setting or the file that the log names, and run again."
 
     def _remedy_for_damage(self, name: str) -> str:

@@ -20,6 +20,7 @@ from .judge import Failure
 Result = t.Mapping[str, t.Any]
 
 LAST_TASK = "__etcd_task"  # the result of any task that has no variable of its own
+_INVALID_VARIABLE = "variable-invalid"
 _PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
 _TURN_RESULTS = (TURN_RESULT, "__etcd_waited", "__etcd_awaited_quorum")
 _STAGES = {"__proxy_": PROXY, "__etcd_managed_users": USERS, "__etcd_scheduled": SCHEDULE}
@@ -78,7 +79,7 @@ def _split_message(result: Result) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the causes and the remedies in a failed result."""
     refusals = result.get("refusals")
     if refusals:
-        remedies = dict.fromkeys(refusal["remedy"] for refusal in refusals if refusal["remedy"])
+        remedies = dict.fromkeys(_describe_remedy(refusal) for refusal in refusals if refusal["remedy"])
         return tuple(map(_describe_refusal, refusals)), tuple(remedies)
     message, remedy = _read_message(result), str(result.get("remedy") or "")
     lines = [line.strip() for line in message.removesuffix(remedy).splitlines() if line.strip()]
@@ -87,8 +88,14 @@ def _split_message(result: Result) -> tuple[tuple[str, ...], tuple[str, ...]]:
 
 def _describe_refusal(refusal: Result) -> str:
     """Return the reason and the code of a refusal. The reason for an invalid variable does not name the variable."""
-    subject = f"{refusal['subject']}: " if refusal["code"] == "variable-invalid" else ""
+    subject = f"{refusal['subject']}: " if refusal["code"] == _INVALID_VARIABLE else ""
     return f"{subject}{refusal['reason'].rstrip('.')}. [{refusal['code']}]"
+
+
+def _describe_remedy(refusal: Result) -> str:
+    """Return the remedy of a refusal. The remedy for an invalid variable needs the variable, to which it says "it"."""
+    subject = f"{refusal['subject'].rpartition(': ')[2]}: " if refusal["code"] == _INVALID_VARIABLE else ""
+    return f"{subject}{refusal['remedy']}"
 
 
 def _read_message(result: Result) -> str:

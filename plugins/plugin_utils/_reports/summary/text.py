@@ -25,8 +25,8 @@ _STATE_ORDER = (HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN)
 _SERVICE = {True: "serves clients", False: "does NOT serve clients", None: "it is unknown whether the cluster serves"}
 _RUN_NAMES = {CONVERGE: "the run", DEFRAGMENT: "the defragmentation", DESTROY: "the removal", "unadopt": "the return"}
 _AFTER_RESTORE = (
-    "Writes after that state are gone, and watchers must read their keys again. Restart the applications that cannot "
-    "do that or that cache keys, such as Kubernetes. With etcd 3.4, restart all clients."
+    "Writes after the restored revision are lost, and watchers must read their keys again. Restart the applications "
+    "that cannot do that or that cache keys, such as Kubernetes. With etcd 3.4, restart all clients."
 )
 _AFTER_FAILOVER = "Point the applications at the members in this data center."
 
@@ -174,7 +174,7 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
         return "next", "Remove the hosts from the inventory. Otherwise, quorum.etcd.site creates a new cluster."
     if summary.operation == "unadopt":
         return "next", "Manage the servers with their previous tool."
-    return "next", status
+    return "to check", status
 
 
 def _paragraphs(label: str, texts: t.Iterable[str], max_lines: int | None = None) -> list[str]:

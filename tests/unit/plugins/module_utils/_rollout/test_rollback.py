@@ -60,8 +60,7 @@ def test_complete_report_of_a_rollback(formed: Host) -> None:
     assert str(caught.value) == (
         "etcd did not become healthy: not healthy within 120 s: no leader. etcd logged: bad: setting. Rolled back: the "
         f"previous configuration is running and healthy (process {running(formed).pid}). Correct or undo the "
-        "change that the plan lists for this member, and run again. For the whole log, run `journalctl --unit=etcd` "
-        "on the host."
+        "change of ETCD_BEHAVE, and run again. For the whole log, run `journalctl --unit=etcd` on the host."
     )
     assert caught.value.details["changes"][0]["key"] == "ETCD_BEHAVE"
     assert caught.value.details["changed"] is True

@@ -16,7 +16,7 @@
 #     bootstrap/static.yml         the members get each other's URLs from the inventory (default)
 #     bootstrap/discovery.yml      the members register at a discovery service
 #     bootstrap/dns.yml            the members look up SRV records
-#   apply/turn_together.yml      writes each member's settings and systemd unit, and starts all members at once
+#   apply/turn_together.yml      ends each method: writes the members' settings and units, and starts all members
 #   apply/manage_users.yml       creates users and turns on authentication, if configured
 #   apply/schedule_backups.yml   installs the backup timers, if configured
 #
@@ -29,6 +29,7 @@
     required_tag: install
   tags: "{{ 'never' if ansible_run_tags | list == ['all'] and not ansible_skip_tags else 'always' }}"
 
+# All tasks have the tag, because the plan decides what --tags install leaves out.
 - name: Converge the clusters
   tags: install
   vars:

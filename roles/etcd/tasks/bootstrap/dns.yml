@@ -7,6 +7,7 @@
 - name: Check DNS on this host
   when: not ansible_check_mode
   block:
+    # Without root, the user has to install dnspython.
     - name: Install dnspython
       ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/packages.yml"
       vars:

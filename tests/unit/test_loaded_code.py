@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A host compiles every file that a module imports, in every run, so common tasks must not import rarely used code."""
+"""Every run compiles each file that a plugin imports, so common tasks must not import rarely used code."""
 
 from __future__ import annotations
 
@@ -51,6 +51,7 @@ NOT_FOR_UPDATE = (
     "_rollout.removal",
     "_rollout.unadopt",
 )
+NOT_FOR_PLAN = ("_backup.wal_archive", "_data_directory.datadir", "_deployment.proxy", "_machine.process", "_rollout")
 
 # Observes a healthy member without backups, with the options that the role passes.
 OBSERVE = f"""
@@ -121,6 +122,11 @@ def test_the_module_server_loads_no_code_for_its_rare_states(tmp_path: Path) -> 
     assert find_loaded(f"import {PREFIX}modules.server", NOT_FOR_UPDATE, tmp_path) == []
 
 
-@pytest.mark.parametrize("name", sorted({*NOT_FOR_OBSERVATION, *NOT_FOR_UPDATE}))
+def test_the_plan_loads_no_code_that_reads_data_or_controls_services(tmp_path: Path) -> None:
+    script = f"from ansible.plugins.loader import init_plugin_loader\ninit_plugin_loader()\nimport {PREFIX}action.plan"
+    assert find_loaded(script, NOT_FOR_PLAN, tmp_path) == []
+
+
+@pytest.mark.parametrize("name", sorted({*NOT_FOR_OBSERVATION, *NOT_FOR_UPDATE, *NOT_FOR_PLAN}))
 def test_the_listed_code_exists(name: str) -> None:
     assert path_of(name).is_dir() or path_of(name, ".py").is_file()

@@ -20,13 +20,13 @@ import typing as t
 from .._core.errors import DataError
 from .._core.former_members import combine_members
 from .._core.model import ObservedData
-from .._core.settings.data_directories import DataDirectories
+from .._core.settings.data_directories import ASIDE, STAGING_SUFFIX, DataDirectories
 from .._machine.files import list_directory_strict, remove_path, reporting_os_errors, sync, write_atomically
 from .._machine.pinned_paths import open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import refuse_non_root_link
 from .bolt import Database
 from .fence_record import read_record
-from .other_files import ASIDE, list_files_that_stay
+from .other_files import list_files_that_stay
 from .restore_note import RESTORE_NOTE_FILE, read_restore_note
 from .wal import entries, last_entry, loadable_snapshots, read_member_and_cluster_id, segments, segments_after
 from .wal_record import V2_REQUEST, Fields, as_integer, bytes_field, decode_fields, is_whole_raft_snapshot
@@ -209,7 +209,6 @@ def find_damage_message(lines: t.Iterable[str]) -> str:
 
 # --- Inspect, move and delete the data directory ---
 
-_STAGING_SUFFIX = "restored"
 _TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"
 # The member ID that results from etcd's defaults for peer URL and token: http://localhost:2380 and etcd-cluster.
 _DEFAULT_MEMBER_ID = "8e9e05c52164694d"
@@ -347,13 +346,8 @@ def staging_path(path: str) -> str:
     """
     path = path.rstrip("/") or "/"
     if os.path.islink(path) or os.path.ismount(path):
-        return os.path.join(path, f"{ASIDE}{_STAGING_SUFFIX}")
-    return f"{path}{ASIDE}{_STAGING_SUFFIX}"
-
-
-def is_staging_path(path: str) -> bool:
-    """Return whether ``path`` ends with ``.aside-restored``, like the staging directory of a restore."""
-    return path.endswith(f"{ASIDE}{_STAGING_SUFFIX}")
+        return os.path.join(path, STAGING_SUFFIX)
+    return f"{path}{STAGING_SUFFIX}"
 
 
 def staged_directories(places: DataDirectories) -> DataDirectories:

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import os
 
+from .._core.settings.data_directories import ASIDE
 from .._machine.files import list_directory
 from .fence_record import FILE_NAME as FENCE_RECORD_FILE
 from .restore_note import RESTORE_NOTE_FILE
 
-ASIDE = ".aside-"
 # Debian's package keeps its data in the subdirectory "default".
 _OWN_NAMES = frozenset({"member", "proxy", "wal", "default", "lost+found", RESTORE_NOTE_FILE, FENCE_RECORD_FILE})
 _OWN_SUFFIXES = (".wal", ".tmp", ".broken")

@@ -25,10 +25,9 @@ import typing as t
 
 from .._core.errors import DataError
 from .._core.model import DataMove, decode, encode, format_size
-from .._core.settings.data_directories import SNAP_DIRECTORY, DataDirectories
+from .._core.settings.data_directories import ASIDE, SNAP_DIRECTORY, DataDirectories
 from .._data_directory.datadir import move_aside
 from .._data_directory.fence_record import FILE_NAME as FENCE_RECORD
-from .._data_directory.other_files import ASIDE
 from .._data_directory.restore_note import RESTORE_NOTE_FILE
 from .._data_directory.wal import last_entry, read_member_and_cluster_id
 from .._machine.files import (

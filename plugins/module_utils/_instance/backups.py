@@ -10,7 +10,8 @@ import dataclasses
 import typing as t
 
 from .._backup.snapshot.files import is_intact
-from .._backup.wal_archive.pieces import intact_chains, merge_spans, restorable_spans
+from .._backup.spans import merge_spans, own_spans
+from .._backup.wal_archive.pieces import intact_chains, restorable_spans
 from .._backup.wal_archive.stored import ClusterBackups, State, list_cluster_backups, state_at
 from .._core.identity import Identity
 from .._core.lineage import History, Trace
@@ -60,19 +61,6 @@ def summarize_backups(directory: str, cluster: str, own: Trace, *, verifies: boo
         identity=history.summarize(chosen).identity,
     )
     return Summaries(whole, parts, tuple(others))
-
-
-def own_spans(backup: ObservedBackup, periods: t.Mapping[str, float]) -> list[tuple[float, float]]:
-    """Return the restorable time spans of one cluster ID's backups, up to the end of that cluster's period."""
-    end = periods[backup_trace(backup).cluster_id]
-    return [(since, min(until, end)) for since, until in backup.moments if since < end]
-
-
-def backup_trace(backup: ObservedBackup, name: str = "") -> Trace:
-    """Return what the summary of one cluster ID's backups shows about that cluster."""
-    times = [*(moment for span in backup.moments for moment in span), *([backup.time] if backup.time else [])]
-    first, last = min(times, default=0.0), max(times, default=0.0)
-    return Trace(backup.identity, backup.branches, first, last, backup.revision, name)
 
 
 def _summarize(kept: ClusterBackups, *, verifies: bool, moment: float | None) -> ObservedBackup:

@@ -10,7 +10,7 @@ import dataclasses
 import math
 import typing as t
 
-from ...module_utils._backup.wal_archive.pieces import merge_spans
+from ...module_utils._backup.spans import backup_trace, merge_spans, own_spans
 from ...module_utils._core.branches import COPY, Position
 from ...module_utils._core.identity import Identity, peer_addresses
 from ...module_utils._core.lineage import (
@@ -24,8 +24,7 @@ from ...module_utils._core.lineage import (
     sort_newest_first,
 )
 from ...module_utils._core.model import ObservedBackup, ObservedData, ObservedHost
-from ...module_utils._data_directory.datadir import is_staging_path
-from ...module_utils._instance.backups import backup_trace, own_spans
+from ...module_utils._core.settings.data_directories import is_staging_path
 from .._desired.variables import ObservedHosts
 
 HostBackup = t.Tuple[str, ObservedBackup]  # the host is empty for the controller

@@ -72,7 +72,6 @@ from .prepare_tls import (
     with_tls_mode_of_original,
 )
 from .recorded_ids import list_recorded_ids, remember_ids
-from .restore_source import find_source
 from .split_by_host import (
     Cluster,
     build_host_plan,
@@ -163,32 +162,9 @@ def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Ver
         return _plan_operation(cluster, run)
     if rounds and run.operation in (RESTORE, FAILOVER):
         remember_ids(cluster)
-    if fails_over:
-        raise_if_invalid(cluster, check_failover(cluster.specs))
-        # prefer a surviving host if the data is equal
-        here_first = sorted(cluster.specs, key=lambda spec: spec.stands_by)
-        observed = {spec.host: cluster.observed[spec.host] for spec in here_first}
-        named = str(cluster.specs[0].restore)  # chooses a cluster if the hosts have data of several
-        setting = named if asks_for_survivors(named) else SURVIVORS
-        source = find_source(
-            setting, cluster.name, observed, "", cluster.owner, recorded_ids=list_recorded_ids(cluster)
-        )
-        cluster = cluster._replace(source=source, fails_over=True)
-    elif cluster.operation == RESTORE:
-        refuse_restore_of_several(cluster, run)
-        refuse_empty_keys(cluster)
-        spec = cluster.specs[0]
-        places = (cluster.name, cluster.observed, spec.backup_fetch_dir)
-        source = find_source(
-            spec.restore,
-            *places,
-            cluster.owner,
-            spec.backup_log_every,
-            declared=spec.restore_as,
-            recorded_ids=list_recorded_ids(cluster),
-        )
-        cluster = cluster._replace(source=source)
-        if spec.restore_keys is not None:
+    if fails_over or cluster.operation == RESTORE:
+        cluster = _with_restore_source(cluster, run, fails_over=fails_over)
+        if not fails_over and cluster.specs[0].restore_keys is not None:
             return _plan_operation(cluster, run)
     if cluster.operation == SWITCHOVER:
         raise_if_invalid(cluster, check_switchover(cluster.specs))
@@ -205,6 +181,36 @@ def without_lost_datacenter(host: PlayHost) -> PlayHost:
     if spec is None or spec.failover_to in ("", spec.datacenter):
         return host
     return PlayHost(host.known, absent="is in the lost data center")
+
+
+def _with_restore_source(cluster: Cluster, run: Run, *, fails_over: bool) -> Cluster:
+    """Return the cluster with the source of its restore or failover."""
+    from .restore_source import find_source  # imported late: few runs need it
+
+    if fails_over:
+        raise_if_invalid(cluster, check_failover(cluster.specs))
+        # prefer a surviving host if the data is equal
+        here_first = sorted(cluster.specs, key=lambda spec: spec.stands_by)
+        observed = {spec.host: cluster.observed[spec.host] for spec in here_first}
+        named = str(cluster.specs[0].restore)  # chooses a cluster if the hosts have data of several
+        setting = named if asks_for_survivors(named) else SURVIVORS
+        source = find_source(
+            setting, cluster.name, observed, "", cluster.owner, recorded_ids=list_recorded_ids(cluster)
+        )
+        return cluster._replace(source=source, fails_over=True)
+    refuse_restore_of_several(cluster, run)
+    refuse_empty_keys(cluster)
+    spec = cluster.specs[0]
+    places = (cluster.name, cluster.observed, spec.backup_fetch_dir)
+    source = find_source(
+        spec.restore,
+        *places,
+        cluster.owner,
+        spec.backup_log_every,
+        declared=spec.restore_as,
+        recorded_ids=list_recorded_ids(cluster),
+    )
+    return cluster._replace(source=source)
 
 
 def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:

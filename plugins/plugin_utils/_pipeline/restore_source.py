@@ -17,6 +17,7 @@ import typing as t
 
 from ...module_utils._backup.formats.recognize import needs_conversion
 from ...module_utils._backup.snapshot.files import Snapshot, list_local_snapshots
+from ...module_utils._backup.spans import backup_trace
 from ...module_utils._backup.wal_archive.candidates import clusters_text
 from ...module_utils._backup.wal_archive.pieces import restorable_text
 from ...module_utils._backup.wal_archive.stored import list_cluster_backups
@@ -25,8 +26,7 @@ from ...module_utils._core.duration import duration_text, parse_duration, time_t
 from ...module_utils._core.identity import Identity
 from ...module_utils._core.lineage import CLOCK_SKEW_SECONDS, Age, History, Trace, WantedCluster, sort_newest_first
 from ...module_utils._core.model import ObservedBackup
-from ...module_utils._data_directory.datadir import is_staging_path
-from ...module_utils._instance.backups import backup_trace
+from ...module_utils._core.settings.data_directories import is_staging_path
 from .._ansible.compat import ansible_setting
 from .._ansible.inventory_dir import existing_path
 from .._ansible.leftovers import process_mark

@@ -18,7 +18,7 @@ import typing as t
 
 from ..._core.errors import DataError, Refused
 from ..._core.model import Space, format_size
-from ..._core.settings.data_directories import DataDirectories
+from ..._core.settings.data_directories import DataDirectories, is_staging_path
 from ..._data_directory import datadir
 from ..._data_directory.restore_note import set_last_restore_time
 from ..._machine.files import remove_path, require_free_space, sync
@@ -163,7 +163,7 @@ def staged_snapshot_path(data_dir: str) -> str:
 def is_staged_snapshot(path: str) -> bool:
     """Return whether ``path`` is named like a result of ``staged_snapshot_path``."""
     stem, suffix = os.path.splitext(path)
-    return suffix == ".db" and datadir.is_staging_path(stem)
+    return suffix == ".db" and is_staging_path(stem)
 
 
 @contextlib.contextmanager

@@ -39,6 +39,7 @@ from ..._core.errors import DataError
 from ..._data_directory.bolt import Database
 from ..._machine.files import list_directory, replacing
 from ..snapshot.files import PARTIAL, Snapshot, SnapshotError, safe_file_name
+from ..spans import merge_spans
 
 PRECISION_SECONDS = 1.0  # a restored point in time can include writes that are this much later
 _ARCHIVE_SUFFIX = ".log"
@@ -340,17 +341,6 @@ def restorable_text(spans: t.Iterable[tuple[float, float]]) -> str:
     if not kept:
         return "No WAL archive was found that reaches past a base snapshot. A new archive needs such a snapshot first."
     return f"Any point in time can be restored {kept}, unless the archiver was interrupted at that time."
-
-
-def merge_spans(spans: t.Iterable[tuple[float, float]]) -> tuple[tuple[float, float], ...]:
-    """Merge overlapping time spans, and return the spans in order."""
-    merged: list[tuple[float, float]] = []
-    for since, until in sorted(spans):
-        if merged and since <= merged[-1][1]:
-            merged[-1] = (merged[-1][0], max(until, merged[-1][1]))
-        else:
-            merged.append((since, until))
-    return tuple(merged)
 
 
 def outdated_pieces(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tuple[Piece, ...]:

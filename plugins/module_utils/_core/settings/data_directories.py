@@ -9,6 +9,8 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
+ASIDE = ".aside-"
+STAGING_SUFFIX = f"{ASIDE}restored"
 SNAP_DIRECTORY = "member/snap"
 _DEFAULT_WAL_DIRECTORY = "member/wal"
 
@@ -99,3 +101,8 @@ class DataDirectories(t.NamedTuple):
         if not self.is_wal_outside:
             return f"{self.mount_point_for_wal}/{service}/wal"
         return f"{self.log}/{service}/wal" if is_mount_point else f"{self.log}.d/wal"
+
+
+def is_staging_path(path: str) -> bool:
+    """Return whether ``path`` ends with ``.aside-restored``, like the staging directory of a restore."""
+    return path.endswith(STAGING_SUFFIX)

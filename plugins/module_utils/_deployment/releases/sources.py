@@ -142,9 +142,9 @@ class SourceSearch:
         raise ReleaseError(
             f"No source provided etcd {self._desired.version} for linux-{self._desired.arch}. "
             + " ".join(f"{attempt.source}: {attempt.reason}." for attempt in attempts),
-            remedy="Check the version. Then add the archive to a source, or add another source to etcd_release_sources: "
-            "a mirror, a file:// or controller:// directory, or `go`, which builds etcd. If only a checksum is "
-            "missing, set etcd_release_checksums.",
+            remedy="Check the version. Then add the archive to a source, or add another source to "
+            "etcd_release_sources: a mirror, a file:// or controller:// directory, or `go`, which builds etcd. "
+            "If only a checksum is missing, set etcd_release_checksums.",
             attempts=[attempt._asdict() for attempt in attempts],
         )
 

@@ -12,7 +12,6 @@ import typing as t
 
 from ....module_utils._core.choices import CONTAINER_ENGINES
 from ....module_utils._core.model import Change, ObservedHost, ObservedProxy
-from ....module_utils._deployment.proxy import summarize_unit, unit_digest
 from ..._planner.plan import DESTROY, HostPlan
 from ..._planner.planned_changes import PlannedChange
 from ..plan_data import encode_host_plan
@@ -41,6 +40,8 @@ def _compare_proxy(plan: HostPlan, observed: ObservedHost, unit: str | None) -> 
 
     :param unit: the desired unit, or ``None`` if it is unknown.
     """
+    from ....module_utils._deployment.proxy import summarize_unit, unit_digest  # imported late: few runs need it
+
     hosts, proxy = (plan.desired.host,), observed.proxy
     if unit is None or (observed.files.proxy and proxy is None):
         yield PlannedChange("proxy-restart", "proxy", hosts, "restarts if different", certain=False)

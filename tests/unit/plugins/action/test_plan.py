@@ -46,7 +46,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import client_tls_options, desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import gather_clusters, plan_cluster, plan_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import (
+    gather_clusters,
+    plan_cluster,
+    plan_run,
+    restore_source,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls as _secured_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import warn_of_skipped_clusters
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import Run
@@ -325,7 +330,7 @@ def test_a_failover_takes_the_data_of_the_cluster_that_is_named(
 ) -> None:
     """It is refused where hosts have data of several clusters, and says to name one. Backups would be late."""
     taken = mock.Mock(side_effect=InvalidInput("known"))
-    monkeypatch.setattr(plan_cluster, "find_source", taken)
+    monkeypatch.setattr(restore_source, "find_source", taken)
     monkeypatch.setattr(plan_cluster, "check_failover", lambda _specs: ())
     known = variables(hostvars(observe(world()), **{host: {"restore": restore} for host in HOSTS}))
     with pytest.raises(InvalidInput, match="known"):

@@ -16,6 +16,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.spans import merge_spans
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
     Chain,
     Content,
@@ -28,7 +29,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     intact_chains,
     last_index_at,
     list_chains,
-    merge_spans,
     outdated_pieces,
     pieces_to_replay,
     read_content,

@@ -398,7 +398,7 @@ Hosts:
   program-not-allowed:
     page: |
       [SELinux](tested.md#selinux) would not let systemd execute the etcd binary, so the service would fail with
-      `203/EXEC`. The default `etcd_release_dir` has a suitable label.
+      `203/EXEC`.
     reason: "SELinux does not let systemd run {program} on {subject}: {place} has the label {label}"
     remedy: >-
       As root on that host, run mkdir -p {directory} and restorecon -Rv {directory}. If the label does not change, run
@@ -535,8 +535,7 @@ Data:
 
   member-was-removed:
     page: |
-      A host's member was removed from the cluster, and its data is gone. The host joins again only if you name it in
-      `etcd_replace_members`.
+      A host's member was removed from the cluster, and its data is gone.
     reason: "{subject} was removed from the cluster, and its data is missing ({path}){obstacles}"
     remedy: To add {subject} as a new member, run with {option}.
 
@@ -1002,8 +1001,7 @@ Versions:
 
   log-not-checked:
     page: |
-      Before an upgrade to 3.6 or newer, the module `server_info` must check the WAL. In your own tasks, pass the new
-      version in its option `version`.
+      Before an upgrade to 3.6 or newer, the module `server_info` must check the WAL.
     reason: "{subject}: the WAL in {path} was not checked for compatibility with {new}"
     remedy: Pass the desired version to the module quorum.etcd.server_info.
 

@@ -65,15 +65,24 @@ class Cost(t.NamedTuple):
 
 
 class Member:
-    """The backup directory and restic's cache on one host."""
+    """The backup directory and restic's cache on one host. The files are at ``directory`` only during ``working``."""
 
     def __init__(self, directory: Path, member_id: str) -> None:
+        self._directory, self._parked = directory, directory.with_name(member_id)
         self.id, self.cache, self.backups = member_id, directory / "cache", directory / "backups"
         self.chain = Path(pieces.archive_directory(str(self.backups), "etcd"), pieces.chain_name(0, member_id, "c1"))
         self.chain.mkdir(parents=True)
         paths = {"directory": str(self.backups), "metrics": str(directory), "config_dir": str(directory)}
         values = {"cluster": "etcd", "log_every": PERIOD_SECONDS, "every": 3600, "offset": 0, "keep": 90 * 86400}
         self.config = archiver.Config(str(directory / "backup.json"), {**values, **paths})
+        directory.rename(self._parked)
+
+    @contextlib.contextmanager
+    def working(self) -> t.Iterator[None]:
+        """Move the files into place. All hosts use the same path, by which restic would choose an entry's parent."""
+        self._parked.rename(self._directory)
+        yield
+        self._directory.rename(self._parked)
 
     def write_piece(self, index: int) -> None:
         """Archive a period with one entry."""
@@ -127,7 +136,7 @@ def count_files(directory: Path) -> int:
 
 def age_repository(directory: Path, server: RestServer, ages: t.Sequence[int]) -> t.Iterator[dict[str, float]]:
     """Run the members' backups, and yield the figures at each age, which is a number of uploads."""
-    members = [Member(directory / member_id, member_id) for member_id in ("1f", "2f", "3f")]
+    members = [Member(directory / "host", member_id) for member_id in ("1f", "2f", "3f")]
     start = (time.time() // 86400 + 1) * 86400  # the daily pruning of snapshots must not fall into a measurement
     index_files, cache_files = [], []
     costs: list[Cost] = []
@@ -135,18 +144,19 @@ def age_repository(directory: Path, server: RestServer, ages: t.Sequence[int]) -
         period = int(start // PERIOD_SECONDS) + index
         with mock.patch.object(time, "time", lambda period=period: float(period * PERIOD_SECONDS)):
             for member in members:
-                member.write_piece(index)
+                with member.working():
+                    member.write_piece(index)
+                    if index == 1:  # every member needs a base for its archive
+                        member.write_snapshot(index)
             member = members[archiver.rotate_turn(period, len(members)) % len(members)]
             os.environ["RESTIC_CACHE_DIR"] = str(member.cache)
-            if index == 1:  # every member needs a base for its archive
-                for other in members:
-                    other.write_snapshot(index)
-            if index % PERIODS_PER_SNAPSHOT == 1:
-                scheduled.store(member.config.values, ETCDCTL, member.write_snapshot(index))
-            with measuring(server, costs):
-                archiver.maintain_archive(member.config, member.id)
+            with member.working():
+                if index % PERIODS_PER_SNAPSHOT == 1:
+                    scheduled.store(member.config.values, ETCDCTL, member.write_snapshot(index))
+                with measuring(server, costs):
+                    archiver.maintain_archive(member.config, member.id)
+                cache_files.append(count_files(member.cache))
             index_files.append(count_files(server.directory / "index"))
-            cache_files.append(count_files(member.cache))
             if index in ages:
                 mean = Cost(*map(statistics.mean, zip(*costs[-AVERAGED_UPLOADS:])))
                 yield {
@@ -163,7 +173,7 @@ def age_repository(directory: Path, server: RestServer, ages: t.Sequence[int]) -
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--uploads", type=int, default=80, help="the lower age; the higher age is ten times as much")
+    parser.add_argument("--uploads", type=int, default=100, help="the lower age; the higher age is ten times as much")
     parser.add_argument("--suite", default="bookworm", help="the Debian release whose restic is used, such as sid")
     arguments = parser.parse_args()
     restic, ages = restic_of(arguments.suite), (arguments.uploads, 10 * arguments.uploads)

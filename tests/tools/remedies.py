@@ -45,7 +45,9 @@ class _Check:
             return
         written = _import_from_unit_tests("written_remedies")
         files = sorted(str(path.relative_to(written.PLUGINS)) for path in written.PLUGINS.rglob("*.py"))
-        unfollowed = written.find_unfollowed(self._followed, files)
+        unfollowed = written.find_unfollowed(
+            self._followed, (remedy for file in files for remedy in written.written_in(file))
+        )
         for remedy in unfollowed:
             # The summary of ``make test`` repeats the lines that begin like pytest's own failures.
             print(f"\n{'' if self._has_skipped else 'FAILED '}no test has followed this remedy: {remedy}")

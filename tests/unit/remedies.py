@@ -6,21 +6,16 @@
 
 from __future__ import annotations
 
-import ast
-import functools
-import importlib
 import re
 import sys
 import typing as t
-from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ValidationError
 
-PLUGINS = Path(__file__).resolve().parents[2] / "plugins"
 Attempt = t.Callable[[], t.Any]
 
-followed: list[tuple[str, str, str]] = []
+followed: list[tuple[str, str]] = []
 """The arguments of ``note_as_followed``, which the pytest plugin ``tests.tools.remedies`` collects after each test."""
 
 
@@ -38,53 +33,31 @@ def printed_by(attempt: Attempt) -> str | None:
     return str(result.get("remedy", "")) if isinstance(result, dict) and result.get("failed") else None
 
 
-def tried(file: str, attempt: Attempt, *ways: Attempt, mentions: t.Sequence[str] = ()) -> None:
+def tried(attempt: Attempt, *ways: Attempt, mentions: t.Sequence[str] = ()) -> None:
     """Assert that ``attempt`` fails with a remedy, and that each of ``ways`` succeeds.
 
     Each way follows the remedy as printed, and then repeats the attempt. A remedy that offers alternatives needs one
     way for each alternative.
 
-    :param file: the path below ``plugins`` that has the remedy, such as ``modules/kv.py``.
     :param mentions: the commands, variables and values that the remedy must contain.
     """
     remedy = printed_by(attempt)
     assert remedy, "The attempt does not fail with a remedy."
-    assert _may_be_from(file, remedy), f"The remedy is not from {file}: {remedy}"
     assert_mentions(remedy, mentions)
     assert ways, "Nobody follows the remedy."
     for number, way in enumerate(ways, 1):
         then = printed_by(way)
         assert then is None, f"Way {number} fails, too: {then}"
     caller = sys._getframe(1)
-    note_as_followed(file, remedy, f"{caller.f_code.co_filename}:{caller.f_lineno}")
+    note_as_followed(remedy, f"{caller.f_code.co_filename}:{caller.f_lineno}")
 
 
-def _may_be_from(file: str, remedy: str) -> bool:
-    """Return whether a remedy begins with a string in a file, or contains a string of several words from that file."""
-    phrases = _read_phrases(file)
-    return remedy.startswith(phrases) or any(phrase.strip() in remedy for phrase in phrases if len(phrase.split()) > 1)
-
-
-@functools.lru_cache(maxsize=None)
-def _read_phrases(file: str) -> tuple[str, ...]:
-    """Return the strings with a space that a file below ``plugins`` contains or imports."""
-    tree = ast.parse((PLUGINS / file).read_text(encoding="utf-8"))
-    values = [*(node.value for node in ast.walk(tree) if isinstance(node, ast.Constant)), *read_globals(file).values()]
-    return tuple(value for value in values if isinstance(value, str) and " " in value)
-
-
-def read_globals(file: str) -> dict[str, t.Any]:
-    """Import a file below ``plugins``, and return its global variables."""
-    name = file[: -len(".py")].replace("/", ".")
-    return vars(importlib.import_module(f"ansible_collections.quorum.etcd.plugins.{name}"))
-
-
-def note_as_followed(path: str, remedy: str, case: str) -> None:
-    """Record that a test follows a remedy of a file or package below ``plugins``.
+def note_as_followed(remedy: str, case: str) -> None:
+    """Record that a test follows a printed remedy.
 
     :param case: distinguishes the tests for a remedy that is written in several places.
     """
-    followed.append((path, remedy, case))
+    followed.append((remedy, case))
 
 
 def terms_of(way: str) -> list[str]:

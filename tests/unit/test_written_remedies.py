@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+import pytest
+
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ValidationError
-from ansible_collections.quorum.etcd.tests.unit.written_remedies import find_unfollowed, texts_in, written_in
+from ansible_collections.quorum.etcd.tests.unit.written_remedies import Remedy, find_unfollowed, texts_in, written_in
 
 PASSED_ON = """
 def loop(names):
@@ -32,14 +34,24 @@ def several(name, text):
 """
 
 
-def test_a_remedy_counts_as_followed_only_by_a_test_of_its_file_or_package() -> None:
-    file = "modules/kv_info.py"
-    (remedy,) = written_in(file)
+@pytest.mark.parametrize(
+    ("written", "printed", "unfollowed"),
+    [
+        (["Set \0 to 1."], ["Set size to 1. Or wait."], 0),
+        (["Set \0 to 1."], ["Do something else."], 1),
+        (["Wait.", "Wait."], ["Wait."], 1),
+        (["Wait.", "Wait."], ["Wait.", "Wait."], 0),
+        (["Wait.", "Wait. Then run again."], ["Wait. Then run again."], 1),
+        (["Wait.", "Run again."], ["Wait. Run again."], 0),
+    ],
+)
+def test_each_written_remedy_needs_its_own_case(written: list[str], printed: list[str], unfollowed: int) -> None:
+    cases = [(remedy, str(number)) for number, remedy in enumerate(printed)]
+    assert len(find_unfollowed(cases, [Remedy("modules/kv.py", text) for text in written])) == unfollowed
 
-    assert find_unfollowed([(file, remedy.text, "case")], [file]) == []
-    assert find_unfollowed([("modules", remedy.text, "case")], [file]) == []
-    assert len(find_unfollowed([("modules/kv.py", remedy.text, "case")], [file])) == 1
-    assert len(find_unfollowed([(file, "Do something else.", "case")], [file])) == 1
+
+def test_the_remedy_of_a_module_is_found() -> None:
+    assert len(written_in("modules/kv_info.py")) == 1
 
 
 def test_remedies_that_are_passed_on_are_found() -> None:

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import ast
 import collections
+import importlib
 import re
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.tests.unit.remedies import PLUGINS, read_globals
-
+PLUGINS = Path(__file__).resolve().parents[2] / "plugins"
 _ANY = "\0"
 
 
@@ -22,13 +22,6 @@ class Remedy(t.NamedTuple):
 
     file: str
     text: str
-
-    def is_in(self, text: str) -> bool:
-        """Return whether a printed remedy contains this remedy. A refusal may add further alternatives."""
-        return bool(re.search(".*".join(map(re.escape, self.text.split(_ANY))), text, re.DOTALL))
-
-    def __str__(self) -> str:
-        return f"{self.file}: {self.text.replace(_ANY, '…')}"
 
 
 class _Texts:
@@ -142,26 +135,54 @@ def _remedies_of(node: ast.AST, places: t.Mapping[str, int], texts: _Texts) -> l
     return []
 
 
+def _read_globals(file: str) -> dict[str, t.Any]:
+    """Import a file below ``plugins``, and return its global variables."""
+    name = file[: -len(".py")].replace("/", ".")
+    return vars(importlib.import_module(f"ansible_collections.quorum.etcd.plugins.{name}"))
+
+
 def written_in(file: str) -> tuple[Remedy, ...]:
     """Return the remedies in a file below ``plugins``. A remedy that is passed on counts only where it is created."""
     source = (PLUGINS / file).read_text()
     if not re.search("remedy|ValidationError", source):
         return ()
-    return tuple(Remedy(file, text) for text in texts_in(source, read_globals(file)))
+    return tuple(Remedy(file, text) for text in texts_in(source, _read_globals(file)))
 
 
-def find_unfollowed(followed: t.Collection[tuple[str, str, str]], files: t.Iterable[str]) -> list[str]:
-    """Return the remedies in these files that are written in more places than there are cases that follow them.
+def find_unfollowed(followed: t.Collection[tuple[str, str]], written: t.Iterable[Remedy]) -> list[str]:
+    """Return the remedies that are written in more places than there are cases that follow them.
 
-    :param followed: the file or package, the printed remedy and the name of each case.
+    :param followed: the printed remedy and the name of each case.
     """
-    unfollowed = []
-    for remedy, count in collections.Counter(remedy for file in files for remedy in written_in(file)).items():
-        paths = remedy.file, *map(str, Path(remedy.file).parents)
-        cases = {case for path, text, case in followed if path in paths and remedy.is_in(text)}
-        if len(cases) < count:
-            unfollowed.append(f"{remedy} ({count} places, {len(cases)} followed)")
-    return unfollowed
+    files = collections.defaultdict(list)
+    for remedy in written:
+        files[remedy.text].append(remedy.file)
+    cases = collections.defaultdict(set)
+    for printed, case in followed:
+        for text in _identify(printed, files):
+            cases[text].add(case)
+    return [
+        f"{text.replace(_ANY, '…')} ({len(cases[text])} followed, written in {', '.join(places)})"
+        for text, places in files.items()
+        if len(cases[text]) < len(places)
+    ]
+
+
+def _identify(printed: str, texts: t.Iterable[str]) -> list[str]:
+    """Return the written remedies that a printed remedy consists of, without those that are only a part of another."""
+    found = [text for text in texts if _contains(printed, text)]
+    return [text for text in found if not any(_contains(other, text) for other in found if other != text)]
+
+
+def _contains(whole: str, text: str) -> bool:
+    """Return whether ``whole`` contains a written remedy. A refusal may add further alternatives."""
+    position = 0
+    for part in text.split(_ANY):
+        position = whole.find(part, position)
+        if position < 0:
+            return False
+        position += len(part)
+    return True
 
 
 def texts_in(source: str, names: t.Mapping[str, t.Any]) -> t.Iterator[str]:

@@ -39,7 +39,6 @@ def test_paths_that_units_cannot_use_are_refused(option: str, value: object, val
 
 def test_a_relative_path_is_refused() -> None:
     tried(
-        "plugin_utils/_pipeline/schedule_options.py",
         lambda: list(validate_options({**OPTIONS, "data_dir": "srv/etcd"})),
         lambda: list(validate_options({**OPTIONS, "data_dir": "/srv/etcd"})),
     )

@@ -222,7 +222,6 @@ def test_an_outdated_directory_does_not_bring_a_retired_ca_back(application: App
         return act(before_rotation)
 
     tried(
-        "plugin_utils/_controller_state/tls/application.py",
         lambda: act(before_rotation),
         lambda: act(str(application.authority)),
         go_back,
@@ -252,7 +251,6 @@ def test_files_can_have_the_names_that_kubeadm_uses(application: Application) ->
 
 def test_the_certificate_and_the_ca_file_need_different_names() -> None:
     tried(
-        "plugin_utils/_controller_state/tls/application.py",
         lambda: validate_names("", ["app1"], "ca.crt", "ca.crt"),
         lambda: validate_names("", ["app1"], "client.crt", "ca.crt"),
         lambda: validate_names("", ["app1"], "ca.crt", "authority.crt"),

@@ -90,7 +90,7 @@ def test_remedy_for_a_proxy_that_gets_an_earlier_release() -> None:
         warnings = find_releases({"sources": ["https://mirror.test"]}, mirror)[0].get("warnings", ())
         return {"failed": bool(warnings), "remedy": "".join(warnings)}
 
-    tried("action/find_releases.py", lambda: check(PREVIOUS_DEFAULT), lambda: check(DEFAULT), mentions=[DEFAULT])
+    tried(lambda: check(PREVIOUS_DEFAULT), lambda: check(DEFAULT), mentions=[DEFAULT])
 
 
 def test_no_module_runs_outside_check_mode() -> None:

@@ -234,7 +234,7 @@ def test_a_spec_with_undefined_variables_is_refused() -> None:
         with mock.patch.object(plugin, "_execute_module", return_value=dict(OBSERVED)):
             return plugin.act(plugin._options(), known)
 
-    tried("plugin_utils/_observation/observe_host.py", act, lambda: act(etcd_name="etcd1"))
+    tried(act, lambda: act(etcd_name="etcd1"))
 
 
 @pytest.mark.parametrize("options", [{}, {"spec": "missing"}, {"spec": None}])

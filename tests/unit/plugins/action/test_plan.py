@@ -365,7 +365,6 @@ def test_a_snapshot_is_restored_to_one_cluster(own: dict[str, t.Any], everyone: 
         plan_cluster.refuse_restore_of_several(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited))
 
     tried(
-        "plugin_utils/_pipeline/plan_cluster.py",
         lambda: plan_cluster.refuse_restore_of_several(cluster, made),
         limit,
         mentions=["--limit", "etcd1,etcd3"],
@@ -377,7 +376,7 @@ def test_destroying_an_unknown_cluster_is_refused() -> None:
         known = variables(hostvars(observe(world(formed=True)), **{host: {"destroy": [name]} for host in HOSTS}))
         plan_cluster.refuse_unknown_clusters(gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts)
 
-    tried("plugin_utils/_pipeline/plan_cluster.py", lambda: destroy("ectd"), lambda: destroy("etcd"))
+    tried(lambda: destroy("ectd"), lambda: destroy("etcd"))
 
 
 @pytest.mark.parametrize(
@@ -417,7 +416,6 @@ def test_an_empty_prefix_of_keys_to_restore_is_refused(prefixes: t.Any) -> None:
     with pytest.raises(InvalidInput, match=r"etcd_restore_keys: is empty"):
         plan_cluster.refuse_empty_keys(restoring(prefixes))
     tried(
-        "plugin_utils/_pipeline/plan_cluster.py",
         lambda: plan_cluster.refuse_empty_keys(restoring(prefixes)),
         lambda: plan_cluster.refuse_empty_keys(restoring("/app/")),
         lambda: plan_cluster.refuse_empty_keys(restoring(None)),
@@ -445,7 +443,6 @@ def test_a_name_in_two_clusters_means_the_member_of_one(field: str, other: str) 
         plan_cluster.refuse_ambiguous_member_names(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited).hosts)
 
     tried(
-        "plugin_utils/_pipeline/plan_cluster.py",
         lambda: plan_cluster.refuse_ambiguous_member_names(cluster, everyone),
         limit,
         mentions=["--limit", "etcd1,etcd3"],

@@ -97,7 +97,6 @@ def test_one_undetermined_member_fails_the_list(variables: Variables, correction
     with pytest.raises(AnsibleError, match="n1"):
         endpoints(["n0", "n1"], {**named("n0"), "n1": variables})
     tried(
-        "plugin_utils/_desired/endpoints.py",
         lambda: list_endpoints([*named("n0").items(), ("n1", variables)]),
         lambda: list_endpoints([("n1", {**variables, **correction})]),
         mentions=[mentions],
@@ -121,7 +120,7 @@ def test_the_input_must_list_hosts_of_the_inventory(hosts: t.Any) -> None:
 
 def test_an_empty_group_is_an_error() -> None:
     hosts = list(named("n1").items())
-    tried("plugin_utils/_desired/endpoints.py", lambda: list_endpoints([]), lambda: list_endpoints(hosts))
+    tried(lambda: list_endpoints([]), lambda: list_endpoints(hosts))
 
 
 @pytest.mark.parametrize("cluster", ["", "typo"])
@@ -130,7 +129,6 @@ def test_one_of_several_clusters_must_be_named(cluster: str) -> None:
     assert hosts_in(hostvars, cluster="etcd") == ["a1", "a2"]
     assert hosts_in(hostvars, cluster="shop") == ["b1"]
     tried(
-        "plugin_utils/_desired/endpoints.py",
         lambda: list_endpoints(list(hostvars.items()), cluster),
         lambda: list_endpoints(list(hostvars.items()), "shop"),
         mentions=["cluster='shop'"],
@@ -142,7 +140,6 @@ def test_the_scheme_must_be_unambiguous_and_offered(tls: object, scheme: str) ->
     hosts = list(named("n1", etcd_tls=tls).items())
     assert list_endpoints(hosts, scheme="https") == ["https://n1:2379"]
     tried(
-        "plugin_utils/_desired/endpoints.py",
         lambda: list_endpoints(hosts, scheme=scheme),
         lambda: list_endpoints(hosts, scheme="https"),
         mentions=["scheme='https'"],

@@ -69,7 +69,6 @@ def test_invalid_variables_are_reported(name: str, value: str) -> None:
     with pytest.raises(AnsibleError, match=f"n1: .*{name}.* is not valid"):
         scrape_targets(["n1"], {"n1": {"etcd_bootstrap": "discovery", name: value}})
     tried(
-        "plugin_utils/_desired/serving_hosts.py",
         lambda: build_target_groups([("n1", {"etcd_bootstrap": "discovery", name: value})]),
         lambda: build_target_groups([("n1", {"etcd_bootstrap": "discovery", name: "1"})]),
     )
@@ -82,7 +81,6 @@ def test_standby_members_are_scraped_at_their_metrics_url() -> None:
     assert found["targets"] == ["n1:2381"]
     assert found["labels"]["datacenter"] == "ams"
     tried(
-        "plugin_utils/_desired/scrape_targets.py",
         lambda: build_target_groups([("n1", {"etcd_datacenter": "ams"})]),
         lambda: build_target_groups([("n1", variables)]),
         mentions=["listen-metrics-urls", "etcd_settings", "http://0.0.0.0:2381"],

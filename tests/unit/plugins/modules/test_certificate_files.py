@@ -87,23 +87,18 @@ def test_remedies_for_invalid_options_and_missing_permissions(
 
     for name in ("/etc/ca.crt", "../ca.crt", "tls//ca.crt", ".ca.crt"):
         tried(
-            "module_utils/_instance/tls/install_files.py",
             lambda name=name: call(read=[name]),  # type: ignore[misc]
             lambda: call(read=["etcd/ca.crt"]),
             mentions=["etcd/ca.crt"],
         )
     tried(
-        "module_utils/_instance/tls/install_files.py",
         lambda: call(files={"ca.crt": None}),
         lambda: call(files={"ca.crt": "-----BEGIN CERTIFICATE-----\n"}),
     )
     monkeypatch.setattr(Owner, "unprivileged", False)
-    tried(
-        "module_utils/_instance/tls/install_files.py", lambda: call(keys=["client"], owner="app", group="app"), create
-    )
+    tried(lambda: call(keys=["client"], owner="app", group="app"), create)
     monkeypatch.setattr(Owner, "unprivileged", True)
     tried(
-        "module_utils/_instance/tls/install_files.py",
         lambda: call(keys=["client"], owner="app", group="app"),
         become,
         lambda: call(keys=["client"]),

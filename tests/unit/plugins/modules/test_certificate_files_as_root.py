@@ -132,7 +132,6 @@ def test_a_link_in_the_name_of_a_file_is_refused(call: Call, tmp_path: Path) -> 
         return write()
 
     tried(
-        "module_utils/_instance/tls/key_directory.py",
         write,
         without_link,
         lambda: call(tmp_path / "other", files={"ca.crt": "x"}),
@@ -160,7 +159,7 @@ def test_a_key_that_was_moved_into_place_is_not_given_away(call: Call, tmp_path:
         (path / "client.key").unlink()
         return call(path, keys=["client"])
 
-    tried("module_utils/_instance/tls/key_directory.py", lambda: call(path, keys=["client"]), without_key)
+    tried(lambda: call(path, keys=["client"]), without_key)
 
 
 def test_an_application_cannot_choose_where_metrics_are_written(call: Call, tmp_path: Path) -> None:

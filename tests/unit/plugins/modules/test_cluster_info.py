@@ -102,7 +102,6 @@ def test_remedies_for_a_wrong_cluster_id_and_a_missing_password(
     cluster: FakeCluster, capfd: pytest.CaptureFixture[str]
 ) -> None:
     tried(
-        "module_utils/_module_support/argspec.py",
         lambda: call(capfd, cluster_id="etcd"),
         lambda: call(capfd, cluster_id=call(capfd)["cluster_id"]),
         mentions=["quorum.etcd.cluster_info"],

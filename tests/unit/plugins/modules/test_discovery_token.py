@@ -150,31 +150,26 @@ def test_invalid_options_are_refused(call: Call, monkeypatch: pytest.MonkeyPatch
     ):
         assert reported in call(**options)["msg"]
     tried(
-        "module_utils/_discovery/tokens.py",
         lambda: call(size=0),
         lambda: call(size=1),
         lambda: call(size=9999),
         mentions=["1", "9999"],
     )
     tried(
-        "module_utils/_core/address.py",
         lambda: call(size=3, token="a" * 129),
         lambda: call(size=3, token="A-1._" + "a" * 123),
         mentions=["128"],
     )
     tried(
-        "module_utils/_discovery/protocols.py",
         lambda: call(size=3, protocol="public"),
         lambda: call(size=3, protocol="public", endpoints="http://service.example"),
     )
     tried(
-        "module_utils/_discovery/protocols.py",
         lambda: call(size=3, protocol="public", endpoints="http://service.example", cluster_id="c1"),
         lambda: call(size=3, protocol="public", endpoints="http://service.example"),
         mentions=["cluster_id"],
     )
     tried(
-        "module_utils/_core/address.py",
         lambda: call(size=3, protocol="public", endpoints="service.example"),
         lambda: call(size=3, protocol="public", endpoints="http://service.example"),
         lambda: call(size=3, protocol="public", token=f"http://service.example/{2:032}", endpoints="http://a"),

@@ -24,25 +24,22 @@ def test_invalid_options_are_refused() -> None:
 
     for since in ("yesterday", "5", "2026-02-30 14:05"):
         tried(
-            "module_utils/_backup/history/query.py",
             lambda since=since: wanted(since=since),  # type: ignore[misc]
             lambda: wanted(since="1970-01-01 14:05"),
             lambda: wanted(since="2h"),
             mentions=["2h"],
         )
     tried(
-        "module_utils/_backup/history/query.py",
         lambda: wanted(since="1h", until="2h"),
         lambda: wanted(since="2h", until="1h"),
     )
-    tried("module_utils/_backup/history/query.py", lambda: wanted(limit=0), lambda: wanted(limit=1))
+    tried(lambda: wanted(limit=0), lambda: wanted(limit=1))
 
 
 def test_remedy_for_a_host_without_etcd(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", "")
     (tmp_path / "etcd").touch()
     tried(
-        "module_utils/_backup/history/query.py",
         lambda: find_binaries(HistoryRequest()),
         lambda: find_binaries(HistoryRequest(programs=str(tmp_path))),
     )

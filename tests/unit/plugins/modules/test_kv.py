@@ -232,46 +232,39 @@ def test_every_key_is_deleted_only_by_an_option_of_its_own(cluster: FakeCluster,
 
 def test_invalid_options_are_refused(cluster: FakeCluster, call: Call) -> None:
     assert "value" in call(key="k")["msg"]
-    tried("module_utils/_cluster/keys/write.py", lambda: call(key="", value="v"), lambda: call(key="k", value="v"))
+    tried(lambda: call(key="", value="v"), lambda: call(key="k", value="v"))
     tried(
-        "module_utils/_cluster/keys/write.py",
         lambda: call(key="k", value="v", prefix=True),
         lambda: call(key="k", value="v", prefix=True, state="absent"),
         lambda: call(key="k", value="v"),
     )
     tried(
-        "module_utils/_cluster/keys/write.py",
         lambda: call(key="k", state="absent", all_keys=True),
         lambda: call(state="absent", all_keys=True),
         lambda: call(key="k", state="absent"),
         mentions=["all_keys"],
     )
     tried(
-        "module_utils/_cluster/keys/write.py",
         lambda: call(key="", state="absent", prefix=True),
         lambda: call(key="k", state="absent", prefix=True),
         lambda: call(key="", state="absent", prefix=True, all_keys=True),
         mentions=["all_keys=true"],
     )
     tried(
-        "module_utils/_client/key_range.py",
         lambda: call(key="k", value={"a": 1}, base64=True),
         lambda: call(key="k", value={"a": 1}),
         mentions=["base64"],
     )
     tried(
-        "module_utils/_client/key_range.py",
         lambda: to_bytes("\udcff"),  # ansible-core 2.19 refuses it itself
         lambda: call(key="k", value="/w==", base64=True),
         mentions=["base64"],
     )
     tried(
-        "module_utils/_client/cluster.py",
         lambda: call(key="k", value="v", endpoints=[]),
         lambda: call(key="k", value="v", endpoints=["http://n1.example:2379"]),
     )
     tried(
-        "modules/kv_info.py",
         lambda: call(kv_info, key=""),
         lambda: call(kv_info, key="k"),
         lambda: call(kv_info, key="", prefix=True),
@@ -279,7 +272,6 @@ def test_invalid_options_are_refused(cluster: FakeCluster, call: Call) -> None:
     )
     cluster.keys[b"k"] = (b"\xff", 1, 1, 1)
     tried(
-        "module_utils/_client/keys.py",
         lambda: call(kv_info, key="k"),
         lambda: call(kv_info, key="k", format="base64"),
         mentions=["base64"],

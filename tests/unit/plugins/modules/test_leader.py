@@ -82,14 +82,13 @@ def test_check_mode_names_the_new_leader_and_transfers_nothing(
 
 def test_unknown_members_and_learners_are_refused(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> None:
     tried(
-        "module_utils/_cluster/health.py",
         lambda: call(capfd, to="n9"),
         lambda: call(capfd, to="n3"),
         lambda: call(capfd, to="a2"),
         mentions=["n1", "a1", "n2", "a2", "n3", "a3"],
     )
     cluster.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
-    tried("module_utils/_cluster/health.py", lambda: call(capfd, to="n4"), lambda: call(capfd, to="n3"))
+    tried(lambda: call(capfd, to="n4"), lambda: call(capfd, to="n3"))
     assert call(capfd)["msg"].endswith(": to, away_from")
 
 

@@ -85,14 +85,12 @@ def test_remedies_for_invalid_urls_and_closed_ports(
         return t.cast("dict[str, t.Any]", json.loads(capfd.readouterr().out))
 
     tried(
-        "module_utils/_rollout/port_check.py",
         lambda: call("192.0.2.12:2380"),
         lambda: call("http://192.0.2.12:2380"),
         lambda: call("https://192.0.2.12:2380"),
         mentions=["http://HOST:PORT", "https://HOST:PORT"],
     )
     tried(
-        "module_utils/_rollout/port_check.py",
         lambda: call(closed=True),
         call,
         lambda: call(closed=True, peers={}),  # as the role gives them then

@@ -78,7 +78,7 @@ def test_only_a_member_of_the_host_is_defragmented(
         return answer
 
     monkeypatch.setattr(defragment, "defragment", lambda *_arguments, **_options: UpdateResult())
-    tried("modules/defragment.py", call, lambda: call("http://127.0.0.1:2379"))
+    tried(call, lambda: call("http://127.0.0.1:2379"))
 
 
 def test_a_user_is_only_described_once() -> None:

@@ -78,7 +78,6 @@ def test_restored_data_has_its_former_passwords(monkeypatch: pytest.MonkeyPatch)
         return restore.act(mock.Mock(check_mode=False, params=params))
 
     tried(
-        "module_utils/_backup/restore/verify.py",
         lambda: verified("present"),
         lambda: verified("former"),
         mentions=["quorum.etcd.site", "etcd_auth_password", "etcd_auth_new_password"],
@@ -144,7 +143,6 @@ def test_new_data_needs_the_members_and_a_token(tmp_path: Path, monkeypatch: pyt
         return prepare.prepare_data(make_request(check_mode=True, **given, **options), run_command)
 
     tried(
-        "module_utils/_backup/restore/prepare.py",
         lambda: prepared(token="new"),
         lambda: prepared(token="new", initial_cluster="n1=http://192.0.2.1:2380"),
     )
@@ -154,7 +152,6 @@ def test_a_snapshot_of_unknown_size_must_fit_the_quota() -> None:
     """The size of one in a repository is only known once it is there."""
     staging.verify_quota(Space(3 << 30, 4 << 30))
     tried(
-        "module_utils/_backup/restore/staging.py",
         lambda: staging.verify_quota(Space(3 << 30, 0)),
         lambda: staging.verify_quota(Space(3 << 30, 3222798337)),
         mentions=["quota-backend-bytes", "etcd_settings", "3222798337"],
@@ -169,7 +166,7 @@ def test_without_space_nothing_is_prepared(tmp_path: Path, monkeypatch: pytest.M
         free[0] = 1 << 30
         staging.verify_space(str(tmp_path / "etcd"), 4096)
 
-    tried("module_utils/_machine/files.py", lambda: staging.verify_space(str(tmp_path / "etcd"), 4096), mend)
+    tried(lambda: staging.verify_space(str(tmp_path / "etcd"), 4096), mend)
 
 
 def test_data_that_another_run_has_removed_is_prepared_again(tmp_path: Path) -> None:
@@ -180,7 +177,6 @@ def test_data_that_another_run_has_removed_is_prepared_again(tmp_path: Path) -> 
         assert staging.move_into_place(DataDirectories.of(data), 5.0) == [f"restore {data}"]
 
     tried(
-        "module_utils/_backup/restore/staging.py",
         lambda: staging.move_into_place(DataDirectories.of(data), 5.0),
         run_again,
     )
@@ -195,7 +191,7 @@ def test_members_that_were_restored_from_different_data_are_refused() -> None:
             client.hash_kv.return_value = (found, 1)
         return verify.verify_cluster(clients, time, 1.0)
 
-    tried("module_utils/_backup/restore/verify.py", lambda: compare(7, 8), lambda: compare(7, 7))
+    tried(lambda: compare(7, 8), lambda: compare(7, 7))
 
 
 def test_leftovers_of_a_killed_restore_are_removed(tmp_path: Path) -> None:
@@ -249,7 +245,6 @@ def restore_from_archive(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> t.C
 def test_an_outdated_archive_is_not_restored_as_the_latest_state(restore_from_archive: t.Callable[..., t.Any]) -> None:
     """The plan considers an archive complete if it was written to within the last hour, so the host checks again."""
     tried(
-        "module_utils/_backup/restore/sources.py",
         lambda: restore_from_archive(furthest=600.5, archived_until=600.5),
         lambda: restore_from_archive(furthest=3590.0, archived_until=3590.0),
         lambda: restore_from_archive(furthest=600.5, archived_until=600.5, point_in_time="1970-01-01T00:10:01Z"),
@@ -261,7 +256,6 @@ def test_the_user_chooses_between_two_timelines_on_a_host(restore_from_archive: 
     """The member's data was reset to an older copy, and its backups were not."""
     restore_to = functools.partial(restore_from_archive, 600.5, 3599.0)
     tried(
-        "module_utils/_backup/restore/sources.py",
         restore_to,
         lambda: restore_to("1970-01-01T00:10:00Z"),
         lambda: restore_to("1970-01-01T00:59:59Z"),
@@ -279,7 +273,7 @@ def test_remedy_for_an_unknown_repository(tmp_path: Path, monkeypatch: pytest.Mo
 
     monkeypatch.setattr(sources, "write_snapshot_from_repository", stored)
     monkeypatch.setattr(OwnBackups, "_run", lambda _self, *_words: (0, "[]", ""))
-    tried("module_utils/_backup/restore/sources.py", make, lambda: make(RESTIC_REPOSITORY="/mnt/nas"))
+    tried(make, lambda: make(RESTIC_REPOSITORY="/mnt/nas"))
 
 
 def test_a_copy_does_not_overwrite_its_original(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -295,7 +289,6 @@ def test_a_copy_does_not_overwrite_its_original(tmp_path: Path, monkeypatch: pyt
     monkeypatch.setattr(sources, "write_snapshot_from_repository", lambda *_arguments: snapshot)
     monkeypatch.setattr(OwnBackups, "_run", lambda _self, *_words: (0, "[]", ""))
     tried(
-        "module_utils/_backup/restore/sources.py",
         lambda: make(on_hosts="c1", wanted="c1"),
         lambda: make(on_hosts="", wanted="c1"),
         lambda: make(on_hosts="c1", wanted="c2"),

@@ -93,7 +93,6 @@ def test_masked_password_is_refused(value: str) -> None:
     with pytest.raises(InvalidInput, match=r"bootstrap_environment: .*ETCD_DISCOVERY_TOKEN"):
         server.build_request(params(bootstrap_environment={"A": "1", "ETCD_DISCOVERY_TOKEN": value}))
     tried(
-        "modules/server.py",
         lambda: server.build_request(params(bootstrap_environment={"ETCD_DISCOVERY_TOKEN": value})),
         lambda: server.build_request(params(bootstrap_environment={"ETCD_DISCOVERY_TOKEN": "etcd-42a9"})),
     )
@@ -242,7 +241,6 @@ def test_data_written_since_the_plan_is_not_decommissioned(monkeypatch: pytest.M
             server._apply_state(module, context)
         replanned = mock.Mock(params=params(state="stopped"), check_mode=False)  # its data is that of a member
         tried(
-            "module_utils/_rollout/removal.py",
             lambda: server._apply_state(module, context),
             lambda: server._apply_state(replanned, context),
         )

@@ -34,7 +34,7 @@ def test_a_damaged_snapshot_is_listed_and_fails_the_module(tmp_path: Path, capfd
         return verify()
 
     assert verify()["damaged"] == [str(damaged)]
-    tried("module_utils/_backup/listing.py", verify, removed)
+    tried(verify, removed)
 
 
 @pytest.mark.parametrize(

@@ -84,12 +84,10 @@ def test_incorrect_records_fail_the_module_after_a_wait(capfd: pytest.CaptureFix
     assert mentions(result["msg"], "example.com", "n2.example.com")
     assert result["missing"] == ["n2"]
     tried(
-        "module_utils/_discovery/dns/srv_query.py",
         lambda: run_module(capfd, expected=[{"name": "n2", "host": "n2.example.com"}], wait=True, wait_timeout=0),
         lambda: run_module(capfd, expected=[{"name": "n1", "host": "n1.example.com"}], wait=True, wait_timeout=0),
     )
     tried(
-        "module_utils/_discovery/dns/srv_query.py",
         lambda: run_module(capfd, resolvers=["dns.example.com"]),
         lambda: run_module(capfd, resolvers=["192.0.2.53"]),
     )
@@ -138,7 +136,6 @@ def test_a_refused_query_is_not_a_missing_record(capfd: pytest.CaptureFixture[st
     result = run_module(capfd, domain="corp.local", resolvers=["127.0.0.53"])
     assert any("Domains=~corp.local" in problem for problem in result["problems"])
     tried(
-        "module_utils/_discovery/dns/srv_query.py",
         lambda: run_module(capfd, resolvers=["127.0.0.53"], wait=True, wait_timeout=0),
         lambda: run_module(capfd, wait=True, wait_timeout=0),
     )
@@ -153,7 +150,6 @@ def test_the_remedy_names_the_variable_that_disagrees_with_the_records(
 ) -> None:
     member = {"name": "n1", "host": "n1.example.com", "addresses": ["192.0.2.1"]}
     tried(
-        "module_utils/_discovery/dns/srv_query.py",
         lambda: run_module(capfd, expected=[{**member, **mistake}], wait=True, wait_timeout=0),
         lambda: run_module(capfd, expected=[member], wait=True, wait_timeout=0),
         mentions=[variable],

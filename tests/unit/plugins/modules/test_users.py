@@ -47,27 +47,23 @@ def call(cluster: ClusterWithUsers, capfd: pytest.CaptureFixture[str]) -> Call:
 
 def test_remedies_for_missing_and_conflicting_passwords(call: Call) -> None:
     tried(
-        "module_utils/_module_support/argspec.py",
         lambda: call(user, name="admin", login_user="root", password="secret"),
         lambda: call(user, name="admin", login_user="root", password="secret", login_password="secret"),
         mentions=["login_password"],
     )
     tried(
-        "module_utils/_cluster/users/changes.py",
         lambda: call(user, name="a", **ROOT),
         lambda: call(user, name="a", **ROOT, password="p"),
         lambda: call(user, name="b", **ROOT, no_password=True),
         mentions=["no_password"],
     )
     tried(
-        "module_utils/_cluster/users/single_user.py",
         lambda: call(user, name="c", **ROOT, password=""),
         lambda: call(user, name="c", **ROOT, password="p"),
         lambda: call(user, name="d", **ROOT, no_password=True),
         mentions=["no_password=true"],
     )
     tried(
-        "module_utils/_cluster/users/single_user.py",
         lambda: call(user, name="e", **ROOT, password="p", no_password=True),
         lambda: call(user, name="e", **ROOT, password="p"),
         lambda: call(user, name="f", **ROOT, no_password=True),
@@ -81,23 +77,19 @@ def test_roles_of_a_user_must_exist_and_are_not_dropped_silently(call: Call, clu
         return call(user, name="web", **ROOT, password="p", roles=["app", "web"])
 
     tried(
-        "module_utils/_cluster/users/accounts.py",
         lambda: call(user, name="web", **ROOT, password="p", roles=["app", "web"]),
         with_role,
     )
     tried(
-        "module_utils/_cluster/users/changes.py",
         lambda: call(user, name="web", **ROOT, no_password=True, roles=["app"], append=True),
         lambda: call(user, name="web", **ROOT, no_password=True, roles=["app", "web"]),
     )
     assert (cluster.accounts["web"].password, cluster.accounts["web"].roles) == (None, ["app", "web"])
     tried(
-        "module_utils/_cluster/users/accounts.py",
         lambda: call(user, name="root", login_user="admin", login_password="secret", roles=["app"]),
         lambda: call(user, name="root", login_user="admin", login_password="secret", roles=["app", "root"]),
     )
     tried(
-        "module_utils/_cluster/users/accounts.py",
         lambda: call(user, name="admin", login_user="admin", login_password="secret", roles=["app"]),
         lambda: call(user, name="admin", login_user="admin", login_password="secret", roles=["app", "root"]),
         lambda: call(user, name="admin", **ROOT, roles=["app"]),
@@ -109,7 +101,7 @@ def test_root_stays_while_authentication_is_on(call: Call) -> None:
         assert call(auth, state="disabled", password="secret")["changed"]
         return call(user, name="root", state="absent")
 
-    tried("module_utils/_client/gateway.py", lambda: call(user, name="root", state="absent", **ROOT), disabled)
+    tried(lambda: call(user, name="root", state="absent", **ROOT), disabled)
 
 
 APP = {"name": "app", "password": "p"}
@@ -118,24 +110,20 @@ APP = {"name": "app", "password": "p"}
 def test_remedies_for_invalid_lists_of_users(call: Call) -> None:
     root = {"user": "root", "password": "secret"}
     tried(
-        "module_utils/_cluster/users/authentication.py",
         lambda: call(auth, **root, users=[APP, {**APP, "state": "absent"}]),
         lambda: call(auth, **root, users=[APP]),
     )
     tried(
-        "module_utils/_cluster/users/authentication.py",
         lambda: call(auth, **root, users=[{"name": "app"}]),
         lambda: call(auth, **root, users=[{"name": "app", "password": "p"}]),
         lambda: call(auth, **root, users=[{"name": "app", "certificate": True}]),
     )
     tried(
-        "module_utils/_cluster/users/authentication.py",
         lambda: call(auth, user="admin", password="secret", users=[APP, {"name": "admin", "password": "new"}]),
         lambda: call(auth, user="admin", password="secret", users=[APP]),
         lambda: call(auth, **root, users=[APP, {"name": "admin", "password": "new"}]),
     )
     tried(
-        "module_utils/_cluster/users/authentication.py",
         lambda: call(auth, **root, users=[APP, {"name": "root", "password": "new"}]),
         lambda: call(auth, password="secret", new_password="new", users=[APP]),
         mentions=["new_password"],
@@ -154,10 +142,9 @@ def test_authentication_is_enabled(call: Call, cluster: ClusterWithUsers) -> Non
         return call(auth, state="enabled", password="secret")
 
     tried(
-        "module_utils/_cluster/users/authentication.py",
         lambda: call(auth, state="enabled", user="admin", password="secret"),
         lambda: call(auth, state="enabled", user="root", password="secret"),
     )
     cluster.switch(on=False)
-    tried("module_utils/_cluster/users/accounts.py", changed_by_another, again)
+    tried(changed_by_another, again)
     assert cluster.users["root"] == "secret"

@@ -30,7 +30,7 @@ def binaries_for(**options: t.Any) -> Binaries:
 
 def test_binaries_that_are_not_in_path_must_be_named(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setenv("PATH", str(tmp_path / "bin"))
-    tried("module_utils/_backup/module_binaries.py", binaries_for, lambda: binaries_for(programs=str(tmp_path)))
+    tried(binaries_for, lambda: binaries_for(programs=str(tmp_path)))
     write_script(tmp_path / "bin/etcdctl", "")
     assert binaries_for().directory == str(tmp_path / "bin")
     assert binaries_for(programs=str(tmp_path)).directory == str(tmp_path)

@@ -125,7 +125,7 @@ def test_a_moment_from_before_a_downgrade_is_read_by_the_release_of_its_time(tmp
         release(Path(needs["release"]), "3.7.3")
         assert find_compatible_binaries(present, "3.7.3").directory == needs["release"]
 
-    tried("module_utils/_backup/point_in_time.py", lambda: find_compatible_binaries(present, "3.7.3"), install)
+    tried(lambda: find_compatible_binaries(present, "3.7.3"), install)
 
 
 @pytest.mark.parametrize(
@@ -510,12 +510,11 @@ def test_a_restore_names_an_unreadable_entry_and_can_skip_it(tmp_path: Path, res
         restic.warnings = ""
         return fetch()
 
-    file = "module_utils/_backup/wal_archive/own_backups.py"
     restic.warnings = "could not load snapshot 0a1b2c3d: 403 Forbidden\n"
     option = "-e etcd_restore_skip_entries=0a1b2c3d"
-    tried(file, lambda: fetch("99999999"), lambda: fetch("0a1b2c3d"), repair, mentions=[option])
+    tried(lambda: fetch("99999999"), lambda: fetch("0a1b2c3d"), repair, mentions=[option])
     restic.warnings = "could not load snapshots: 503 Service Unavailable\n"
-    tried(file, lambda: fetch("0a1b2c3d"), repair)
+    tried(lambda: fetch("0a1b2c3d"), repair)
 
 
 @pytest.mark.parametrize(

@@ -49,7 +49,6 @@ def test_a_database_that_is_written_to_is_not_copied(tmp_path: Path, monkeypatch
         salvage._copy_member_data(DataDirectories.of(str(tmp_path)), str(tmp_path / "copy"))
 
     tried(
-        "module_utils/_backup/salvage.py",
         lambda: copy(time.time()),
         lambda: copy(time.time() - 60),
         mentions=["quorum.etcd.stop"],
@@ -152,7 +151,6 @@ def test_a_possible_loss_needs_consent(etcd: FakeEtcd, data_dir: Path) -> None:
         assert f"{data_dir}/member/wal" in salvaged.loss
 
     tried(
-        "module_utils/_backup/salvage.py",
         lambda: recover(etcd, data_dir),
         recover_with_loss,
         mentions=["-e etcd_allow_data_loss=true"],
@@ -164,7 +162,6 @@ def test_another_member_is_used_if_nothing_is_left(etcd: FakeEtcd, data_dir: Pat
     with pytest.raises(DataError, match=f"{tmp_path}/empty/member/snap/db"):
         recover(etcd, tmp_path / "empty")
     tried(
-        "module_utils/_backup/salvage.py",
         lambda: recover(etcd, tmp_path / "empty"),
         lambda: recover(etcd, data_dir),
         mentions=["quorum.etcd.restore", "-e etcd_restore=latest", "-e etcd_allow_data_loss=true"],

@@ -278,7 +278,6 @@ def test_a_timer_of_another_tool_stays(tmp_path: Path) -> None:
 
     (tmp_path / "etcd").mkdir()
     tried(
-        "module_utils/_backup/schedule.py",
         lambda: schedule.write(FILES, check_mode=False),
         rename_theirs,
         lambda: move(tmp_path),
@@ -343,7 +342,6 @@ def test_a_unit_that_systemd_does_not_start_is_an_error(tmp_path: Path) -> None:
     schedule = Schedule("etcd", str(tmp_path), run, root=str(tmp_path))
     files = {**FILES, "log_service": UNIT}
     tried(
-        "module_utils/_backup/schedule.py",
         lambda: schedule.write(files, check_mode=False),
         mend,
         mentions=["systemctl status 'etcd-backup*'"],

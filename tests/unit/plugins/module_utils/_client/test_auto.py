@@ -169,9 +169,7 @@ def test_a_certificate_that_authentication_would_lock_out_is_refused(
         check("named")
 
     monkeypatch.setattr(_auto, "grpc_transport", Missing)
-    tried(
-        "module_utils/_client/auto.py", lambda: check("named"), lambda: check("nameless"), installed, mentions=["etcd3"]
-    )
+    tried(lambda: check("named"), lambda: check("nameless"), installed, mentions=["etcd3"])
 
 
 @pytest.mark.parametrize("reason", ["connection closed", "write tcp 127.0.0.1:5->127.0.0.1:2379: write: broken pipe"])

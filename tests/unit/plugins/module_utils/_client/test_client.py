@@ -91,7 +91,7 @@ def test_server_of_another_cluster_is_not_changed() -> None:
     assert right.put(b"k", b"v")
     assert check_endpoint(right).healthy
     assert request_from_any([client, right], lambda one: one.get(b"k")) is not None
-    tried("module_utils/_client/client.py", lambda: client.get(b"k"), lambda: right.get(b"k"))
+    tried(lambda: client.get(b"k"), lambda: right.get(b"k"))
 
 
 def test_a_downgrade_can_be_enabled_and_cancelled() -> None:
@@ -128,7 +128,7 @@ def test_server_is_not_etcd(page: str) -> None:
     with pytest.raises(NotFound, match="as etcd does"):
         client.healthy()
     assert check_endpoint(client).healthy is False
-    tried("module_utils/_client/gateway.py", client.healthy, FakeCluster().client("n1").healthy, mentions=["https://"])
+    tried(client.healthy, FakeCluster().client("n1").healthy, mentions=["https://"])
 
 
 def test_members_can_be_added_and_changed() -> None:
@@ -204,7 +204,7 @@ def test_many_keys_are_refused_after_one_request(monkeypatch: pytest.MonkeyPatch
     with pytest.raises(InvalidInput, match=r"4 .*'k'.* 3 "):
         client.get_prefix(b"k")
     assert len(cluster.asked) == 1
-    tried("module_utils/_client/client.py", lambda: client.get_prefix(b"k"), lambda: client.get_prefix(b"k1"))
+    tried(lambda: client.get_prefix(b"k"), lambda: client.get_prefix(b"k1"))
     assert [entry.key for entry in client.get_prefix(b"k", limit=3).entries] == [b"k0", b"k1", b"k2"]
 
 

@@ -452,14 +452,12 @@ def test_remedies_for_a_server_that_requires_a_certificate(served: Serve, tmp_pa
         url = f"https://127.0.0.1:{listener.getsockname()[1]}"
         certificate = {"client_cert": f"{tmp_path}/own.crt", "client_key": f"{tmp_path}/own.key"}
         tried(
-            "module_utils/_client/gateway.py",
             lambda: gateway_of(url, validate_certs=False).call("KV/Range", {}),
             lambda: gateway_of(url, validate_certs=False, **certificate).call("KV/Range", {}),
             lambda: transport(served(OK)).call("KV/Range", {}),
             mentions=["client_cert", "client_key", "listen-client-http-urls"],
         )
         tried(
-            "module_utils/_client/gateway.py",
             lambda: gateway_of(url, validate_certs=False, **certificate).call("KV/Range", {}),
             lambda: transport(served(OK)).call("KV/Range", {}),
             mentions=["listen-client-http-urls"],
@@ -480,7 +478,6 @@ def test_a_server_with_another_protocol_is_unreachable(served: Serve) -> None:
         thread.start()
         address = f"127.0.0.1:{listener.getsockname()[1]}"
         tried(
-            "module_utils/_client/gateway.py",
             lambda: gateway_of(f"http://{address}").call("KV/Range", {}),
             lambda: transport(served(OK)).call("KV/Range", {}),
             mentions=["https://", "listen-client-http-urls"],
@@ -575,7 +572,6 @@ def test_invalid_endpoints_are_refused_without_their_password(endpoint: str) -> 
         GatewayTransport(endpoint, Connection())
     assert "hunter2" not in str(caught.value)
     tried(
-        "module_utils/_client/gateway.py",
         lambda: GatewayTransport(endpoint, Connection()),
         lambda: GatewayTransport("http://h:2379", Connection()),
         lambda: GatewayTransport("https://h:2379", Connection()),
@@ -621,7 +617,6 @@ def test_remedies_for_unreadable_certificates(tmp_path: Path) -> None:
         return client(ca_path="converted.crt")
 
     tried(
-        "module_utils/_client/gateway.py",
         lambda: client(ca_path="own.cer"),
         lambda: client(ca_path="own.crt"),
         converted,
@@ -629,7 +624,6 @@ def test_remedies_for_unreadable_certificates(tmp_path: Path) -> None:
     )
     for wrong in ({}, {"client_key": "missing.key"}, {"client_key": "other.key"}, {"client_key": "encrypted.key"}):
         tried(
-            "module_utils/_client/gateway.py",
             lambda key=wrong: client(client_cert="own.crt", **key),  # type: ignore[misc]
             lambda: client(client_cert="own.crt", client_key="own.key"),
             mentions=["client_cert", "client_key"],

@@ -157,13 +157,11 @@ def test_remedies_for_grpc_errors(install: t.Callable[[], None]) -> None:
         call("http://h:2379")
 
     tried(
-        "module_utils/_client/grpc.py",
         lambda: call("http://h:2379"),
         installed,
         mentions=["python3-etcd3", "pip install etcd3", "etcd_python_client"],
     )
     tried(
-        "module_utils/_client/grpc.py",
         lambda: connect("https://h:2379", Connection(validate_certs=False), transport="grpc"),
         lambda: connect("https://h:2379", Connection(ca_path=ssl.get_default_verify_paths().cafile), transport="grpc"),
         lambda: connect("https://h:2379", Connection(validate_certs=False), transport="gateway"),
@@ -171,7 +169,6 @@ def test_remedies_for_grpc_errors(install: t.Callable[[], None]) -> None:
     )
     for scheme in ("http", "https"):
         tried(
-            "module_utils/_client/grpc.py",
             lambda url=f"{scheme}://h:8080": call(url),  # type: ignore[misc]
             lambda url=f"{scheme}://h:2379": call(url),  # type: ignore[misc]
             mentions=["listen-client-http-urls"],

@@ -30,12 +30,11 @@ def test_keys_prefixes_and_ranges_are_parsed(text: str, expected: tuple[bytes, b
 
 def test_an_empty_range_is_refused() -> None:
     tried(
-        "module_utils/_client/key_range.py",
         lambda: KeyRange.parse("[/c, /a)"),
         lambda: KeyRange.parse("[/a, /c)"),
         lambda: KeyRange.parse("/a"),
     )
-    tried("module_utils/_client/key_range.py", lambda: KeyRange.parse(""), lambda: KeyRange.parse("*"))
+    tried(lambda: KeyRange.parse(""), lambda: KeyRange.parse("*"))
 
 
 KEYS = st.text("/ab*[)\x7f\xff", min_size=1).map(str.encode)

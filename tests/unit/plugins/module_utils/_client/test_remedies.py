@@ -66,14 +66,12 @@ def put(*, user: str = "", password: str = "", common_name: str = "", over: str 
 
 
 def test_remedies_for_failed_logins() -> None:
-    tried("module_utils/_client/gateway.py", put, lambda: put(user="root", password="secret"))
+    tried(put, lambda: put(user="root", password="secret"))
     tried(
-        "module_utils/_client/gateway.py",
         lambda: put(user="root", password="public"),
         lambda: put(user="root", password="secret"),
     )
     tried(
-        "module_utils/_client/gateway.py",
         lambda: put(user="reader", password="secret"),
         lambda: put(user="root", password="secret"),
     )
@@ -81,14 +79,12 @@ def test_remedies_for_failed_logins() -> None:
 
 def test_remedies_for_failed_logins_by_certificate() -> None:
     tried(
-        "module_utils/_client/gateway.py",
         lambda: put(user="app", password="guess"),
         lambda: put(common_name="app", over="grpc"),
         mentions=["client_cert"],
     )
     for user in ("", "root"):
         tried(
-            "module_utils/_client/gateway.py",
             lambda user=user: put(user=user, password="secret", common_name="app"),  # type: ignore[misc]
             lambda: put(user="root", password="secret"),
         )
@@ -101,7 +97,6 @@ def test_remedy_for_a_request_to_a_learner() -> None:
     cluster = FakeCluster(3)
     cluster.members["n3"].is_learner = True
     tried(
-        "module_utils/_client/gateway.py",
         lambda: cluster.client("n3").put(b"k", b"v"),
         lambda: cluster.client("n1").put(b"k", b"v"),
     )
@@ -145,7 +140,6 @@ def test_remedy_for_a_full_database() -> None:
         databases.put()
 
     tried(
-        "module_utils/_client/gateway.py",
         Databases().put,
         raise_quota,
         defragment,
@@ -163,14 +157,12 @@ def test_remedy_for_a_request_that_is_too_large() -> None:
             refuse("etcdserver: request is too large")
 
     tried(
-        "module_utils/_client/gateway.py",
         lambda: store(7 * MIB // 4),
         lambda: store(MIB),
         lambda: store(7 * MIB // 4, limit=2 * MIB),
         mentions=["max-request-bytes"],
     )
     tried(
-        "module_utils/_client/gateway.py",
         lambda: store(9 * MIB),
         lambda: store(MIB),
         lambda: store(9 * MIB, limit=10 * MIB),
@@ -190,7 +182,7 @@ def test_remedy_for_a_corrupt_member() -> None:
         alarms.remove("n3")
         store()
 
-    tried("module_utils/_client/gateway.py", store, replace_and_disarm, mentions=["CORRUPT"])
+    tried(store, replace_and_disarm, mentions=["CORRUPT"])
 
 
 # --- how a server is set up ---
@@ -205,7 +197,6 @@ def test_remedy_for_a_gateway_that_cannot_reach_its_server() -> None:
             refuse(f'connection error: desc = "{message}"', code=14, status=503)
 
     tried(
-        "module_utils/_client/gateway.py",
         ask,
         lambda: ask(server="server, client"),
         lambda: ask(client="client"),
@@ -221,7 +212,6 @@ def test_remedy_for_a_server_that_lacks_the_call() -> None:
     states: tuple[dict[str, t.Any], ...] = ({"port": 2380}, {"version": "3.4"}, {"gateway": False})
     for state in states:
         tried(
-            "module_utils/_client/gateway.py",
             lambda state=state: ask(**state),  # type: ignore[misc]
             ask,
             mentions=["enable-grpc-gateway"],
@@ -289,7 +279,6 @@ def test_remedies_for_tls_errors(tmp_path: Path) -> None:
     strict.maximum_version = ssl.TLSVersion.TLSv1_2  # later versions check the certificate after the client's handshake
     with serving(context) as address, serving(strict) as with_certificates, serving(None) as plain:
         tried(
-            "module_utils/_client/gateway.py",
             lambda: ask(f"http://{address}"),
             lambda: ask(f"https://{address}", **trust),
             mentions=["https://"],
@@ -297,20 +286,17 @@ def test_remedies_for_tls_errors(tmp_path: Path) -> None:
         local = address.replace("127.0.0.1", "localhost")
         for url, options in ((f"https://{address}", {"ca_path": other["client_cert"]}), (f"https://{local}", trust)):
             tried(
-                "module_utils/_client/gateway.py",
                 lambda url=url, options=options: ask(url, **options),  # type: ignore[misc]
                 lambda: ask(f"https://{address}", **trust),
                 mentions=["ca_path"],
             )
         for wrong in ({}, other):
             tried(
-                "module_utils/_client/gateway.py",
                 lambda wrong=wrong: ask(f"https://{with_certificates}", **trust, **wrong),  # type: ignore[misc]
                 lambda: ask(f"https://{with_certificates}", **trust, **own),
                 mentions=["client_cert", "client_key"],
             )
         tried(
-            "module_utils/_client/gateway.py",
             lambda: ask(f"https://{plain}", **trust),
             lambda: ask(f"https://{address}", **trust),
             lambda: ask(f"http://{plain}"),

@@ -223,9 +223,8 @@ def test_transfer_needs_a_leader_and_another_healthy_voter() -> None:
 
     learner = FakeCluster()
     learner.members["n4"] = FakeMember(0xA4, "n4", is_learner=True)
-    tried("module_utils/_cluster/health.py", lambda: chosen(cluster, away_from="n1"), elected)
+    tried(lambda: chosen(cluster, away_from="n1"), elected)
     tried(
-        "module_utils/_cluster/health.py",
         lambda: choose_leader(health_of(learner, "n4"), away_from="n1"),
         lambda: choose_leader(health_of(learner, "n2"), away_from="n1"),
     )

@@ -368,7 +368,6 @@ def test_endpoints_of_two_clusters_are_refused() -> None:
     with pytest.raises(Refused, match="c1, c2"):
         run(one, DesiredMember("learner", NEW), endpoints=["http://n1.example:2379", "http://m1.example:2379"], to=to)
     tried(
-        "module_utils/_cluster/member.py",
         lambda: reconcile_each(
             one, ("learner", NEW), endpoints=["http://n1.example:2379", "http://m1.example:2379"], to=to
         ),
@@ -480,13 +479,11 @@ def move(cluster: FakeCluster, named: str, urls: tuple[str, ...] = NEW, **option
 
 def test_remedies_for_impossible_states() -> None:
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(cluster_with(), ("learner", "a2")),
         lambda: reconcile_each(cluster_with(), ("voter", "a2")),
         lambda: reconcile_each(cluster_with(), ("absent", "a2"), ("learner", SECOND)),
     )
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(cluster_with(), ("voter", "a9")),
         lambda: reconcile_each(cluster_with(), ("voter", "a3")),
         lambda: reconcile_each(cluster_with(), ("learner", NEW)),
@@ -495,12 +492,10 @@ def test_remedies_for_impossible_states() -> None:
     assert "learner" not in str(printed_by(lambda: reconcile_each(cluster_with("3.5.16"), ("voter", "a9"))))
     reconcile_each(cluster_with("3.5.16"), ("voter", NEW))
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(cluster_with(), ("voter", NEW)),
         lambda: reconcile_each(cluster_with(), ("learner", NEW), ("voter", NEW)),
     )
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(cluster_with("3.5.19", learner=True), ("voter", "a4")),
         lambda: reconcile_each(cluster_with("3.5.20", learner=True), ("voter", "a4")),
         lambda: reconcile_each(
@@ -509,7 +504,6 @@ def test_remedies_for_impossible_states() -> None:
         mentions=["3.5.20", "n4"],
     )
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(cluster_with(size=1), ("absent", "a1")),
         lambda: reconcile_each(cluster_with(size=1), ("learner", NEW), ("voter", NEW), ("absent", "a1")),
     )
@@ -517,13 +511,11 @@ def test_remedies_for_impossible_states() -> None:
 
 def test_remedies_for_peer_urls() -> None:
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(cluster_with(), ("learner", (*SECOND, *NEW))),
         lambda: move(cluster_with(), "a2", (*SECOND, *NEW)),
         mentions=["a2"],
     )
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: move(cluster_with(), "a3", SECOND),
         lambda: move(cluster_with(), "a3"),
     )
@@ -534,7 +526,6 @@ def test_remedies_for_peer_urls() -> None:
         move(cluster, "a4")
 
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: move(cluster_with("3.6.11", learner=True), "a4"),
         promoted,
         lambda: move(cluster_with("3.5.31", learner=True), "a4"),
@@ -545,14 +536,12 @@ def test_remedies_for_peer_urls() -> None:
 
 def test_remedies_for_members_that_are_down() -> None:
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(cluster_with(down="n3"), ("absent", "a2")),
         lambda: reconcile_each(cluster_with(), ("absent", "a2")),
         lambda: reconcile_each(cluster_with(down="n3"), ("absent", "a3"), ("absent", "a2")),
         mentions=["n3"],
     )
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(cluster_with("3.5.16", down="n3"), ("voter", NEW)),
         lambda: reconcile_each(cluster_with("3.5.16"), ("voter", NEW)),
         lambda: reconcile_each(cluster_with("3.5.16", down="n3"), ("absent", "a3"), ("voter", NEW)),
@@ -560,7 +549,6 @@ def test_remedies_for_members_that_are_down() -> None:
     )
     pair = cluster_with(size=2)
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: move(pair, "a2"),
         lambda: move(pair, "a2", allow_downtime=True),
         mentions=["allow_downtime"],
@@ -571,10 +559,9 @@ def test_remedies_for_members_that_are_down() -> None:
         learner.start("n4")
         reconcile_each(learner, ("voter", "a4"))
 
-    tried("module_utils/_cluster/member_step.py", lambda: reconcile_each(learner, ("voter", "a4")), started)
+    tried(lambda: reconcile_each(learner, ("voter", "a4")), started)
     healthy = DesiredMember("absent", id="a3", unless_healthy=True)
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: run(cluster_with(), healthy),
         lambda: run(cluster_with(down="n3"), healthy),
         lambda: reconcile_each(cluster_with(), ("absent", "a3")),  # then the role does not ask for one that is down
@@ -586,7 +573,6 @@ def test_remedies_for_what_etcd_rejects() -> None:
     settling = cluster_with()
     settling.settles = 5.0
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(settling, ("learner", NEW)),
         lambda: reconcile_each(settling, ("learner", NEW)),  # they do since a few seconds ago
     )
@@ -594,7 +580,6 @@ def test_remedies_for_what_etcd_rejects() -> None:
     larger = cluster_with(learner=True)
     larger.max_learners = 2
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(cluster_with(learner=True), ("learner", NEW)),
         lambda: reconcile_each(cluster_with(learner=True), ("voter", "a4"), ("learner", NEW)),
         lambda: reconcile_each(cluster_with(learner=True), ("absent", "a4"), ("learner", NEW)),
@@ -616,7 +601,6 @@ def test_remedies_for_what_etcd_rejects() -> None:
         return cluster
 
     tried(
-        "module_utils/_cluster/member_step.py",
         overtaken,
         lambda: reconcile_each(cluster_with("3.5.16"), ("voter", NEW)),
     )
@@ -627,7 +611,6 @@ def test_remedies_for_what_etcd_rejects() -> None:
         behind.members["n4"].in_sync = True
 
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: reconcile_each(behind, ("voter", "a4")),
         lambda: run(behind, DesiredMember("voter", id="a4"), *[lambda: None] * 15, caught_up, timeout=60.0),
         mentions=["wait_timeout"],
@@ -643,9 +626,8 @@ def test_remedies_for_a_cluster_that_does_not_change() -> None:
         lost.leader, lost.members["n2"].up, lost.members["n3"].up = "n1", True, True
         reconcile_each(lost, ("learner", NEW))
 
-    tried("module_utils/_cluster/member.py", lambda: reconcile_each(lost, ("learner", NEW)), restored)
+    tried(lambda: reconcile_each(lost, ("learner", NEW)), restored)
     tried(
-        "module_utils/_cluster/member.py",
         lambda: reconcile_each(cluster, ("absent", "a3"), lock=FakeLock(others=1000)),
         lambda: reconcile_each(cluster, ("absent", "a3"), lock=FakeLock()),
         mentions=["10"],
@@ -658,14 +640,13 @@ def test_remedies_for_a_cluster_that_does_not_change() -> None:
         corrupt.alarms = []
         reconcile_each(corrupt, ("learner", NEW), lock=FakeLock())
 
-    tried("module_utils/_cluster/member.py", lambda: reconcile_each(corrupt, ("learner", NEW), lock=FakeLock()), mended)
+    tried(lambda: reconcile_each(corrupt, ("learner", NEW), lock=FakeLock()), mended)
     disputed = cluster_with()
 
     def changed_back() -> None:
         disputed.members["n2"].peer_urls = SECOND
 
     tried(
-        "module_utils/_cluster/member.py",
         lambda: run(disputed, DesiredMember("voter", NEW, "a2"), *[changed_back] * 99, timeout=3.0),
         lambda: run(disputed, DesiredMember("voter", NEW, "a2"), timeout=3.0),
     )

@@ -267,14 +267,12 @@ def test_invalid_options() -> None:
         with pytest.raises(InvalidInput, match=number):
             desired_by("voter", id=number)
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: desired_by("voter", peer_urls=[""]),
         lambda: desired_by("voter", peer_urls=["http://h:2380"]),
         lambda: desired_by("voter", peer_urls=[""], id="a1"),
         mentions=["peer_urls"],
     )
     tried(
-        "module_utils/_cluster/member_step.py",
         lambda: desired_by("voter", peer_urls=["h:2380"]),
         lambda: desired_by("voter", peer_urls=["http://h:2380"]),
         lambda: desired_by("voter", peer_urls=["https://h:2380"]),

@@ -157,12 +157,10 @@ def test_remedies_for_a_switchover_that_cannot_start_or_finish() -> None:
         return cluster
 
     tried(
-        "module_utils/_cluster/switchover.py",
         lambda: change(of(up=False), coming=["a4"]),
         lambda: change(of(), coming=["a4"]),
     )
     tried(
-        "module_utils/_cluster/switchover.py",
         lambda: change(of(), FakeLock(others=1000), ["a4"]),
         lambda: change(of(), FakeLock(), ["a4"]),
         mentions=["10"],
@@ -173,7 +171,7 @@ def test_remedies_for_a_switchover_that_cannot_start_or_finish() -> None:
         stuck.members["n4"].in_sync = True
         change(stuck, coming=["a4"])
 
-    tried("module_utils/_cluster/switchover.py", lambda: change(stuck, coming=["a4"]), again)
+    tried(lambda: change(stuck, coming=["a4"]), again)
     assert list(stuck.members) == ["n4"]
 
 

@@ -128,7 +128,6 @@ def test_upgrade_times_out_while_a_member_is_down() -> None:
         etcd.version_change().wait_for_upgrade(Version.parse("3.7.3"))
 
     tried(
-        "module_utils/_cluster/version.py",
         lambda: etcd.version_change().wait_for_upgrade(Version.parse("3.7.3")),
         upgraded,
         mentions=["3.6"],
@@ -169,7 +168,7 @@ def test_downgrade_is_refused_during_an_unfinished_upgrade(method: t.Callable[[V
         etcd.servers["c"] = "3.6.16"
         downgrade()
 
-    tried("module_utils/_cluster/version.py", downgrade, revert_and_downgrade, mentions=["etcd_version", "3.6"])
+    tried(downgrade, revert_and_downgrade, mentions=["etcd_version", "3.6"])
     assert "VALIDATE 3.5" in etcd.calls
 
 
@@ -226,7 +225,7 @@ def test_downgrade_is_cancelled_if_a_member_is_down() -> None:
         etcd.down = set()
         etcd.version_change().prepare_downgrade("3.6")
 
-    tried("module_utils/_cluster/version.py", lambda: etcd.version_change().prepare_downgrade("3.6"), back)
+    tried(lambda: etcd.version_change().prepare_downgrade("3.6"), back)
 
 
 def test_downgrade_enabled_by_another_run_is_not_cancelled() -> None:
@@ -267,7 +266,6 @@ def test_rejected_downgrade_fails_at_once() -> None:
         etcd.version_change().validate("3.6")
 
     tried(
-        "module_utils/_cluster/version.py",
         lambda: etcd.version_change().validate("3.6"),
         upgraded,
         mentions=["quorum.etcd.cluster_info"],

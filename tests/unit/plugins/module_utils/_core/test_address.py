@@ -111,7 +111,6 @@ def test_names_are_normalized_for_dns() -> None:
             raise QuorumError(problem + separator, remedy=remedy)
 
     tried(
-        "module_utils/_core/address.py",
         lambda: check("bücher.example"),
         lambda: check("xn--bcher-kva.example"),
         mentions=["xn--bcher-kva.example"],

@@ -163,7 +163,7 @@ def test_engine_times_out(ask: t.Callable[[Engine], object], call: str, code: in
         ask(engine)
     assert caught.value.message == f"`{call}` timed out after 30 s."
     mended = Answers(inspect=CONTAINERS["docker"], stop="", image_ls="", image_inspect=INSPECTED["docker"], run="")
-    tried("module_utils/_deployment/containers.py", lambda: ask(engine), lambda: ask(Engine("docker", mended)))
+    tried(lambda: ask(engine), lambda: ask(Engine("docker", mended)))
 
 
 def test_stop_times_out() -> None:
@@ -179,7 +179,6 @@ def test_stop_container_that_outlived_its_client() -> None:
     with pytest.raises(ServiceError, match="etcd: no such luck"):
         Engine("docker", Answers(inspect=CONTAINERS["docker"], stop=(1, "", "no such luck"))).stop("etcd")
     tried(
-        "module_utils/_deployment/containers.py",
         lambda: Engine("docker", Answers(inspect=CONTAINERS["docker"], stop=(1, "", "no such luck"))).stop("etcd"),
         lambda: Engine("docker", run).stop("etcd"),
         mentions=["docker ps"],

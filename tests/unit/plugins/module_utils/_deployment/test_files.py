@@ -76,7 +76,7 @@ def test_instance_is_locked_against_a_second_run(config: Path) -> None:
             other.close()
             lock()
 
-        tried("module_utils/_deployment/files.py", lock, wait)
+        tried(lock, wait)
 
 
 def test_second_run_waits_for_the_first(config: Path) -> None:

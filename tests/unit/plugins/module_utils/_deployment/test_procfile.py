@@ -75,7 +75,6 @@ def test_an_invalid_entry_is_refused(tmp_path: Path, unit: str) -> None:
         entry(tmp_path).write_unit(unit)
     assert os.listdir(tmp_path) == []
     tried(
-        "module_utils/_deployment/procfile.py",
         lambda: entry(tmp_path).write_unit(unit),
         lambda: entry(tmp_path).write_unit("m1: etcd"),
         mentions=["m1: COMMAND"],
@@ -86,7 +85,7 @@ def test_an_invalid_entry_is_refused(tmp_path: Path, unit: str) -> None:
 def test_an_invalid_entry_name_is_refused(tmp_path: Path, name: str) -> None:
     with pytest.raises(InvalidInput, match=re.escape(repr(name))):
         entry(tmp_path, name)
-    tried("module_utils/_deployment/procfile.py", lambda: entry(tmp_path, name), lambda: entry(tmp_path, "a-b_1"))
+    tried(lambda: entry(tmp_path, name), lambda: entry(tmp_path, "a-b_1"))
 
 
 @pytest.mark.parametrize(
@@ -120,7 +119,7 @@ def test_unreadable_procfile_is_not_replaced(tmp_path: Path, monkeypatch: pytest
     monkeypatch.setattr("builtins.open", refusing)
     with pytest.raises(ServiceError, match=f"{path} .*{os.strerror(errno.EACCES)}"):
         entry(tmp_path).write_unit(unit)
-    tried("module_utils/_deployment/procfile.py", lambda: entry(tmp_path).write_unit(unit), make_readable)
+    tried(lambda: entry(tmp_path).write_unit(unit), make_readable)
 
 
 def test_start_without_an_entry(tmp_path: Path) -> None:
@@ -130,7 +129,7 @@ def test_start_without_an_entry(tmp_path: Path) -> None:
         service.write_unit("m1: a")
         service.start()
 
-    tried("module_utils/_deployment/procfile.py", service.start, write)
+    tried(service.start, write)
 
 
 def test_start_without_a_runner(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -144,7 +143,6 @@ def test_start_without_a_runner(tmp_path: Path, monkeypatch: pytest.MonkeyPatch)
 
     entry(tmp_path).write_unit("m1: a")
     tried(
-        "module_utils/_deployment/procfile.py",
         lambda: entry(tmp_path, runner="honcho-2").start(),
         lambda: entry(tmp_path, runner="true", run=execute).start(),
         lambda: entry(tmp_path, runner="/bin/true", run=execute).start(),
@@ -160,7 +158,6 @@ def test_directory_is_not_writable(tmp_path: Path) -> None:
     with pytest.raises(ServiceError, match=f"{os.strerror(errno.ENOTDIR)}: {tmp_path}/file"):
         entry(tmp_path / "file").write_unit("m1: a")
     tried(
-        "module_utils/_deployment/procfile.py",
         lambda: entry(tmp_path / "file").write_unit("m1: a"),
         lambda: entry(tmp_path / "home").write_unit("m1: a"),
     )
@@ -182,7 +179,7 @@ def test_log_is_not_writable(tmp_path: Path) -> None:
 
     with pytest.raises(ServiceError, match=r"`/bin/true start m1` failed in .*m1\.log: "):
         service.start()
-    tried("module_utils/_deployment/procfile.py", service.start, mend)
+    tried(service.start, mend)
 
 
 def test_a_runner_that_does_not_start_leaves_its_reason_in_the_log(
@@ -204,7 +201,7 @@ def test_a_runner_that_does_not_start_leaves_its_reason_in_the_log(
         (programs / "setsid").unlink()
         service.start()
 
-    tried("module_utils/_deployment/procfile.py", service.start, mend, mentions=["./log/m1.log"])
+    tried(service.start, mend, mentions=["./log/m1.log"])
 
 
 def _line(stamp: str, message: str) -> str:
@@ -327,7 +324,7 @@ def test_a_runner_of_all_entries_is_not_stopped(machine: Machine) -> None:
         shutil.rmtree(machine.root)
         service.stop()
 
-    tried("module_utils/_deployment/procfile.py", service.stop, stop, mentions=["-INT", "10"])
+    tried(service.stop, stop, mentions=["-INT", "10"])
 
 
 def test_remedies_for_processes_that_do_not_exit(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -348,6 +345,6 @@ def test_remedies_for_processes_that_do_not_exit(machine: Machine, monkeypatch: 
 
     monkeypatch.setattr(os, "kill", kill)
     monkeypatch.setattr(procfile, "_GRACE_SECONDS", 0.05)
-    tried("module_utils/_deployment/procfile.py", service.stop, lambda: stop("running"))
+    tried(service.stop, lambda: stop("running"))
     machine.etcd(12, 1)
-    tried("module_utils/_deployment/procfile.py", lambda: stop("in a call of the kernel"), lambda: stop("hanging"))
+    tried(lambda: stop("in a call of the kernel"), lambda: stop("hanging"))

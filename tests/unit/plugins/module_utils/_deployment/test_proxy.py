@@ -115,7 +115,7 @@ def test_changed_certificates_restart_the_proxy(host: Host) -> None:
         host.files["/pki/100%.key"] = b"first"
         return run(host.world(), unit, LISTEN, timeout=5)
 
-    tried("module_utils/_deployment/proxy.py", lambda: run(host.world(), unit, LISTEN, timeout=5), create)
+    tried(lambda: run(host.world(), unit, LISTEN, timeout=5), create)
     assert run(host.world(), unit, LISTEN, timeout=5).actions == []
     host.files["/pki/100%.key"] = b"second"
     assert run(host.world(), unit, LISTEN, timeout=5).actions == ["define", "restart"]
@@ -135,7 +135,6 @@ def test_a_proxy_that_does_not_start_is_rolled_back(host: Host, why: str, unit: 
         return run(host.world(), bad, LISTEN, timeout=5)
 
     tried(
-        "module_utils/_deployment/stateless.py",
         lambda: run(host.world(), bad, LISTEN, timeout=5),
         correct,
         mentions=["192.0.2.1:2379"],
@@ -205,7 +204,6 @@ def test_a_proxy_of_another_tool_stays(host: Host, unit: str | None) -> None:
         return run(host.world(), UNIT, LISTEN, timeout=5)
 
     tried(
-        "module_utils/_deployment/stateless.py",
         lambda: run(host.world(), UNIT, LISTEN, timeout=5),
         lambda: run(Host().world(), UNIT, LISTEN, timeout=5),
         disable_and_remove,
@@ -220,7 +218,6 @@ def test_an_invalid_unit_is_refused(host: Host, text: str) -> None:
     with pytest.raises(InvalidInput, match=r"\[Service\]"):
         run(host.world(), text, LISTEN, timeout=5)
     tried(
-        "module_utils/_deployment/stateless.py",
         lambda: run(host.world(), text, LISTEN, timeout=5),
         lambda: run(host.world(), "[Service]\n", LISTEN, timeout=5),
         mentions=["QUORUM_CONFIG_DIGEST"],
@@ -277,20 +274,17 @@ def test_remedies_for_unusable_addresses() -> None:
         return run(host.world(), UNIT.replace(" start", f" start {flags}"), host.listen, timeout=5)
 
     tried(
-        "module_utils/_deployment/proxy.py",
         lambda: start("--endpoints=192.0.2.7:2379,localhost:2379"),
         lambda: start("--endpoints=192.0.2.7:2379"),
         lambda: start("--endpoints=192.0.2.7:2379,localhost:2379", 2381),
         mentions=["proxy_endpoints", "proxy_port"],
     )
     tried(
-        "module_utils/_deployment/proxy.py",
         lambda: start("--advertise-client-url=http://0.0.0.0:2379"),
         lambda: start("--advertise-client-url=http://192.0.2.1:2379"),
         mentions=["proxy_advertise_url"],
     )
     tried(
-        "module_utils/_deployment/proxy.py",
         lambda: start('--endpoints="192.0.2.7:2379'),
         lambda: start('--endpoints="192.0.2.7:2379"'),
         mentions=["ExecStart"],

@@ -221,7 +221,6 @@ def test_obstacles_prevent_a_move(machine: Machine, data: str, wal: str, made: s
             machine.carry(after)
 
         tried(
-            "module_utils/_deployment/relocation.py",
             lambda: machine.carry(after),
             lambda: machine.carry(machine.before),
             *[correct] * bool(made),
@@ -256,7 +255,7 @@ def test_a_copy_that_differs_from_the_original_is_rejected(machine: Machine, mon
         monkeypatch.setattr(os, "posix_fadvise", lambda *_arguments: None)
         machine.carry(machine.places("old", "ssd/wal"))
 
-    tried("module_utils/_deployment/relocation.py", lambda: machine.carry(machine.places("old", "ssd/wal")), mend)
+    tried(lambda: machine.carry(machine.places("old", "ssd/wal")), mend)
 
 
 def test_data_in_use_is_not_moved(machine: Machine) -> None:
@@ -271,7 +270,7 @@ def test_data_in_use_is_not_moved(machine: Machine) -> None:
             database.close()
             lock()
 
-        tried("module_utils/_deployment/relocation.py", lock, stop)
+        tried(lock, stop)
 
 
 # --- data that a person has moved -----------------------------------------------------------------------------------

@@ -224,12 +224,10 @@ def test_a_failed_start_is_reported(root: Path, monkeypatch: pytest.MonkeyPatch)
         unit(root, run).start()
 
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    tried(
-        "module_utils/_deployment/systemd.py", unit(root, run).start, mend, mentions=["systemctl status etcd.service"]
-    )
+    tried(unit(root, run).start, mend, mentions=["systemctl status etcd.service"])
     run.answers["start"] = (1, "", "Interactive authentication required.")
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
-    tried("module_utils/_deployment/systemd.py", unit(root, run).start, mend, mentions=["become: true"])
+    tried(unit(root, run).start, mend, mentions=["become: true"])
 
 
 @pytest.mark.parametrize(
@@ -249,7 +247,6 @@ def test_stop_calls_systemctl_and_reports_a_failure(root: Path, shown: str, fail
             unit(root, run).stop()
 
         tried(
-            "module_utils/_deployment/systemd.py",
             unit(root, run).stop,
             mend,
             mentions=["systemctl status etcd.service"],
@@ -284,7 +281,7 @@ def test_systemd_is_not_running(tmp_path: Path) -> None:
         procfile.write_unit("etcd: exec etcd")
         procfile.start()
 
-    tried("module_utils/_deployment/systemd.py", service.start, use_a_procfile, boot, mentions=["etcd_deployment"])
+    tried(service.start, use_a_procfile, boot, mentions=["etcd_deployment"])
 
 
 def test_the_log_is_read_from_the_journal(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:

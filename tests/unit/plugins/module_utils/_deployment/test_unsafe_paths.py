@@ -87,7 +87,6 @@ def test_a_path_of_someone_else_is_refused_before_anything_changes(root: Path) -
         return correct()
 
     tried(
-        "module_utils/_deployment/unsafe_paths.py",
         correct,
         give_to_root,
         mentions=["chown -h root: /opt", "chmod go-w /opt"],

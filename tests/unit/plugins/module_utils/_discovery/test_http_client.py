@@ -94,7 +94,6 @@ def test_remedy_for_an_untrusted_discovery_service() -> None:
         return Opener(b"")(url)
 
     tried(
-        "module_utils/_discovery/v2.py",
         lambda: UrlHttp(opener, Connection())("GET", "https://192.0.2.1/t"),
         lambda: UrlHttp(opener, Connection(ca_path="own.crt"))("GET", "https://h/t"),
         mentions=["ca_path"],

@@ -234,21 +234,17 @@ def test_remedies_of_the_v2_api() -> None:
     def again() -> t.Any:
         return ensure_unused_token(registry, TOKEN, 3)
 
-    tried("module_utils/_discovery/v2.py", lambda: refused(401), again)
-    tried("module_utils/_discovery/v2.py", lambda: refused(403), again)
-    tried("module_utils/_discovery/v2.py", lambda: refused(400), again)
+    tried(lambda: refused(401), again)
+    tried(lambda: refused(403), again)
+    tried(lambda: refused(400), again)
     http.values[f"{ROOT}/key"] = "a value"
-    tried("module_utils/_discovery/v2.py", lambda: observe(registry, "key"), lambda: observe(registry, TOKEN))
+    tried(lambda: observe(registry, "key"), lambda: observe(registry, TOKEN))
     tried(
-        "module_utils/_discovery/v2.py",
         lambda: observe(V2DiscoveryService([REGISTRY], lambda *_request: (200, "<html>")), "http://www.example/page"),
         lambda: observe(registry, f"{ROOT}/{TOKEN}"),
     )
+    tried(lambda: remove(registry, ROOT), lambda: remove(registry, f"{ROOT}/{TOKEN}"))
     tried(
-        "module_utils/_discovery/tokens.py", lambda: remove(registry, ROOT), lambda: remove(registry, f"{ROOT}/{TOKEN}")
-    )
-    tried(
-        "module_utils/_discovery/v2.py",
         lambda: observe(V2DiscoveryService(["http://n1.example:2379"], http), TOKEN),
         lambda: observe(V2DiscoveryService(["http://n1.example:2379"], http), f"{ROOT}/{TOKEN}"),
         lambda: observe(
@@ -268,19 +264,16 @@ def test_remedies_of_a_service() -> None:
         return ensure_unused_token(service, "", 3)
 
     tried(
-        "module_utils/_discovery/v2.py",
         unavailable,
         lambda: ensure_unused_token(service, "", 3),
         lambda: ensure_unused_token(V2DiscoveryService([REGISTRY], Stored(KEYS)), "", 3),
     )
     tried(
-        "module_utils/_discovery/v2.py",
         lambda: ensure_unused_token(service, f"{SERVICE}/{1:032}", 5),
         lambda: ensure_unused_token(service, "", 5),
     )
     http.values[f"{SERVICE}/{3:032}/a1"] = "n1=http://a:1"
     tried(
-        "module_utils/_discovery/tokens.py",
         lambda: ensure_unused_token(service, "", 3),
         lambda: ensure_unused_token(service, "", 3),
     )

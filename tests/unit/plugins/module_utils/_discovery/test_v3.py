@@ -70,7 +70,6 @@ def test_a_missing_token_is_created(cluster: FakeCluster, v3: V3DiscoveryService
         ensure_unused_token(v3, TOKEN, 3)
     assert refused.value.details == token_result_fields(found)
     tried(
-        "module_utils/_discovery/tokens.py",
         lambda: ensure_unused_token(v3, TOKEN, 3),
         lambda: ensure_unused_token(v3, "another", 3),
         lambda: ensure_unused_token(v3, "", 3),
@@ -172,7 +171,6 @@ def test_concurrent_changes_of_a_token_are_noticed(cluster: FakeCluster) -> None
     assert (made.changed, observe(V3DiscoveryService([cluster.client("n1")]), TOKEN).size) == (True, 3)
     forever = Meddling(cluster, lambda: put(cluster, "_config/size", "5"), 99)
     tried(
-        "module_utils/_discovery/tokens.py",
         lambda: ensure_unused_token(V3DiscoveryService([Client(forever)]), TOKEN, 4),
         lambda: ensure_unused_token(V3DiscoveryService([Client(forever)]), "another", 4),
     )
@@ -200,7 +198,6 @@ def test_the_next_endpoint_serves(cluster: FakeCluster, v3: V3DiscoveryService) 
         observe(v3, TOKEN)
 
     tried(
-        "module_utils/_discovery/tokens.py",
         lambda: observe(v3, TOKEN),
         lambda: observe(V3DiscoveryService([FakeCluster().client("n1")]), TOKEN),
         started,
@@ -221,7 +218,6 @@ def test_remedy_for_a_user_without_permissions(cluster: FakeCluster) -> None:
             return super().call(rpc, request, timeout=timeout)
 
     tried(
-        "module_utils/_discovery/tokens.py",
         lambda: observe(V3DiscoveryService([Client(Limited(b"/app/"))]), TOKEN),
         lambda: observe(V3DiscoveryService([Client(Limited(b"/_etcd/registry/"))]), TOKEN),
         mentions=["/_etcd/registry/"],

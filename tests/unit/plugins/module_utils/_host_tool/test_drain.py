@@ -127,7 +127,6 @@ def test_the_login_is_the_callers_or_that_of_the_scheduled_backups(tmp_path: Pat
     assert login(ETCDCTL_USER="ann", ETCDCTL_PASSWORD="typed") == ("ann", "typed")
     assert login(ETCDCTL_USER="ann:a:b") == ("ann", "a:b")
     tried(
-        "module_utils/_host_tool/member.py",
         lambda: login(ETCDCTL_USER="ann"),
         lambda: login(ETCDCTL_USER="ann", ETCDCTL_PASSWORD="typed"),
         mentions=["ETCDCTL_PASSWORD"],

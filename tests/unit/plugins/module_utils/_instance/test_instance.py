@@ -20,7 +20,6 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 def test_a_procfile_has_a_directory(tmp_path: Path) -> None:
     instance = Instance("m1", "procfile", "/etc/etcd", "/var/lib/etcd", "/opt/etcd")
     tried(
-        "module_utils/_instance/instance.py",
         lambda: build_service(instance, no_command),
         lambda: build_service(dataclasses.replace(instance, procfile_dir=str(tmp_path)), no_command),
         mentions=["procfile_dir"],
@@ -42,4 +41,4 @@ def test_a_container_has_an_image(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
 
     monkeypatch.setattr(shutil, "which", lambda name: f"/usr/bin/{name}")
     instance = Instance("etcd", "podman", str(tmp_path), "/var/lib/etcd", "a/etcd")
-    tried("module_utils/_instance/instance.py", link, pull, mentions=["quorum.etcd.image"])
+    tried(link, pull, mentions=["quorum.etcd.image"])

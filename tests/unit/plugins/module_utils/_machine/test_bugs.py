@@ -31,7 +31,7 @@ def test_a_bug_has_its_type_its_place_the_version_and_a_traceback() -> None:
     bug = describe_bug(raised.value)
     assert re.search(rf"{COLLECTION_VERSION}: TypeError: .* in module_utils/_core/duration.py:\d+", bug.message)
     assert ("-v" in bug.remedy, bug.details["traceback"].startswith("Traceback")) == (True, True)
-    note_as_followed("module_utils/_machine/bugs.py", bug.remedy, "the traceback is available")
+    note_as_followed(bug.remedy, "the traceback is available")
 
 
 def test_the_host_tool_ends_with_a_line_about_the_bug(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -110,7 +110,7 @@ def test_without_a_controller_the_file_is_not_returned(path: Path) -> None:
             read(path)
 
     assert run_module(lambda: read(path), None).keys() == {"failed", "msg"}
-    tried("module_utils/_machine/config_file_exchange.py", attempt, lambda: read(path), mentions=["python3-yaml"])
+    tried(attempt, lambda: read(path), mentions=["python3-yaml"])
 
 
 @pytest.mark.parametrize("answer", [None, "text", {"a": "b"}, [1, None, [], "not base64", "\u00e9", "AAAA" * 200_000]])

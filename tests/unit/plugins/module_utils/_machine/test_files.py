@@ -21,11 +21,11 @@ def write(number: int = 0) -> None:
 
 
 def test_remedies_for_errors_of_the_file_system(tmp_path: Path) -> None:
-    tried("module_utils/_machine/files.py", lambda: write(errno.EPERM), write, mentions=["become: true"])
-    tried("module_utils/_machine/files.py", lambda: write(errno.EROFS), write)
-    tried("module_utils/_machine/files.py", lambda: write(errno.ENOSPC), write)
-    tried("module_utils/_machine/files.py", lambda: write(errno.EDQUOT), write)
-    tried("module_utils/_machine/files.py", lambda: write(errno.EIO), write)
+    tried(lambda: write(errno.EPERM), write, mentions=["become: true"])
+    tried(lambda: write(errno.EROFS), write)
+    tried(lambda: write(errno.ENOSPC), write)
+    tried(lambda: write(errno.EDQUOT), write)
+    tried(lambda: write(errno.EIO), write)
     lock = tmp_path / "lock"
     lock.symlink_to(tmp_path / "elsewhere")
 
@@ -38,4 +38,4 @@ def test_remedies_for_errors_of_the_file_system(tmp_path: Path) -> None:
         lock.touch()
         take()
 
-    tried("module_utils/_machine/files.py", take, replace)
+    tried(take, replace)

@@ -163,4 +163,4 @@ def test_a_server_cannot_name_a_directory_of_root_for_removal(tmp_path: Path) ->
         os.chown(named, NOBODY.pw_uid, -1)
         verify()
 
-    tried("module_utils/_rollout/removal.py", verify, give, lambda: verify(configured))
+    tried(verify, give, lambda: verify(configured))

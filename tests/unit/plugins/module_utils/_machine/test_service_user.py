@@ -120,7 +120,6 @@ def test_only_links_of_root_are_followed(
 
     if not allowed:
         tried(
-            "module_utils/_machine/service_user.py",
             lambda: ensure_private_directory(str(tmp_path / "link"), Owner("u", "g")),
             own,
             replace,
@@ -191,7 +190,7 @@ def test_create_user_fails(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> N
     with pytest.raises(ServiceError, match="creation failed"):
         create()
     assert not list(tmp_path.iterdir())
-    tried("module_utils/_machine/service_user.py", create, create_manually)
+    tried(create, create_manually)
 
 
 def test_data_of_another_user_is_corrected_in_a_correct_directory(

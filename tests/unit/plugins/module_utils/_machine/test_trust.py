@@ -97,7 +97,6 @@ def test_a_directory_with_the_data_of_a_server_keeps_its_owner(tmp_path: Path, c
     os.chown(tmp_path / "data", NOBODY.pw_uid, NOBODY.pw_gid)
     (tmp_path / "link").symlink_to("data")
     tried(
-        "module_utils/_machine/trust.py",
         lambda: reclaim_directory(str(tmp_path / "link"), "nobody"),
         lambda: reclaim_directory(str(tmp_path / "other"), "nobody"),
     )
@@ -119,7 +118,6 @@ def test_the_remedy_makes_a_path_trusted(tmp_path: Path) -> None:
         check("open/etcd")
 
     tried(
-        "module_utils/_machine/trust.py",
         lambda: check("open/etcd"),
         lambda: check("other/etcd"),
         correct,

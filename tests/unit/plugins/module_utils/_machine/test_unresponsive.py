@@ -57,7 +57,6 @@ def test_a_file_system_that_does_not_answer_is_named(tmp_path: Path, monkeypatch
         require_responsive(["/mnt/nas", *paths])
 
     tried(
-        "module_utils/_machine/unresponsive.py",
         lambda: require_responsive(["/mnt/nas"]),
         repair,
         mentions=["umount --force --lazy"],

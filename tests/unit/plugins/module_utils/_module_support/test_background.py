@@ -80,7 +80,6 @@ def test_killed_work_is_started_again_by_the_next_run(tmp_path: Path) -> None:
     assert poll_until((tmp_path / "pid").exists, bool, 60, 0.01)
     os.kill(int((tmp_path / "pid").read_text()), signal.SIGKILL)
     tried(
-        "module_utils/_module_support/background.py",
         lambda: run_in_background(work, lambda: "", {**LATER, "job": first["job"]}),
         run_again,
     )

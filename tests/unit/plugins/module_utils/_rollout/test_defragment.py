@@ -99,10 +99,9 @@ def test_defragmentation_needs_space_for_the_copy(
         cluster.alarms.clear()
         run(cluster, tmp_path / "db", min_size=1 << 40)
 
-    tried("module_utils/_rollout/defragment.py", lambda: run(cluster, tmp_path / "db"), free)
+    tried(lambda: run(cluster, tmp_path / "db"), free)
     cluster.alarms.append(Alarm("a1", "NOSPACE"))
     tried(
-        "module_utils/_rollout/defragment.py",
         lambda: run(cluster, tmp_path / "db", min_size=1 << 40),
         free,
         raise_quota,
@@ -132,7 +131,6 @@ def test_the_member_must_be_on_this_host(cluster: FakeCluster, tmp_path: Path) -
 
     (tmp_path / "db").touch()
     tried(
-        "module_utils/_rollout/defragment.py",
         lambda: defragment_at(tmp_path / "nowhere"),
         lambda: defragment_at(tmp_path),
         mentions=["data_dir"],

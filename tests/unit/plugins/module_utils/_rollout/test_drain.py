@@ -119,7 +119,7 @@ def test_remedy_for_starting_a_drained_server(machine: Machine) -> None:
         machine.drain().end("one")
         return start()
 
-    tried("module_utils/_rollout/update.py", start, run_again, reboot_again, mentions=["quorum.etcd.reboot"])
+    tried(start, run_again, reboot_again, mentions=["quorum.etcd.reboot"])
 
 
 def test_all_other_members_must_be_healthy(machine: Machine) -> None:
@@ -161,7 +161,6 @@ def test_remedy_for_a_failed_login_at_the_lock(machine: Machine) -> None:
         machine.drain().begin()
 
     tried(
-        "module_utils/_rollout/gate.py",
         machine.drain().begin,
         log_in,
         mentions=["etcd_auth_user", "etcd_auth_password", "etcd-away", "ETCDCTL_USER", "ETCDCTL_PASSWORD"],
@@ -185,7 +184,6 @@ def test_denied_login_is_not_a_temporary_refusal(machine: Machine, monkeypatch: 
         machine.drain().begin()
 
     tried(
-        "module_utils/_rollout/gate.py",
         machine.drain().begin,
         log_in,
         mentions=["etcd_auth_user", "etcd_auth_password", "etcd-away", "ETCDCTL_USER", "ETCDCTL_PASSWORD"],
@@ -222,7 +220,7 @@ def test_return_is_refused_if_the_boot_id_is_unchanged(machine: Machine) -> None
         machine.reboot()
         machine.drain().end("one")
 
-    tried("module_utils/_rollout/drain.py", lambda: machine.drain().end("one"), reboot)
+    tried(lambda: machine.drain().end("one"), reboot)
 
 
 def test_return_fails_if_the_server_stays_unhealthy(machine: Machine) -> None:
@@ -237,7 +235,6 @@ def test_return_fails_if_the_server_stays_unhealthy(machine: Machine) -> None:
         machine.drain().end("one")
 
     tried(
-        "module_utils/_rollout/drain.py",
         lambda: machine.drain(start_timeout=5.0).end("one"),
         run_site,
         mentions=["quorum.etcd.site"],
@@ -263,7 +260,6 @@ def test_return_fails_if_the_data_is_missing(machine: Machine, state: str) -> No
         machine.drain().end("one")
 
     tried(
-        "module_utils/_rollout/drain.py",
         lambda: machine.drain().end("one"),
         lambda: run_site("initialised"),
         mentions=["quorum.etcd.site"],
@@ -325,7 +321,7 @@ def test_server_with_a_supervisor_is_not_drained(machine: Machine) -> None:
         update(machine.host, request_for(machine.host, action="start"))
         machine.drain().begin()
 
-    tried("module_utils/_rollout/drain.py", machine.drain().begin, adopt, mentions=["quorum.etcd.site"])
+    tried(machine.drain().begin, adopt, mentions=["quorum.etcd.site"])
 
 
 def test_stopping_unit_passes_the_gate_and_keeps_the_lock(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:

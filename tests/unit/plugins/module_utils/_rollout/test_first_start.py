@@ -81,7 +81,7 @@ def test_a_directory_with_other_files_is_not_taken(host: Host) -> None:
         other.rename(Path(host.root, "postgresql"))
         update(host, first_start(host))
 
-    tried("module_utils/_rollout/update.py", lambda: update(host, first_start(host)), move_other_files)
+    tried(lambda: update(host, first_start(host)), move_other_files)
 
 
 def test_changed_bootstrap_settings_restart_a_waiting_server(host: Host) -> None:

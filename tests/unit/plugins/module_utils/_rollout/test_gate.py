@@ -63,7 +63,6 @@ def test_gate_times_out_without_changes(formed: Host) -> None:
         update(formed, request_for(formed, settings={"ETCD_X": "2"}))
 
     tried(
-        "module_utils/_rollout/gate.py",
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "1"})),
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True)),
         restore,
@@ -94,7 +93,6 @@ def test_denied_health_check_is_not_unhealthy(formed: Host, monkeypatch: pytest.
         update(formed, request)
 
     tried(
-        "module_utils/_rollout/gate.py",
         lambda: update(formed, request),
         lambda: mend(lambda client: client.id != ME),
         lambda: mend(lambda _client: True),
@@ -243,7 +241,6 @@ def test_recovered_member_is_not_restarted_simultaneously(formed: Host, phase: s
         update(formed, request, phase)
     assert running(formed) is process
     tried(
-        "module_utils/_rollout/update.py",
         lambda: update(formed, request, phase),
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "1"}), phase),
     )

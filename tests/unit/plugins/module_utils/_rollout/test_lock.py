@@ -94,7 +94,6 @@ def test_no_restart_after_the_lock_expired(formed: Host) -> None:
     assert "restart" not in formed.calls
     assert formed.files.read("etcd.env") == before
     tried(
-        "module_utils/_rollout/gate.py",
         lambda: update_with_lock(formed, lock),
         lambda: update_with_lock(formed, FakeLock()),
     )
@@ -106,7 +105,6 @@ def test_lock_holder_is_reported(formed: Host) -> None:
         update_with_lock(formed, lock, gate_timeout=2.0)
     assert formed.calls == []
     tried(
-        "module_utils/_rollout/gate.py",
         lambda: update_with_lock(formed, lock, gate_timeout=2.0),
         lambda: update_with_lock(formed, FakeLock()),
         mentions=["10"],

@@ -54,7 +54,6 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 ADDRESSES = {B: ("10.0.0.2",), C: ("10.0.0.3",)}
 OWN_URL = "http://a:2380"
 WRONG = {"ETCD_LISTEN_PEER_URLS": "http://192.0.2.9:2380"}
-PEER_CHECK = "module_utils/_rollout/peer_check.py"
 
 
 class Network:
@@ -152,7 +151,7 @@ def test_a_member_that_could_not_reconnect_is_not_stopped(network: Network, faul
         network.restart(allow_downtime=True)
     assert network.host.calls == []
     assert "downtime" not in str(caught.value)
-    tried("module_utils/_core/links.py", network.restart, network.repair)
+    tried(network.restart, network.repair)
 
 
 @pytest.mark.parametrize(
@@ -184,7 +183,7 @@ def test_a_member_that_connects_the_others_is_not_stopped(network: Network) -> N
     with pytest.raises(Refused, match=f"{NAMES[B]} and {NAMES[C]}"):
         network.restart()
     assert network.restart({"ETCD_X": "2"}, allow_downtime=True).changed
-    tried(PEER_CHECK, network.restart, network.repair, mentions=["quorum.etcd.status"])
+    tried(network.restart, network.repair, mentions=["quorum.etcd.status"])
 
 
 @pytest.mark.parametrize(
@@ -215,7 +214,7 @@ def test_no_downtime_is_advised_for_a_running_member_that_this_host_cannot_query
         blocked.clear()
         network.restart()
 
-    tried("module_utils/_rollout/gate.py", network.restart, open_port)
+    tried(network.restart, open_port)
 
 
 def test_the_phase_check_refuses_like_an_update_but_changes_nothing(network: Network) -> None:
@@ -232,7 +231,7 @@ def test_a_peer_url_of_another_server_is_refused_without_a_restart(network: Netw
         request = request_for(network.host, settings={"ETCD_INITIAL_ADVERTISE_PEER_URLS": url}, **more)
         return ServerUpdate(context, request, phase="check").run()
 
-    tried(PEER_CHECK, lambda: check(PEERS[B]), lambda: check(OWN_URL), mentions=["etcd_address"])
+    tried(lambda: check(PEERS[B]), lambda: check(OWN_URL), mentions=["etcd_address"])
     assert not check(PEERS[B], verify_ports=False).changed
 
 
@@ -244,7 +243,7 @@ def test_a_member_that_nobody_reaches_is_rolled_back(network: Network) -> None:
         network.restart(WRONG)
     assert network.host.calls == ["restart", "stop", "restart"]
     assert "ETCD_LISTEN_PEER_URLS" not in running(network.host).environment
-    tried(PEER_CHECK, lambda: network.restart(WRONG), network.restart, mentions=["etcd_listen_address"])
+    tried(lambda: network.restart(WRONG), network.restart, mentions=["etcd_listen_address"])
 
 
 @pytest.mark.parametrize(
@@ -254,7 +253,7 @@ def test_the_failure_quotes_why_the_server_rejects_its_peers(network: Network, e
     network.host.log_lines = (f'{{"msg":"rejected connection on peer endpoint","error":"{error}"}}', '{"error":"EOF"}')
     with expect_rollback(error):
         network.restart(WRONG)
-    tried(PEER_CHECK, lambda: network.restart(WRONG), network.restart, mentions=["etcd_settings"])
+    tried(lambda: network.restart(WRONG), network.restart, mentions=["etcd_settings"])
 
 
 def test_a_voter_that_no_longer_listens_at_its_client_url_is_rolled_back(network: Network) -> None:
@@ -263,7 +262,7 @@ def test_a_voter_that_no_longer_listens_at_its_client_url_is_rolled_back(network
     network.restart(advertised)
     with expect_rollback("192.0.2.1:2379"):
         network.restart(loopback)
-    tried(PEER_CHECK, lambda: network.restart(loopback), lambda: network.restart(advertised))
+    tried(lambda: network.restart(loopback), lambda: network.restart(advertised))
     assert network.restart({**loopback, STANDS_BY: "ams"}).changed
     assert network.restart({**loopback, "ETCD_X": "1"}).changed, "the update has not closed the URL"
 

@@ -94,9 +94,7 @@ def test_a_start_from_the_boot_is_never_cancelled(formed: Booting) -> None:
         update(formed, request)
         assert running(formed).environment["ETCD_X"] == "1"
 
-    tried(
-        "module_utils/_rollout/wait.py", lambda: update(formed, request), once_online, mentions=["systemctl list-jobs"]
-    )
+    tried(lambda: update(formed, request), once_online, mentions=["systemctl list-jobs"])
 
 
 def test_the_time_in_the_queue_does_not_count_against_the_server(host: Booting) -> None:
@@ -122,7 +120,7 @@ def test_a_first_start_stays_queued(host: Booting, failed_peers: tuple[str, ...]
         update(host, first_start(host))
         assert host.files.read("bootstrap.env") is None
 
-    tried("module_utils/_rollout/rollback.py", attempt, once_started, mentions=["systemctl list-jobs"])
+    tried(attempt, once_started, mentions=["systemctl list-jobs"])
 
 
 def test_a_running_server_is_not_stopped_while_its_start_would_be_queued(formed: Booting) -> None:

@@ -164,7 +164,7 @@ def test_unmanaged_server_must_be_adopted_before_it_can_take_a_snapshot(formed: 
         update(formed, request_for(formed, "3.6.16"))
         upgrade()
 
-    tried("module_utils/_rollout/raft_snapshot.py", upgrade, adopt_first, mentions=["3.7.3"])
+    tried(upgrade, adopt_first, mentions=["3.7.3"])
 
 
 def test_lock_is_renewed_until_the_snapshot_is_taken(formed: Host) -> None:

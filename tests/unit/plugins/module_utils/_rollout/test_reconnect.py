@@ -114,9 +114,9 @@ def test_remedies_if_there_is_no_quorum_or_the_change_is_not_applied(
 
     monkeypatch.setattr(f"{reconnect.__module__}.run_temporary_server", serving)
     monkeypatch.setattr(datadir, "observe", lambda *_arguments, **_options: types.SimpleNamespace(peer_urls=listed))
-    tried("module_utils/_rollout/reconnect.py", run, open_ports, mentions=["192.0.2.1:2380"])
+    tried(run, open_ports, mentions=["192.0.2.1:2380"])
     accepts = False
-    tried("module_utils/_rollout/reconnect.py", run, open_ports)
+    tried(run, open_ports)
 
 
 class MovedCluster:

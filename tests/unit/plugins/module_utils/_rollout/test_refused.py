@@ -46,7 +46,6 @@ def test_remedy_for_data_of_another_member(formed: Host) -> None:
         update(formed, first_start(formed, member_id=ME))
 
     tried(
-        "module_utils/_rollout/update.py",
         lambda: check(formed, request_for(formed, member_id=ME, data_dir="/var/lib/etcd")),
         run_again,
         move,
@@ -62,7 +61,6 @@ def test_a_plan_from_before_another_runs_change_is_refused(formed: Host) -> None
         update(formed, wanted)
     assert formed.calls == []
     tried(
-        "module_utils/_rollout/update.py",
         lambda: update(formed, wanted),
         lambda: update(formed, dataclasses.replace(wanted, last_change=1001.0)),
     )
@@ -103,7 +101,6 @@ def test_lost_data_is_refused(formed: Host, state: str) -> None:
         update(formed, request_for(formed, action="start"))
 
     tried(
-        "module_utils/_rollout/update.py",
         lambda: update(formed, request_for(formed, action="start")),
         lambda: update(formed, first_start(formed)),
         mount,
@@ -113,7 +110,6 @@ def test_lost_data_is_refused(formed: Host, state: str) -> None:
 def test_remedy_for_a_server_that_has_stopped_since_the_plan(formed: Host) -> None:
     formed.process = None
     tried(
-        "module_utils/_rollout/update.py",
         lambda: update(formed, request_for(formed, action="sync_files")),
         lambda: update(formed, request_for(formed, action="start")),
     )
@@ -174,7 +170,6 @@ def test_remedies_for_a_wrong_binary(formed: Host) -> None:
         formed.reported_version = version
 
     tried(
-        "module_utils/_rollout/update.py",
         lambda: update(formed, request_for(formed, "3.6.16")),
         lambda: update(formed, request_for(formed, reported)),
         install,
@@ -183,7 +178,6 @@ def test_remedies_for_a_wrong_binary(formed: Host) -> None:
     formed.process = None
     report("")
     tried(
-        "module_utils/_rollout/update.py",
         lambda: update(formed, request_for(formed, "3.6.16", settings={"ETCD_X": "1"})),
         install,
     )
@@ -204,7 +198,7 @@ def test_conflicting_drop_in_is_refused(formed: Host, down: bool) -> None:
         formed.drop_ins = {}
         update(formed, request_for(formed, settings={"ETCD_X": "1", "ETCD_Y": "1"}))
 
-    tried("module_utils/_rollout/update.py", lambda: update(formed, request), remove)
+    tried(lambda: update(formed, request), remove)
 
 
 OTHER = Listener("0.0.0.0", 2379, 8, "etcd", "old.service")
@@ -228,7 +222,6 @@ def test_port_conflict_is_refused_before_first_start(host: Host) -> None:
     host.listeners = (dataclasses.replace(OTHER, port=2380),)
 
     tried(
-        "module_utils/_rollout/update.py",
         start,
         lambda: start(2390),
         stop,

@@ -390,7 +390,6 @@ def test_remedy_for_a_target_directory_with_other_files(member: Member) -> None:
         update(member, moved(member, "new"))
 
     tried(
-        "module_utils/_rollout/relocate.py",
         lambda: update(member, moved(member, "new")),
         lambda: update(member, moved(member, "data")),
         correct,

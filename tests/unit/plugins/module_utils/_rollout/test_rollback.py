@@ -73,7 +73,7 @@ def test_handshakes_that_time_out_point_to_the_mtu(formed: Host, monkeypatch: py
     with pytest.raises(ServerFailed) as caught:
         update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"}))
     assert "MTU" in caught.value.remedy
-    note_as_followed("module_utils/_rollout/rollback.py", caught.value.remedy, "only the network can be changed")
+    note_as_followed(caught.value.remedy, "only the network can be changed")
 
 
 def test_wrong_version_or_member_id_fails_at_once(formed: Host) -> None:
@@ -220,7 +220,6 @@ def test_remedy_for_a_server_that_logs_nothing(formed: Host) -> None:
         update(formed, request_for(formed))
 
     tried(
-        "module_utils/_rollout/rollback.py",
         lambda: update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"})),
         restart,
     )
@@ -229,12 +228,10 @@ def test_remedy_for_a_server_that_logs_nothing(formed: Host) -> None:
 def test_remedy_names_the_log_or_the_failed_peer(formed: Host) -> None:
     bad = {"ETCD_BEHAVE": "exit"}
     tried(
-        "module_utils/_rollout/rollback.py",
         lambda: update(formed, request_for(formed, settings=bad)),
         lambda: update(formed, request_for(formed)),
     )
     tried(
-        "module_utils/_rollout/rollback.py",
         lambda: update(formed, request_for(formed, settings=bad, failed_peers=("infra2",))),
         lambda: update(formed, request_for(formed)),
         mentions=["infra2"],
@@ -255,19 +252,16 @@ def test_the_remedy_for_damaged_data_depends_on_the_other_members(formed: Host) 
         ServerUpdate(context, request).run()
 
     tried(
-        "module_utils/_rollout/rollback.py",
         lambda: update(formed, request_for(formed, settings=bad)),
         start_with_new_data,
         mentions=["quorum.etcd.site", "-e etcd_replace_members=infra1"],
     )
     tried(
-        "module_utils/_rollout/rollback.py",
         lambda: update(formed, request_for(formed, settings=bad, wait_for_quorum=False, peers=())),
         start_with_new_data,
         mentions=["quorum.etcd.restore", "-e etcd_restore=survivors"],
     )
     tried(
-        "module_utils/_rollout/rollback.py",
         start_without_quorum,
         start_with_new_data,
         mentions=["quorum.etcd.site", "quorum.etcd.restore", "-e etcd_restore=survivors"],
@@ -470,7 +464,7 @@ def test_a_failure_of_the_container_engine_is_not_blamed_on_etcd(formed: Host) -
     def start(behaviour: str = "") -> None:
         update(formed, request_for(formed, unit="docker run etcd", settings={"ETCD_BEHAVE": behaviour}))
 
-    tried("module_utils/_rollout/rollback.py", lambda: start("exit"), start, mentions=["etcd_container_"])
+    tried(lambda: start("exit"), start, mentions=["etcd_container_"])
     formed.process = None
     formed.files.write_environment({**ENVIRONMENT, "ETCD_BEHAVE": "exit"})
     with pytest.raises(ServerFailed, match=r"container engine.*iptables") as caught:

@@ -166,7 +166,7 @@ def test_remedy_if_the_previous_unit_fails_after_a_killed_run(adopted: Host, mon
         monkeypatch.delitem(THEIRS, "ETCD_BEHAVE")
         unadopt(adopted)
 
-    tried("module_utils/_rollout/unadopt.py", lambda: unadopt(adopted), site, correct, mentions=["quorum.etcd.site"])
+    tried(lambda: unadopt(adopted), site, correct, mentions=["quorum.etcd.site"])
 
 
 def test_unadoption_is_refused_after_an_upgrade(adopted: Host) -> None:
@@ -180,7 +180,7 @@ def test_unadoption_is_refused_after_an_upgrade(adopted: Host) -> None:
         adopted.cluster_version = "3.6.0"
         unadopt(adopted)
 
-    tried("module_utils/_rollout/unadopt.py", lambda: unadopt(adopted), downgrade, mentions=["3.6"])
+    tried(lambda: unadopt(adopted), downgrade, mentions=["3.6"])
 
 
 def test_managed_unit_runs_again_if_the_previous_unit_fails(adopted: Host, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -194,7 +194,7 @@ def test_managed_unit_runs_again_if_the_previous_unit_fails(adopted: Host, monke
         monkeypatch.delitem(THEIRS, "ETCD_BEHAVE")
         unadopt(adopted)
 
-    tried("module_utils/_rollout/unadopt.py", lambda: unadopt(adopted), correct)
+    tried(lambda: unadopt(adopted), correct)
 
 
 def test_a_failed_rollback_does_not_hide_why_the_former_unit_failed(
@@ -221,7 +221,7 @@ def test_server_that_was_never_adopted_is_refused(formed: Host) -> None:
         formed.files.clear()
         unadopt(formed)
 
-    tried("module_utils/_rollout/unadopt.py", lambda: unadopt(formed), remove)
+    tried(lambda: unadopt(formed), remove)
 
 
 def test_previous_unit_without_tls_is_refused_if_peers_use_tls(adopted: Host) -> None:
@@ -238,7 +238,6 @@ def test_previous_unit_without_tls_is_refused_if_peers_use_tls(adopted: Host) ->
         unadopt(adopted)
 
     tried(
-        "module_utils/_rollout/unadopt.py",
         lambda: unadopt(adopted),
         turn_off,
         mentions=["etcd_tls", "false", "quorum.etcd.site"],
@@ -259,7 +258,6 @@ def test_previous_unit_with_tls_is_refused_if_peers_do_not_use_tls(
         unadopt(formed)
 
     tried(
-        "module_utils/_rollout/unadopt.py",
         lambda: turn("http"),
         lambda: turn("https"),
         mentions=["etcd_tls", "true", "quorum.etcd.site"],
@@ -272,7 +270,7 @@ def test_previous_unit_with_certificates_of_a_replaced_ca_is_refused(adopted: Ho
         Unadoption(context).run()
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
-    tried("module_utils/_rollout/unadopt.py", Unadoption(context).run, lambda: unadopt(adopted))
+    tried(Unadoption(context).run, lambda: unadopt(adopted))
 
 
 def test_unadoption_passes_the_quorum_gate(adopted: Host) -> None:

@@ -132,7 +132,6 @@ def test_wait_without_start_is_refused(formed: Host) -> None:
         update(formed, request, "wait")
 
     tried(
-        "module_utils/_rollout/update.py",
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "1"}), "wait"),
         start_first,
         lambda: update(formed, request_for(formed, settings={"ETCD_X": "2"}), "turn"),
@@ -154,7 +153,7 @@ def test_wait_after_another_run_wrote_is_refused(formed: Host) -> None:
         update(formed, request, "start")
         update(formed, request, "wait")
 
-    tried("module_utils/_rollout/update.py", lambda: update(formed, request, "wait"), run_again)
+    tried(lambda: update(formed, request, "wait"), run_again)
 
 
 @pytest.mark.parametrize(
@@ -299,7 +298,6 @@ def test_a_server_that_rejects_the_leader_is_stopped_however_much_data_it_has(
             update(formed, first_start(formed))
 
         tried(
-            "module_utils/_rollout/rollback.py",
             attempt,
             open_the_port,
             replace,

@@ -118,7 +118,6 @@ def test_remedy_for_a_manifest_whose_place_is_taken(manifest: Path, monkeypatch:
         taken_over(static_pods.find_pod_by_arguments(ARGUMENTS))
 
     tried(
-        "module_utils/_unmanaged/static_pods.py",
         lambda: taken_over(static_pods.find_pod_by_arguments(ARGUMENTS)),
         move,
         mentions=["etcd.yaml"],
@@ -134,7 +133,6 @@ def test_remedy_for_a_kubelet_that_is_down(manifest: Path, monkeypatch: pytest.M
         taken_over(static_pods.find_pod_by_arguments(ARGUMENTS))
 
     tried(
-        "module_utils/_unmanaged/static_pods.py",
         lambda: taken_over(static_pods.find_pod_by_arguments(ARGUMENTS)),
         start,
         mentions=["systemctl start kubelet"],
@@ -218,7 +216,6 @@ def test_a_container_that_cannot_be_stopped_permanently_is_a_problem(engines: En
 @pytest.mark.usefixtures("server")
 def test_remedy_for_a_container_of_another_unit() -> None:
     tried(
-        "module_utils/_unmanaged/supervisor_search.py",
         lambda: taken_over(supervisor_search.find_supervisor(71, "etcd", Engines(unit="quadlet.service"))),
         lambda: taken_over(supervisor_search.find_supervisor(71, "quadlet", Engines(unit="quadlet.service"))),
         mentions=["etcd_service"],
@@ -234,7 +231,6 @@ def test_remedy_for_a_container_that_podman_starts_at_each_boot() -> None:
         taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
 
     tried(
-        "module_utils/_unmanaged/supervisor_search.py",
         lambda: taken_over(supervisor_search.find_supervisor(71, "etcd", engines)),
         disable,
         lambda: taken_over(supervisor_search.find_supervisor(71, "etcd", Engines(engine="podman"))),
@@ -253,7 +249,7 @@ def test_a_container_of_docker_swarm_is_refused() -> None:
 
     with pytest.raises(Refused, match=r"^Docker Swarm "):
         run_by(com_docker_swarm_task="x")
-    tried("module_utils/_unmanaged/supervisor_search.py", lambda: run_by(com_hashicorp_nomad_job="x"), run_by)
+    tried(lambda: run_by(com_hashicorp_nomad_job="x"), run_by)
 
 
 @pytest.mark.usefixtures("server")
@@ -266,7 +262,6 @@ def test_remedy_for_data_that_is_deleted_with_its_container(monkeypatch: pytest.
         taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
 
     tried(
-        "module_utils/_unmanaged/supervisor_search.py",
         lambda: with_data_in(f"/var/lib/docker/volumes/{'0a' * 32}/_data"),
         lambda: with_data_in("/srv/etcd"),
     )
@@ -286,7 +281,6 @@ def test_remedy_for_a_container_in_another_containers_network(monkeypatch: pytes
         taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
 
     tried(
-        "module_utils/_unmanaged/supervisor_search.py",
         lambda: run_in("container:0a1b"),
         lambda: run_in("bridge", _2379=[{"HostIp": "192.0.2.1", "HostPort": "2379"}]),
     )
@@ -313,24 +307,20 @@ def test_remedies_for_a_server_that_depends_on_its_container(monkeypatch: pytest
         taken_over(supervisor_search.find_supervisor(71, "etcd", engines))
 
     tried(
-        "module_utils/_unmanaged/supervisor_search.py",
         lambda: run_with("", "127.0.0.1:2379"),
         lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
     )
     tried(
-        "module_utils/_unmanaged/supervisor_search.py",
         lambda: run_with(volume, "127.0.0.1:2379"),
         lambda: run_with("/srv/etcd", "127.0.0.1:2379"),
         mentions=["--volume"],
     )
     tried(
-        "module_utils/_unmanaged/supervisor_search.py",
         lambda: run_with("/srv/etcd"),
         lambda: run_with("/srv/etcd", "172.17.0.1:2379"),
         mentions=["127.0.0.1", "-p", "172.17.0.1:2379:2379"],
     )
     tried(
-        "module_utils/_unmanaged/supervisor_search.py",
         lambda: run_with("/srv/etcd", in_pod=True),
         lambda: run_with("/srv/etcd", in_pod=True, own_network=False),
         mentions=["/pods/etcd.yaml"],
@@ -393,7 +383,7 @@ def test_a_container_of_an_unknown_engine_is_a_problem(monkeypatch: pytest.Monke
         contained.clear()
         adopt()
 
-    tried("module_utils/_unmanaged/supervisor_search.py", adopt, run_by_docker, run_without, mentions=["/var/lib/etcd"])
+    tried(adopt, run_by_docker, run_without, mentions=["/var/lib/etcd"])
 
 
 @pytest.mark.usefixtures("server")
@@ -466,7 +456,7 @@ def test_the_manifest_is_restored_if_the_server_does_not_stop(manifest: Path, mo
         monkeypatch.setattr(_process, "is_etcd", lambda _pid: False)
         control.stop(Supervisor("kubelet", str(manifest)), 8)
 
-    tried("module_utils/_unmanaged/supervisors.py", lambda: control.stop(Supervisor("kubelet", str(manifest)), 8), mend)
+    tried(lambda: control.stop(Supervisor("kubelet", str(manifest)), 8), mend)
 
 
 @pytest.mark.parametrize("managed", [False, True])

@@ -49,7 +49,6 @@ def with_unit(**directives: str) -> None:
 def test_remedy_for_a_server_without_a_usable_listener() -> None:
     socket = "unix:///run/kv/kv.sock"
     tried(
-        "plugin_utils/_adoption/clusters.py",
         lambda: with_settings(ETCD_LISTEN_CLIENT_URLS=socket),
         lambda: with_settings(ETCD_LISTEN_CLIENT_URLS=f"{socket},http://127.0.0.1:2379"),
         mentions=["http://127.0.0.1:2379", "listen-client-urls"],
@@ -59,7 +58,6 @@ def test_remedy_for_a_server_without_a_usable_listener() -> None:
 def test_remedy_for_an_invalid_member_name() -> None:
     """In an environment file, a comment after a value is a part of it."""
     tried(
-        "plugin_utils/_adoption/clusters.py",
         lambda: with_settings(ETCD_NAME="kv # its name"),
         lambda: with_settings(ETCD_NAME="kv"),
         mentions=["ETCD_NAME", "--name"],
@@ -69,7 +67,6 @@ def test_remedy_for_an_invalid_member_name() -> None:
 def test_remedy_for_a_command_in_a_drop_in() -> None:
     drop_ins: dict[str, tuple[str, ...]] = {"/etc/systemd/system/etcd.service.d/override.conf": ("ExecStart",)}
     tried(
-        "plugin_utils/_adoption/clusters.py",
         lambda: adopt(service=dataclasses.replace(SERVER.observed.service, drop_ins=drop_ins)),
         adopt,
         mentions=["systemctl edit --full etcd", "systemctl daemon-reload"],
@@ -84,7 +81,6 @@ def test_remedy_for_data_that_is_deleted_with_its_server() -> None:
         assert scene.plan(operation=RESTORE, source=SNAPSHOT).turns
 
     tried(
-        "plugin_utils/_adoption/clusters.py",
         lambda: adopt(data=dataclasses.replace(SERVER.observed.data, state="absent")),
         restore,
         mentions=["etcdctl snapshot save FILE", "quorum.etcd.restore", "-e etcd_restore=FILE"],
@@ -93,12 +89,11 @@ def test_remedy_for_data_that_is_deleted_with_its_server() -> None:
 
 def test_remedy_for_servers_without_units() -> None:
     without = dataclasses.replace(change(SERVER, process=None, local=None), services=("", ""))
-    tried("plugin_utils/_adoption/clusters.py", lambda: clusters_of([without]), adopt)
+    tried(lambda: clusters_of([without]), adopt)
 
 
 def test_remedy_for_a_server_that_restricts_client_names() -> None:
     tried(
-        "plugin_utils/_adoption/clusters.py",
         lambda: with_settings(ETCD_ALLOWED_CN="app"),
         with_settings,
         mentions=["allowed-cn", "client-transport-security"],
@@ -109,7 +104,7 @@ def test_remedy_for_a_server_without_its_gateway() -> None:
     local = dataclasses.replace(
         t.cast("t.Any", SERVER.observed.local), healthy=False, problem="u1 did not find it: 404 page not found."
     )
-    tried("plugin_utils/_adoption/clusters.py", lambda: adopt(local=local), adopt, mentions=["etcd3", "python3-etcd3"])
+    tried(lambda: adopt(local=local), adopt, mentions=["etcd3", "python3-etcd3"])
 
 
 def test_remedies_for_data_of_an_unknown_or_dynamic_user() -> None:
@@ -117,13 +112,11 @@ def test_remedies_for_data_of_an_unknown_or_dynamic_user() -> None:
         adopt(directories=(ObservedPath(SERVER.observed.data.path, user, user, "0700"),), user=False)
 
     tried(
-        "plugin_utils/_adoption/clusters.py",
         lambda: owned_by("1001"),
         lambda: owned_by("etcd"),
         mentions=["useradd --system --uid 1001 etcd"],
     )
     tried(
-        "plugin_utils/_adoption/clusters.py",
         lambda: with_unit(DynamicUser="yes"),
         lambda: with_unit(DynamicUser="no", User="etcd"),
         mentions=["DynamicUser=no", "User=etcd", "useradd --system etcd"],
@@ -133,7 +126,6 @@ def test_remedies_for_data_of_an_unknown_or_dynamic_user() -> None:
 def test_remedy_for_members_with_the_same_name() -> None:
     hosts = ("etcd1", "etcd2", "etcd3")
     tried(
-        "plugin_utils/_adoption/clusters.py",
         lambda: clusters_of(cluster(PLAIN, *hosts, names=["etcd"] * 3)),
         lambda: clusters_of(cluster(PLAIN, *hosts)),
         mentions=["--name", "ETCD_NAME"],
@@ -167,7 +159,6 @@ def test_remedy_for_members_that_accept_only_local_clients() -> None:
         clusters_of(cluster(dataclasses.replace(PLAIN, settings=settings), "etcd1", "etcd2", "etcd3"))
 
     tried(
-        "plugin_utils/_adoption/clusters.py",
         lambda: adopt_with("http://localhost:2379"),
         lambda: adopt_with("http://localhost:2379,http://{address}:2379"),
         mentions=["listen-client-urls", "advertise-client-urls"],

@@ -81,7 +81,6 @@ def test_a_host_with_an_old_python_is_told_what_to_install(output: dict[str, str
 
     plugin._execute_module = execute
     tried(
-        "plugin_utils/_ansible/action.py",
         lambda: plugin.call("server_info", {}, {}),
         lambda: plugin.call("server_info", {}, {"ansible_python_interpreter": "/usr/bin/python3.11"}),
         mentions=["python3.11", "ansible_python_interpreter", "/usr/bin/python3.11"],
@@ -188,7 +187,6 @@ def test_a_failure_in_a_role_always_has_a_remedy(monkeypatch: pytest.MonkeyPatch
 
     failure, in_role = {"failed": True, "msg": "It broke.", "remedy": ""}, {"ansible_role_name": "quorum.etcd.etcd"}
     tried(
-        "plugin_utils/_ansible/action.py",
         lambda: Returning(failure).run(task_vars=in_role),
         lambda: Returning({"changed": True}).run(task_vars=in_role),
     )

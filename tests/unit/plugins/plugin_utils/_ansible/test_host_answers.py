@@ -212,7 +212,6 @@ def test_facts_do_not_replace_variables_of_the_roles(monkeypatch: pytest.MonkeyP
     check(etcd_version="3.6.16", etcd_of_another_role="x")
     for name in ("etcd_tls_dir", "__etcd_operation", "proxy_release_sources", "inventory_dir", "inventory_hostname"):
         tried(
-            "plugin_utils/_ansible/injected_facts.py",
             lambda: check(**{name: "chosen"}),  # type: ignore[arg-type]  # noqa: B023
             check,
             lambda: check(injects=False, **{name: "chosen"}),  # noqa: B023

@@ -163,7 +163,6 @@ def test_facts_do_not_replace_variables_of_an_excluded_host(monkeypatch: pytest.
         return play_hosts(HOSTS, variables)
 
     tried(
-        "plugin_utils/_ansible/injected_facts.py",
         read,
         lambda: read(injects=False),
         lambda: read(is_cached=False),

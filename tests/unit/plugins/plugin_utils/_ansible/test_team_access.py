@@ -107,7 +107,6 @@ def test_a_private_directory_stays_private_until_its_owner_shares_it(project: Pa
         follow("chown", "-R", str(BOB))
 
     tried(
-        "plugin_utils/_ansible/team_access.py",
         lambda: run_site(project, BOB),
         share,
         change_owner,

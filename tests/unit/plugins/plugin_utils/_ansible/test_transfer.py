@@ -219,7 +219,6 @@ def test_no_file_fills_the_disk_of_a_member(tmp_path: Path, monkeypatch: pytest.
     larger.mkdir()
     monkeypatch.setattr(shutil, "disk_usage", lambda path: types.SimpleNamespace(free=9999 * (path == str(larger))))
     tried(
-        "module_utils/_machine/files.py",
         lambda: copy_for_fetch([str(snapshot)], f"{tmp_path}/place"),
         lambda: copy_for_fetch([str(snapshot)], str(larger)),
         free,

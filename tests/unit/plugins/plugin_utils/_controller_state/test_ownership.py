@@ -269,9 +269,7 @@ def test_only_one_of_two_concurrent_runs_claims_the_directory(controller: Contro
     claim(paths[0], PRODUCTION)
     with pytest.raises(Refused, match=f"{paths[1]} .*prod.yml"):
         claim(paths[1], STAGING)
-    tried(
-        "plugin_utils/_controller_state/ownership.py", lambda: claim(paths[1], STAGING), lambda: controller.run(STAGING)
-    )
+    tried(lambda: claim(paths[1], STAGING), lambda: controller.run(STAGING))
     assert controller.find(STAGING) == "etcd-2"
 
 
@@ -295,7 +293,7 @@ def test_a_damaged_record_can_be_corrected_or_removed(controller: Controller) ->
         file.unlink()
         find()
 
-    tried("plugin_utils/_controller_state/ownership.py", find, corrected, removed)
+    tried(find, corrected, removed)
 
 
 def test_a_directory_of_a_released_version_goes_to_those_who_use_it(controller: Controller) -> None:
@@ -364,7 +362,6 @@ def test_the_hosts_of_a_play_select_the_directory(
             directory_of_play(f"{path}/{named}", hostvars)
         both = {**hostvars, "etcd1": {"ansible_host": "10.0.0.1", "inventory_file": "/srv/prod.yml"}}
         tried(
-            "plugin_utils/_controller_state/ownership.py",
             lambda: directory_of_play(f"{path}/{named}", hostvars),
             lambda: directory_of_play(f"{path}/{named}", both),
             mentions=["-i"],

@@ -179,24 +179,20 @@ def test_remedies_for_invalid_backup_variables() -> None:
         return list(check_backup(member_spec(**{f"etcd_backup_{name}": value for name, value in variables.items()})))
 
     tried(
-        "plugin_utils/_desired/backup.py",
         lambda: errors(every="1h", dir="~/backups"),
         lambda: errors(every="1h", dir="/root/backups"),
     )
     tried(
-        "plugin_utils/_desired/backup.py",
         lambda: errors(every="1h", dir=""),
         lambda: errors(every="1h", dir="/var/backups/etcd"),
         mentions=["/var/backups/etcd"],
     )
     tried(
-        "plugin_utils/_desired/backup.py",
         lambda: errors(every="1h", keep=""),
         lambda: errors(every="1h", keep="7d"),
         mentions=["7d"],
     )
     tried(
-        "plugin_utils/_desired/backup.py",
         lambda: errors(every="1h", keep="7"),
         lambda: errors(every="1h", keep="7m"),
         lambda: errors(every="1h", keep="7h"),
@@ -205,14 +201,12 @@ def test_remedies_for_invalid_backup_variables() -> None:
     )
     assert [error.subject for error in errors(every="often")] == ["etcd_backup_every"]
     tried(
-        "plugin_utils/_desired/backup.py",
         lambda: errors(restic={"RESTIC_PASSWORD": "x"}),
         lambda: errors(restic={"RESTIC_PASSWORD": "x", "RESTIC_REPOSITORY": "/mnt/nas"}),
         lambda: errors(restic={"RESTIC_PASSWORD": "x", "RESTIC_REPOSITORY_FILE": "/etc/place"}),
         mentions=["RESTIC_REPOSITORY", "RESTIC_REPOSITORY_FILE"],
     )
     tried(
-        "plugin_utils/_desired/backup.py",
         lambda: errors(restic={"RESTIC_REPOSITORY": "/mnt/nas"}),
         lambda: errors(restic={"RESTIC_REPOSITORY": "/mnt/nas", "RESTIC_PASSWORD": "x"}),
         lambda: errors(restic={"RESTIC_REPOSITORY": "/mnt/nas", "RESTIC_PASSWORD_FILE": "/etc/password"}),

@@ -1276,7 +1276,7 @@ def test_the_remedy_for_a_setting_leaves_no_error(name: str) -> None:
     case = SETTINGS[name]
     (error,) = case.errors(**case.given)
     remedy = t.cast("ValidationError", error).remedy
-    note_as_followed("plugin_utils/_desired", remedy, name)
+    note_as_followed(remedy, name)
     for words in case.ways:
         assert_mentions(remedy, terms_of(words))
         assert follow(case, words) == []

@@ -124,72 +124,61 @@ def test_remedies_for_invalid_user_variables() -> None:
         return errors(users={"app": options})
 
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: errors(auth=True),
         lambda: errors(auth=True, auth_password="x"),
         mentions=["etcd_auth_password"],
     )
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: errors(auth=True, auth_user="admin", auth_password="x"),
         lambda: errors(auth=True, auth_password="root's"),
         mentions=["etcd_auth_password"],
     )
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: errors(auth_user="ops", auth_password="x", users={"ops": {"password": "x"}}),
         lambda: errors(auth_user="ops", auth_password="x"),
         lambda: errors(auth_user="root", auth_password="y", users={"ops": {"password": "x"}}),
     )
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: errors(users={"root": {"password": "x"}}),
         lambda: errors(auth_password="x"),
         lambda: errors(auth_password="x", auth_new_password="y"),
         mentions=["etcd_auth_password", "etcd_auth_new_password"],
     )
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: errors(users={"app": "x"}),
         lambda: errors(users="{app: {password: SECRET, readwrite: [/app/*]}}"),
         mentions=["SECRET", "[/app/*]}"],
     )
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: user(password="x", reads=["/app/*"]),
         lambda: user(password="x", read=["/app/*"]),
         lambda: user(password="x", write=["/app/*"]),
         lambda: user(password="x", readwrite=["/app/*"]),
     )
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: user(password="x", state="gone"),
         lambda: user(password="x", state="present"),
         lambda: user(password="x", state="absent"),
     )
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: user(certificate="/app.crt"),
         lambda: user(password="x"),
         lambda: user(certificate=True),
         mentions=["certificate: true"],
     )
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: user(password="x", certificate=True),
         lambda: user(password="x"),
         lambda: user(certificate=True),
         mentions=["certificate: true"],
     )
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: user(password="x", read={"/app/": "*"}),
         lambda: errors(users="{app: {password: x, read: [/app/*]}}"),
         mentions=["[/app/*]"],
     )
     own = {"users": {"app": {"password": "x"}}}
     tried(
-        "plugin_utils/_desired/users.py",
         lambda: check_cluster([spec(1), spec(2, **own), spec(3)]),
         lambda: check_cluster([spec(1, **own), spec(2, **own), spec(3, **own)]),
     )

@@ -226,9 +226,8 @@ def test_remedies_for_variables_without_a_default() -> None:
     def errors(**changes: str) -> t.Any:
         return parse_member_spec("etcd1", "m1", {**VARIABLES, **changes})[1]
 
-    tried("plugin_utils/_desired/parse.py", lambda: errors(address=""), lambda: errors(address="10.0.0.1"))
+    tried(lambda: errors(address=""), lambda: errors(address="10.0.0.1"))
     tried(
-        "plugin_utils/_desired/parse.py",
         lambda: errors(version=""),
         lambda: errors(version="3.6.16"),
         mentions=["apt-get update", "etcd_install"],

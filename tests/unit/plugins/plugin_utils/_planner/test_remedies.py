@@ -1397,7 +1397,7 @@ def test_the_remedy_for_an_obstacle_to_an_adoption_leads_to_a_plan(name: str) ->
         scene = case.state()
         remedy = scene.refused().remedy
         assert_mentions(remedy, terms_of(words))
-        note_as_followed("plugin_utils/_planner", remedy, name)
+        note_as_followed(remedy, name)
         follow(scene)
         scene.plan()
 

@@ -165,7 +165,6 @@ def test_a_tar_file_that_ends_between_two_files_is_incomplete(converted: Convert
     """The missing file may be the last file of the WAL."""
     whole = tar_of(DATA)
     tried(
-        "module_utils/_backup/formats/streams.py",
         lambda: converted(whole[: tarfile.BLOCKSIZE + len(DATABASE)]),
         lambda: converted(whole),
         lambda: converted({"member/snap/db": DATABASE}),
@@ -187,16 +186,14 @@ def test_errors_for_files_without_a_backup_have_working_remedies(converted: Conv
     def intact() -> bytes:
         return converted(SNAPSHOT)
 
-    tried("module_utils/_backup/formats/recognize.py", lambda: converted(b""), intact)
-    tried("module_utils/_backup/snapshot/database.py", lambda: converted(DATABASE[:999]), intact)
-    tried("module_utils/_backup/formats/recognize.py", lambda: converted(bz2.compress(SNAPSHOT)), intact)
+    tried(lambda: converted(b""), intact)
+    tried(lambda: converted(DATABASE[:999]), intact)
+    tried(lambda: converted(bz2.compress(SNAPSHOT)), intact)
     tried(
-        "module_utils/_backup/formats/unpack.py",
         lambda: converted(tar_of({"etcd.db.bz2": bz2.compress(SNAPSHOT)})),
         intact,
     )
     tried(
-        "module_utils/_backup/formats/recognize.py",
         lambda: converted(below("etcd", DATA)),
         intact,
         lambda: converted(DATA),
@@ -206,7 +203,6 @@ def test_errors_for_files_without_a_backup_have_working_remedies(converted: Conv
 
 def test_only_the_user_chooses_among_several_backups(converted: Convert) -> None:
     tried(
-        "module_utils/_backup/formats/unpack.py",
         lambda: converted(tar_of({"monday.db": with_checksum(OTHER), **below("etcd", DATA)})),
         lambda: converted(DATA),
     )
@@ -215,7 +211,7 @@ def test_only_the_user_chooses_among_several_backups(converted: Convert) -> None
 def test_an_encrypted_zip_file_and_endless_nesting_are_left_to_the_user(converted: Convert) -> None:
     protected = bytearray(zip_of({"etcd.db": SNAPSHOT}))
     protected[protected.index(b"PK\x01\x02") + 8] |= 1
-    tried("module_utils/_backup/formats/streams.py", lambda: converted(bytes(protected)), lambda: converted(SNAPSHOT))
+    tried(lambda: converted(bytes(protected)), lambda: converted(SNAPSHOT))
     packed_eight_times = functools.reduce(lambda content, _level: gzip.compress(content), range(8), SNAPSHOT)
     assert converted(packed_eight_times) == SNAPSHOT
     with pytest.raises(SnapshotError) as raised:
@@ -257,7 +253,7 @@ def test_unpacking_stops_before_the_disk_is_full(
         return converted(packed)
 
     used = limit_disk(monkeypatch, tmp_path / "work", 4 << 20)
-    tried("module_utils/_backup/formats/streams.py", lambda: converted(packed), with_more_space)
+    tried(lambda: converted(packed), with_more_space)
     assert max(used) <= 2 << 20
 
 
@@ -289,7 +285,6 @@ def test_the_wal_of_a_data_directory_is_used_if_possible(converted: Convert, pac
 @pytest.mark.usefixtures("replay")
 def test_a_data_directory_without_a_database_needs_a_usable_wal(converted: Convert) -> None:
     tried(
-        "module_utils/_backup/formats/convert.py",
         lambda: converted({f"member/wal/{WAL_FILE}": b"damaged"}, "3.6.16"),
         lambda: converted(DATA, "3.6.16"),
     )
@@ -300,7 +295,6 @@ def test_a_usable_wal_is_not_dropped_because_of_the_version_or_a_full_disk(
     converted: Convert, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     tried(
-        "module_utils/_backup/formats/convert.py",
         lambda: converted(DATA, "3.7.3"),
         lambda: converted(DATA, "3.6.16"),
         lambda: converted(DATABASE, "3.7.3"),

@@ -153,7 +153,6 @@ def test_a_wal_inside_the_data_directory_is_restored_at_its_place(
 
 def test_a_wal_that_cannot_move_with_the_data_is_refused_before_the_server_stops(asked: RestoreRequest) -> None:
     tried(
-        "module_utils/_backup/restore/staging.py",
         lambda: prepare_data(dataclasses.replace(asked, wal_dir=f"{asked.data_dir}/disk/wal"), RUN),
         lambda: prepare_data(dataclasses.replace(asked, wal_dir=f"{asked.data_dir}-wal/etcd/wal"), RUN),
         mentions=["wal-dir", f"{asked.data_dir}-wal/etcd/wal"],

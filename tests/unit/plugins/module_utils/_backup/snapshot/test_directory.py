@@ -47,7 +47,7 @@ def test_the_wait_for_the_lock_has_a_limit(tmp_path: Path, monkeypatch: pytest.M
             other.close()
             lock()
 
-        tried("module_utils/_backup/snapshot/directory.py", lock, wait)
+        tried(lock, wait)
 
 
 def test_no_directory_is_created_in_a_parent_that_all_users_can_write(tmp_path: Path) -> None:

@@ -74,9 +74,7 @@ def test_restic_gives_back_the_newest_snapshot_of_hosts_in_different_time_zones(
         monkeypatch.undo()
         OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path))
 
-    tried(
-        "module_utils/_machine/files.py", lambda: OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path)), free
-    )
+    tried(lambda: OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path)), free)
 
 
 @pytest.mark.parametrize(("days", "forgotten"), [((9000, 8, 7, 6), "6"), ((20, 18, 15, 12.5, 5), "12.5 5")])
@@ -306,7 +304,7 @@ def test_remedy_for_a_restic_that_is_too_old(tmp_path: Path) -> None:
     write_script(old, "echo restic 0.11.0; echo 'Fatal: unsupported repository version' >&2; exit 1")
     write_script(new, """echo '{"id": "a1"}'""")
     attempt, way = (Restic("etcd", {}, str(program)).identify for program in (old, new))
-    tried("module_utils/_backup/snapshot/restic_program.py", attempt, way, mentions=["0.14"])
+    tried(attempt, way, mentions=["0.14"])
 
 
 def test_an_error_in_json_is_unwrapped(tmp_path: Path) -> None:

@@ -36,7 +36,6 @@ def test_backups_wait_for_their_share(tmp_path: Path, monkeypatch: pytest.Monkey
         directory.require_mounted("/mnt/nas/etcd")
 
     tried(
-        "module_utils/_backup/snapshot/directory.py",
         lambda: directory.require_mounted("/mnt/nas/etcd"),
         lambda: directory.require_mounted("/mnt/nas2"),
         mount,

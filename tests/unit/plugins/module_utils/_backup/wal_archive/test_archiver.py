@@ -467,7 +467,6 @@ def test_old_pieces_are_removed_while_there_is_no_space(
     monkeypatch.setattr(stopping, "wait", wait)
     monkeypatch.setattr(shutil, "disk_usage", disk_usage)
     tried(
-        "module_utils/_backup/wal_archive/archiver.py",
         lambda: archive(configured, stopping),
         without_old_snapshots,
         free_space,

@@ -176,7 +176,6 @@ def test_full_database_ends_the_restore(
 
 def test_remedy_for_an_empty_prefix() -> None:
     tried(
-        "module_utils/_cluster/keys/restore.py",
         lambda: distinct_prefixes(["/app/", ""]),
         lambda: distinct_prefixes(["/app/", "/web/"]),
     )

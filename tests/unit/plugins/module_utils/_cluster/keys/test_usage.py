@@ -141,9 +141,7 @@ def test_remedy_for_a_cluster_without_a_healthy_server(monkeypatch: pytest.Monke
 
     cluster.leader = None
     monkeypatch.setattr(usage_info, "open_backup", lambda _path: contextlib.nullcontext((StoredKeys(), "")))
-    tried(
-        "module_utils/_cluster/keys/usage_report.py", read, lambda: usage_info.usage_of_snapshot("/srv/etcd.db"), mended
-    )
+    tried(read, lambda: usage_info.usage_of_snapshot("/srv/etcd.db"), mended)
 
 
 def test_ten_largest_keys_are_ranked() -> None:

@@ -148,14 +148,12 @@ def test_invalid_names_and_values(
 
 
 def test_names_and_values_that_are_corrected() -> None:
-    tried("module_utils/_core/settings/envfile.py", lambda: render_raw({"1A": "a"}), lambda: render_raw({"A1": "a"}))
+    tried(lambda: render_raw({"1A": "a"}), lambda: render_raw({"A1": "a"}))
     tried(
-        "module_utils/_core/settings/envfile.py",
         lambda: render_raw({"ETCD_A": "a\nb"}),
         lambda: render_raw({"ETCD_A": "ab"}),
     )
     tried(
-        "module_utils/_core/settings/envfile.py",
         lambda: render_raw({"ETCD_A": "a" * MAX_VARIABLE_BYTES}),
         lambda: render_raw({"ETCD_A": "a"}),
     )

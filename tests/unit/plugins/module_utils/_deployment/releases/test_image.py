@@ -164,8 +164,7 @@ def test_the_sources_are_not_blamed_for_a_stopped_daemon() -> None:
         engine.daemon_error, engine.names = "", {NAME: RIGHT}
         return reconcile(engine, NAME)
 
-    file = "module_utils/_deployment/containers.py"
-    tried(file, lambda: reconcile(engine, NAME), restart_docker, mentions=["systemctl restart docker"])
+    tried(lambda: reconcile(engine, NAME), restart_docker, mentions=["systemctl restart docker"])
 
 
 def test_a_refused_image_does_not_keep_its_name() -> None:
@@ -192,7 +191,6 @@ def test_full_disk_is_reported_with_the_engines_storage(tmp_path: Path) -> None:
         reconcile(engine, f"file://{archive}")
 
     tried(
-        "module_utils/_deployment/releases/image.py",
         lambda: reconcile(engine, f"file://{archive}"),
         free_space,
         mentions=["podman image prune"],
@@ -201,7 +199,6 @@ def test_full_disk_is_reported_with_the_engines_storage(tmp_path: Path) -> None:
 
 def test_one_source_is_enough() -> None:
     tried(
-        "module_utils/_deployment/releases/image.py",
         lambda: reconcile(Fake(remote={"mirror:5000/etcd:v3.6.16": RIGHT})),
         lambda: reconcile(Fake(remote={NAME: RIGHT})),
         lambda: reconcile(Fake(remote={"mirror:5000/etcd:v3.6.16": RIGHT}), "mirror:5000/etcd"),
@@ -311,7 +308,6 @@ def test_engine_is_not_installed() -> None:
         return reconcile(engine)
 
     tried(
-        "module_utils/_deployment/releases/image.py",
         lambda: reconcile(engine),
         install,
         mentions=["etcd_container_engine_install"],
@@ -342,7 +338,6 @@ def test_the_ca_of_a_registry_is_installed_once(tmp_path: Path, monkeypatch: pyt
     install_registry_ca("r.example:5000", str(file), str(tmp_path))
     assert written.stat().st_ino == before, "it is not written again"
     tried(
-        "module_utils/_deployment/releases/image.py",
         lambda: install_registry_ca("r.example:5000", str(tmp_path / "none.pem"), str(tmp_path)),
         lambda: install_registry_ca("r.example:5000", PEM, str(tmp_path)),
         lambda: install_registry_ca("r.example:5000", str(file), str(tmp_path)),
@@ -377,7 +372,6 @@ def test_invalid_image_options_are_refused(options: dict[str, t.Any], said: str)
         "timeout": 1,
     }
     tried(
-        "module_utils/_deployment/releases/image.py",
         lambda: desired_image(**{"name": NAME, "sources": [], **options}),
         lambda: desired_image(**{"name": NAME, "sources": [], **{name: valid[name] for name in options}}),
     )

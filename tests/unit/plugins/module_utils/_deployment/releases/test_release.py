@@ -272,7 +272,6 @@ def test_directory_with_other_files_is_refused(
         return attempt()
 
     tried(
-        "module_utils/_deployment/releases/release.py",
         attempt,
         move_aside,
         use_a_separate_one,
@@ -351,7 +350,6 @@ def test_each_kind_of_source_in_the_remedy_works(place: Place) -> None:
             ensure("controller:///srv/etcd")
 
     tried(
-        "module_utils/_deployment/releases/sources.py",
         ensure,
         lambda: ensure(MIRROR),
         lambda: ensure(f"file://{place.root}"),
@@ -610,7 +608,6 @@ def test_full_disk_is_reported_with_free_and_needed_space(place: Place, monkeypa
         place.ensure(FakeFetcher(mirror(archive())))
 
     tried(
-        "module_utils/_deployment/releases/release.py",
         lambda: place.ensure(FakeFetcher(mirror(archive()))),
         free,
         mentions=["etcd_release_dir", "proxy_release_dir"],
@@ -638,9 +635,7 @@ def test_remedy_for_a_directory_that_cannot_be_written(place: Place, monkeypatch
         return attempt()
 
     monkeypatch.setattr(release, "make_public_directory", make_public)
-    tried(
-        "module_utils/_deployment/releases/release.py", attempt, choose_another, become_root, mentions=["become: true"]
-    )
+    tried(attempt, choose_another, become_root, mentions=["become: true"])
 
 
 @pytest.mark.parametrize(
@@ -674,7 +669,6 @@ def test_dest_is_a_file(place: Place, check_mode: bool) -> None:
         return place.ensure(FakeFetcher(mirror(archive())), check_mode=check_mode)
 
     tried(
-        "module_utils/_deployment/releases/release.py",
         lambda: place.ensure(FakeFetcher(mirror(archive())), check_mode=check_mode),
         choose_another,
     )
@@ -705,7 +699,6 @@ def test_no_sources_and_the_root_are_refused() -> None:
     with pytest.raises(InvalidInput, match=r"root directory.*is empty"):
         desired_release(version="3.6.16", dest="//", sources=[], machine="x86_64")
     tried(
-        "module_utils/_deployment/releases/desired.py",
         lambda: desired_release(version="3.6.16", dest="//", sources=[], machine="x86_64"),
         lambda: desired_release(version="3.6.16", dest="/opt/etcd/3.6.16", sources=[MIRROR], machine="x86_64"),
     )
@@ -806,7 +799,6 @@ def test_a_directory_that_forbids_execution_is_not_blamed_on_the_source(
 
     monkeypatch.setattr(os, "statvfs", statvfs)
     tried(
-        "module_utils/_deployment/releases/sources.py",
         lambda: install(hardened / "etcd"),
         lambda: install(tmp_path / "other"),
         mentions=["etcd_release_dir", "proxy_release_dir"],

@@ -83,9 +83,7 @@ def test_without_dnsmasq_nothing_is_changed(dns: Dns) -> None:
         dns.program.touch(0o755)
         return dns.serve("port=53\n")
 
-    tried(
-        "module_utils/_discovery/dns/dedicated.py", lambda: dns.serve("port=53\n"), install, mentions=["dnsmasq-base"]
-    )
+    tried(lambda: dns.serve("port=53\n"), install, mentions=["dnsmasq-base"])
 
 
 def test_an_invalid_configuration_changes_nothing(dns: Dns) -> None:

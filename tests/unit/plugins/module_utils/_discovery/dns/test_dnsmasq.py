@@ -209,7 +209,6 @@ def test_the_dedicated_service_keeps_its_name(host: Host) -> None:
     host.write("/etc/systemd/system/dnsmasq.service", add_digest("[Service]\n")[0])
     host.serve()
     tried(
-        "module_utils/_discovery/dns/dnsmasq.py",
         lambda: host.dnsmasq("dnsmasq-etcd").add(RECORDS),
         lambda: host.dnsmasq().add(RECORDS),
         mentions=["dnsmasq_service"],
@@ -251,7 +250,6 @@ def test_records_are_written_to_the_directory_that_dnsmasq_reads(
             return host.dnsmasq().add(RECORDS)
 
         tried(
-            "module_utils/_discovery/dns/dnsmasq.py",
             lambda: host.dnsmasq().add(RECORDS),
             create,
             mentions=["/etc/dnsmasq.d", "conf-dir=/etc/dnsmasq.d,*.conf"],
@@ -285,7 +283,6 @@ def test_records_that_prevent_the_start_are_rolled_back(
 def test_remedies_for_a_configuration_that_dnsmasq_rejects(host: Host) -> None:
     host.serve()
     tried(
-        "module_utils/_discovery/dns/dnsmasq.py",
         lambda: host.dnsmasq().add("no-such-option\n"),
         lambda: host.dnsmasq().add(RECORDS),
         mentions=["no-such-option"],
@@ -296,7 +293,7 @@ def test_remedies_for_a_configuration_that_dnsmasq_rejects(host: Host) -> None:
         host.write("/etc/dnsmasq.d/lan.conf", "")
         return host.dnsmasq().add(2 * RECORDS)
 
-    tried("module_utils/_discovery/dns/dnsmasq.py", lambda: host.dnsmasq().add(2 * RECORDS), correct)
+    tried(lambda: host.dnsmasq().add(2 * RECORDS), correct)
 
 
 def test_dnsmasq_never_sees_an_invalid_file(host: Host) -> None:
@@ -384,7 +381,6 @@ def test_an_enabled_service_that_does_not_run_is_started(host: Host) -> None:
         return host.dnsmasq().add(RECORDS)
 
     tried(
-        "module_utils/_discovery/dns/dnsmasq.py",
         lambda: host.dnsmasq().add(RECORDS),
         correct,
         mentions=["systemctl status dnsmasq"],
@@ -427,7 +423,6 @@ def test_another_service_is_not_replaced(host: Host, unit: str) -> None:
         host.dnsmasq().add(RECORDS)
     assert host.dnsmasq().remove() == Result()
     tried(
-        "module_utils/_discovery/dns/dnsmasq.py",
         lambda: host.dnsmasq().add(RECORDS),
         lambda: host.dnsmasq("dnsmasq-etcd").add(RECORDS),
         configure,
@@ -476,7 +471,6 @@ def test_remedies_for_a_port_that_another_program_uses(host: Host, tmp_path: Pat
         return host.dnsmasq().add(RECORDS)
 
     tried(
-        "module_utils/_discovery/dns/dnsmasq.py",
         lambda: host.dnsmasq().add(RECORDS),
         lambda: host.dnsmasq().add(RECORDS, ["192.0.2.1"]),
         stop,
@@ -484,7 +478,6 @@ def test_remedies_for_a_port_that_another_program_uses(host: Host, tmp_path: Pat
     )
     pids.append(host.process("/usr/sbin/named", "/system.slice/named.service"))
     tried(
-        "module_utils/_discovery/dns/dnsmasq.py",
         lambda: host.dnsmasq().add(RECORDS, ["192.0.2.1"]),
         lambda: Host(tmp_path / "other").dnsmasq().add(RECORDS, ["192.0.2.1"]),
         stop,

@@ -119,7 +119,6 @@ def test_a_change_that_does_not_work_is_rolled_back(host: ResolvedHost) -> None:
         host.route()
     assert (list(host.path(DROP_IN).parent.iterdir()), host.restarts) == ([], 2)
     tried(
-        "module_utils/_discovery/dns/host_resolver.py",
         host.route,
         lambda: host.repaired().route(),
         mentions=["resolvectl status", "DNSSEC"],
@@ -135,7 +134,6 @@ def test_global_nameservers_with_their_own_zones_are_not_replaced(host: Resolved
         host.route()
     assert not host.path(DROP_IN).exists()
     tried(
-        "module_utils/_discovery/dns/host_resolver.py",
         host.route,
         lambda: host.repaired(zones).route(),
         mentions=["resolved.conf", "dnsmasq_manage_resolv_conf"],
@@ -146,7 +144,6 @@ def test_the_entry_resolve_in_nsswitch_conf_is_named(host: ResolvedHost) -> None
     host.write("/etc/nsswitch.conf", "hosts: files resolve [!UNAVAIL=return] dns\n")
     host.resolves = False
     tried(
-        "module_utils/_discovery/dns/resolv_conf.py",
         lambda: host.route(domains=None),
         lambda: host.repaired().route(domains=None),
         mentions=["[!UNAVAIL=return]", "/etc/nsswitch.conf"],

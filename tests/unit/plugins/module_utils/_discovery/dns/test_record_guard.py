@@ -37,7 +37,6 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-FILE = "module_utils/_discovery/dns/record_guard.py"
 PATH = "/etc/dnsmasq-etcd.conf"
 
 
@@ -151,7 +150,6 @@ def test_the_records_of_a_running_member_of_another_inventory_stay() -> None:
             assert serve(other, own) == own
 
         tried(
-            FILE,
             lambda: serve(other, own, usage_of(2380, is_complete=False, can_defer=True)),
             lambda: serve("", own),
             lambda: serve(other, own + other),
@@ -170,7 +168,6 @@ def test_unknown_records_wait_for_the_observation_of_a_cluster_that_may_be_leavi
 def test_a_silent_member_of_another_inventory_may_be_running(silent_port: int) -> None:
     other, own = records(NAME, silent_port), records("etcd1.new.test", 2380)
     tried(
-        FILE,
         lambda: serve(other, own),
         lambda: serve("", own),
         lambda: serve(other, own + other),
@@ -203,7 +200,6 @@ def test_the_service_stays_while_no_other_nameserver_has_a_used_name(network: Ne
         remove(network, served, in_use)
 
     tried(
-        FILE,
         lambda: remove(network, served, dataclasses.replace(in_use, other_nameservers=(DNSMASQ, OTHER))),
         lambda: serve(served.config, served.config, in_use),
         lambda: remove(network, served, usage_of(closed_port)),
@@ -219,7 +215,6 @@ def test_the_service_stays_while_unobserved_members_may_be_running(
     port = request.getfixturevalue(port_fixture)
     served = Served(PATH, records(NAME, port))
     tried(
-        FILE,
         lambda: remove(network, served, Usage()),
         lambda: remove(network, served, usage_of(port)),
         lambda: remove(network, Served(PATH, ""), Usage()),
@@ -240,7 +235,6 @@ def test_a_nameserver_stays_while_a_member_may_ask_it(network: Network, nameserv
         remove(network, Served(PATH, records(NAME, 2380)), Usage("ns1", (cluster,), (OTHER,), is_site=True))
 
     tried(
-        FILE,
         lambda: remove_while_member_uses(nameservers),
         lambda: remove_while_member_uses((OTHER,)),
         mentions=["dnsmasq_manage_resolv_conf"],

@@ -207,7 +207,6 @@ def test_a_bad_nameserver_changes_nothing(
 ) -> None:
     change(host)
     tried(
-        "module_utils/_discovery/dns/resolver.py",
         lambda: manage(host.resolv_conf()),
         lambda: manage(Host(tmp_path / "mended").resolv_conf()),
     )
@@ -233,18 +232,15 @@ def test_public_names_are_not_required_if_they_did_not_resolve_before(host: Host
 def test_invalid_options_are_refused(host: Host) -> None:
     resolv_conf = host.resolv_conf()
     tried(
-        "module_utils/_discovery/dns/resolv_conf.py",
         lambda: resolv_conf.manage([]),
         lambda: resolv_conf.manage(["127.0.0.1"]),
         resolv_conf.restore,
     )
     tried(
-        "module_utils/_discovery/dns/resolv_conf.py",
         lambda: resolv_conf.manage(["localhost"]),
         lambda: resolv_conf.manage(["127.0.0.1"]),
     )
     tried(
-        "module_utils/_discovery/dns/resolv_conf.py",
         lambda: resolv_conf.manage(["127.0.0.1"], search=["lan example.com"]),
         lambda: resolv_conf.manage(["127.0.0.1"], search=["lan", "example.com"]),
     )
@@ -274,7 +270,6 @@ def test_the_previous_file_is_restored_if_the_host_cannot_resolve(host: Host, li
         manage(host.resolv_conf())
 
     tried(
-        "module_utils/_discovery/dns/resolv_conf.py",
         lambda: manage(host.resolv_conf()),
         correct,
         mentions=["/etc/nsswitch.conf"],
@@ -411,7 +406,7 @@ def test_a_failed_rollback_is_reported(host: Host, monkeypatch: pytest.MonkeyPat
     with pytest.raises(NoResolution):
         manage(host.resolv_conf())
     assert (host.text, host.files) == (PREVIOUS, ["resolv.conf"])
-    tried("module_utils/_discovery/dns/resolv_conf.py", manage_read_only, correct)
+    tried(manage_read_only, correct)
 
 
 @pytest.mark.parametrize(
@@ -504,7 +499,6 @@ def test_a_lost_previous_file_cannot_be_restored(host: Host) -> None:
         host.resolv_conf().restore()
 
     tried(
-        "module_utils/_discovery/dns/resolv_conf.py",
         lambda: host.resolv_conf().restore(),
         edit,
         mentions=["/etc/resolv.conf"],

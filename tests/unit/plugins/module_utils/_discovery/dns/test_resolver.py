@@ -197,7 +197,6 @@ def test_a_missing_dns_library_is_reported(monkeypatch: pytest.MonkeyPatch) -> N
 
     monkeypatch.setattr(_dns, "HAS_DNSPYTHON", False)
     tried(
-        "module_utils/_discovery/dns/resolver.py",
         lambda: Resolver("192.0.2.53"),
         install,
         mentions=["python3-dnspython", "python3-dns", "pip install dnspython"],

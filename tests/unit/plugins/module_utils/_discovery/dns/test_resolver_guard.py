@@ -36,7 +36,6 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-FILE = "module_utils/_discovery/dns/resolver_guard.py"
 NAME = "etcd1.old.test"
 UPSTREAM, DNSMASQ, OTHER = "192.0.2.53", "192.0.2.54", "192.0.2.55"
 IN_USE = Usage("etcd1", (ClusterUsage((ClusterHost("etcd1"),), (NAME,), is_complete=True),), local_names=())
@@ -97,7 +96,6 @@ def test_the_previous_nameservers_return_only_if_no_name_is_lost(network: Networ
         network.guard(IN_USE).restore(None)
 
     tried(
-        FILE,
         lambda: network.guard(IN_USE).restore(None),
         lambda: network.use(DNSMASQ),
         lambda: network.guard(UNUSED).restore(None),
@@ -152,7 +150,6 @@ def test_new_nameservers_must_have_the_names_that_resolve_now(network: Network) 
         network.use(OTHER)
 
     tried(
-        FILE,
         lambda: network.use(OTHER, domain="new.test"),
         lambda: network.use(DNSMASQ, domain="new.test"),
         lambda: network.use(OTHER, UNUSED),

@@ -332,7 +332,6 @@ def test_an_invalid_peer_url_is_refused(url: str) -> None:
     with pytest.raises(InvalidInput, match=f"^{re.escape(url)} "):
         split_url(url)
     tried(
-        "module_utils/_discovery/dns/srv.py",
         lambda: split_url(url),
         lambda: split_url("https://n1:2380"),
         lambda: split_url("http://n1:2380"),

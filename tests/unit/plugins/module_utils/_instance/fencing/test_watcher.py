@@ -15,7 +15,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.watc
     observe_watcher,
     repair_watcher,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import PLUGINS, tried
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.written_remedies import PLUGINS
 
 TEMPLATE = Path(PLUGINS, "plugin_utils/_desired/units/fence.conf").read_text(encoding="utf-8")
 UNIT = TEMPLATE.format(config_dir="/etc/etcd", service="etcd") + "ExecStart=/bin/sh -c 'etcd'\n"
@@ -67,7 +68,6 @@ def test_a_failed_start_of_the_watcher_is_reported() -> None:
         repair_watcher("etcd", UNIT, "outdated", Systemd(error=error))
 
     tried(
-        "module_utils/_instance/fencing/watcher.py",
         lambda: restart("no"),
         restart,
         mentions=["journalctl --unit=etcd-fence"],

@@ -208,7 +208,6 @@ def test_a_temporary_listener_leaves_addresses_to_a_running_server_and_ends_by_i
 
 def test_no_listener_starts_at_an_address_of_another_host() -> None:
     tried(
-        "module_utils/_instance/peers/listener.py",
         lambda: start_listener([("192.0.2.1", 2380)], (), 0.0),
         lambda: os.waitpid(start_listener([("127.0.0.1", free_port())], (), 0.0), 0),
         mentions=["etcd_listen_address"],

@@ -23,7 +23,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 
-PACKAGE = "module_utils/_instance/start_check"
 IMAGE_ID = "sha256:" + "1" * 64
 WAL_FILE = "member/wal/0000000000000000-0000000000000000.wal"
 # Permissions do not restrict root, so root's tests use another user.

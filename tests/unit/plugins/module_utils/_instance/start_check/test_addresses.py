@@ -10,7 +10,6 @@ import socket
 import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
-    PACKAGE,
     RunningMember,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -40,7 +39,7 @@ def test_a_lost_listen_address_is_an_obstacle(member: RunningMember, assigned: s
         member.environment["ETCD_LISTEN_PEER_URLS"] = "http://0.0.0.0:2380,http://localhost:2381"
 
     ways = member.after(lambda: assigned.add(LOST)), member.after(change_address)
-    tried(f"{PACKAGE}/addresses.py", member.check, *ways, mentions=[LOST])
+    tried(member.check, *ways, mentions=[LOST])
 
 
 def test_a_container_on_a_bridge_needs_its_published_address(member: RunningMember) -> None:

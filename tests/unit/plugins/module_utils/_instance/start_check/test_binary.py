@@ -10,12 +10,9 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check import binary
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
-    PACKAGE,
     RunningMember,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-
-FILE = f"{PACKAGE}/binary.py"
 
 
 @pytest.mark.parametrize("deployment", ["systemd", "procfile"])
@@ -25,7 +22,7 @@ def test_a_missing_binary_is_an_obstacle(member: RunningMember, deployment: str)
     assert member.problems(after_reboot=True)
     assert not member.problems(is_dry_run=True)
     install = member.after(lambda: member.write("release/etcd").chmod(0o755))
-    tried(FILE, member.check, install, mentions=[str(member.release / "etcd")])
+    tried(member.check, install, mentions=[str(member.release / "etcd")])
 
 
 @pytest.mark.parametrize("name", ["release/etcd", "release", "etc/etcd"])
@@ -34,8 +31,7 @@ def test_the_user_must_be_allowed_to_execute_the_binary(member: RunningMember, n
     path.chmod(0o644)
     assert "0644" in member.problems(after_reboot=True)
     assert bool(member.problems(is_dry_run=True)) == path.is_dir(), "the run replaces only the binary"
-    file = f"{PACKAGE}/paths.py" if path.is_dir() else FILE
-    tried(file, member.check, member.after(lambda: path.chmod(0o755)), mentions=["chmod"])
+    tried(member.check, member.after(lambda: path.chmod(0o755)), mentions=["chmod"])
 
 
 def test_noexec_survives_a_reboot_only_in_fstab(member: RunningMember, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -44,7 +40,7 @@ def test_noexec_survives_a_reboot_only_in_fstab(member: RunningMember, monkeypat
     assert not member.problems(after_reboot=True)
     member.write("etc/fstab", f"/dev/a / ext4 defaults\n/dev/b {member.release} ext4 nodev,noexec 0 2\n")
     assert member.problems(after_reboot=True)
-    tried(FILE, member.check, member.after(flags.clear), mentions=["noexec"])
+    tried(member.check, member.after(flags.clear), mentions=["noexec"])
 
 
 def test_an_unmanaged_unit_names_its_own_binary(member: RunningMember) -> None:

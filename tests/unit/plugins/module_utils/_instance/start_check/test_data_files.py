@@ -12,13 +12,11 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check import data_files
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
-    PACKAGE,
     WAL_FILE,
     RunningMember,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-FILE = f"{PACKAGE}/data_files.py"
 DATABASE = "member/snap/db"
 
 
@@ -33,7 +31,7 @@ def test_a_deleted_wal_is_an_obstacle_even_if_a_copy_took_its_place(member: Runn
             member.process = dataclasses.replace(member.process, pid=new_server.pid)
 
         mentions = ["etcd_replace_members=etcd1", "quorum.etcd.backup"]
-        tried(FILE, member.check, member.after(start_with_new_data), mentions=mentions)
+        tried(member.check, member.after(start_with_new_data), mentions=mentions)
 
 
 def test_etcd_rebuilds_a_deleted_database_only_before_its_first_raft_snapshot(
@@ -52,7 +50,7 @@ def test_moved_data_blocks_a_reboot_but_not_the_update_that_follows_the_move(mem
     assert not member.problems()
     member.write_unit(f"[Service]\nExecStart={member.release}/etcd\n")
     move_back = member.after(lambda: moved.rename(member.data_dir), after_reboot=True)
-    tried(FILE, lambda: member.check(after_reboot=True), move_back, mentions=[str(member.data_dir)])
+    tried(lambda: member.check(after_reboot=True), move_back, mentions=[str(member.data_dir)])
 
 
 @pytest.mark.parametrize("name", [DATABASE, WAL_FILE, "member", "member/snap", "member/wal"])
@@ -60,7 +58,7 @@ def test_read_only_data_is_an_obstacle(member: RunningMember, name: str) -> None
     path = member.data_dir / name
     path.chmod(0o500)
     assert str(path) in member.problems(after_reboot=True)
-    tried(FILE, member.check, member.after(lambda: path.chmod(0o700)), mentions=[str(member.data_dir)])
+    tried(member.check, member.after(lambda: path.chmod(0o700)), mentions=[str(member.data_dir)])
 
 
 def test_an_update_corrects_the_mode_of_the_data_directory(member: RunningMember) -> None:

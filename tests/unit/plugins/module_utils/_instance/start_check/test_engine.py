@@ -10,13 +10,10 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
     IMAGE_ID,
-    PACKAGE,
     RunningMember,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-FILE = f"{PACKAGE}/engine.py"
-ENGINE_FILE = "module_utils/_deployment/containers.py"
 NO_CHAIN = "iptables: No chain/target/match by that name"
 
 
@@ -42,7 +39,7 @@ def test_docker_is_restarted_if_it_cannot_start_a_container(member: RunningMembe
     member.deploy("docker")
     member.engine_errors["run"] = (125, f"{NO_CHAIN}.\n")
     assert NO_CHAIN in member.problems()
-    tried(ENGINE_FILE, member.check, member.after(member.engine_errors.clear), mentions=["systemctl restart docker"])
+    tried(member.check, member.after(member.engine_errors.clear), mentions=["systemctl restart docker"])
 
 
 def test_a_reboot_is_allowed_if_podman_cannot_start_a_container(member: RunningMember) -> None:
@@ -53,7 +50,7 @@ def test_a_reboot_is_allowed_if_podman_cannot_start_a_container(member: RunningM
         member.check(after_reboot=True)
         member.engine_errors.clear()
 
-    tried(ENGINE_FILE, member.check, member.after(reboot), mentions=["quorum.etcd.reboot"])
+    tried(member.check, member.after(reboot), mentions=["quorum.etcd.reboot"])
 
 
 @pytest.mark.parametrize("code", [1, 124], ids=["stopped", "hanging"])
@@ -61,7 +58,7 @@ def test_a_daemon_that_does_not_answer_does_not_block_a_reboot(member: RunningMe
     member.deploy("docker")
     member.engine_errors.update(dict.fromkeys(["image", "ps", "run"], (code, "Cannot connect")))
     assert not member.problems(after_reboot=True)
-    tried(ENGINE_FILE, member.check, member.after(member.engine_errors.clear), mentions=["systemctl restart docker"])
+    tried(member.check, member.after(member.engine_errors.clear), mentions=["systemctl restart docker"])
 
 
 def test_a_missing_image_is_an_obstacle(member: RunningMember) -> None:
@@ -69,14 +66,14 @@ def test_a_missing_image_is_an_obstacle(member: RunningMember) -> None:
     member.engine_errors["image"] = (1, "No such image")
     assert "registry.example/etcd" in member.problems(after_reboot=True)
     assert not member.problems(is_dry_run=True)
-    tried(FILE, member.check, member.after(member.engine_errors.clear), mentions=["quorum.etcd.site"])
+    tried(member.check, member.after(member.engine_errors.clear), mentions=["quorum.etcd.site"])
 
 
 def test_a_removed_engine_is_an_obstacle(member: RunningMember, monkeypatch: pytest.MonkeyPatch) -> None:
     member.deploy("podman")
     installed: dict[str, str] = {}
     monkeypatch.setattr(shutil, "which", installed.get)
-    tried(FILE, member.check, member.after(lambda: installed.update(podman="/usr/bin/podman")), mentions=["podman"])
+    tried(member.check, member.after(lambda: installed.update(podman="/usr/bin/podman")), mentions=["podman"])
 
 
 def test_only_podman_needs_the_source_of_a_mount(member: RunningMember) -> None:
@@ -91,7 +88,7 @@ def test_only_podman_needs_the_source_of_a_mount(member: RunningMember) -> None:
         member.deploy("podman", container_mounts=())
 
     ways = member.after(source.mkdir), member.after(remove_mount)
-    tried(FILE, member.check, *ways, mentions=[str(source), "etcd_container_mounts"])
+    tried(member.check, *ways, mentions=[str(source), "etcd_container_mounts"])
 
 
 def test_the_update_creates_the_directories_that_it_moves_the_data_to(member: RunningMember) -> None:
@@ -106,6 +103,6 @@ def test_a_reboot_needs_a_docker_that_can_start(member: RunningMember) -> None:
     configuration = member.write("etc/docker/daemon.json", '{"debug": true,}')
     assert not member.problems()
     correct = member.after(lambda: configuration.write_text('{"debug": true}'), after_reboot=True)
-    tried(FILE, lambda: member.check(after_reboot=True), correct, mentions=[str(configuration)])
+    tried(lambda: member.check(after_reboot=True), correct, mentions=[str(configuration)])
     member.units["docker.service"] = "LoadState=masked"
     assert "docker.service" in member.problems(after_reboot=True)

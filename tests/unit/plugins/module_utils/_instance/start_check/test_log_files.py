@@ -10,7 +10,6 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check import log_files
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
-    PACKAGE,
     RunningMember,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -26,7 +25,7 @@ def test_a_log_file_must_be_writable(member: RunningMember) -> None:
         member.environment["ETCD_LOG_OUTPUTS"] = "stderr,systemd/journal,/dev/stdout"
 
     ways = member.after(lambda: log.chmod(0o666)), member.after(change_setting)
-    tried(f"{PACKAGE}/log_files.py", member.check, *ways, mentions=[str(log), "log-outputs"])
+    tried(member.check, *ways, mentions=[str(log), "log-outputs"])
 
 
 def test_a_missing_log_file_needs_a_writable_directory(member: RunningMember) -> None:

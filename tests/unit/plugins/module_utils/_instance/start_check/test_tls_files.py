@@ -9,13 +9,11 @@ import os
 import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
-    PACKAGE,
     RunningMember,
     make_certificate,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-FILE = f"{PACKAGE}/input_files.py"
 TRUNCATED = "-----BEGIN {0}-----\nMIIBAAA=\n-----END {0}-----\n"
 
 
@@ -43,7 +41,7 @@ def test_a_missing_key_is_an_obstacle(member: RunningMember, prefix: str) -> Non
         member.environment[f"ETCD_{prefix}KEY_FILE"] = str(moved)
 
     ways = member.after(lambda: moved.rename(key)), member.after(change_setting)
-    tried(FILE, member.check, *ways, mentions=[str(key), "key-file"])
+    tried(member.check, *ways, mentions=[str(key), "key-file"])
 
 
 @pytest.mark.parametrize(
@@ -80,7 +78,7 @@ def test_another_key_is_an_obstacle(member: RunningMember, certificate_type: str
 def test_an_unreadable_key_is_an_obstacle(member: RunningMember) -> None:
     _certificate, key = member.use_certificate("PEER_")
     key.chmod(0o000)
-    tried(FILE, member.check, member.after(lambda: key.chmod(0o644)), mentions=[str(key)])
+    tried(member.check, member.after(lambda: key.chmod(0o644)), mentions=[str(key)])
 
 
 def test_a_closed_directory_is_reported_once(member: RunningMember) -> None:
@@ -106,7 +104,7 @@ def test_a_managed_file_is_left_to_the_run_that_installs_it(member: RunningMembe
     member.environment["ETCD_PEER_TRUSTED_CA_FILE"] = str(member.root / name)
     assert not member.problems(is_dry_run=True)
     install = member.after(lambda: member.write(name, make_certificate("member")[0]), after_reboot=True)
-    tried(FILE, lambda: member.check(after_reboot=True), install, mentions=["quorum.etcd.site"])
+    tried(lambda: member.check(after_reboot=True), install, mentions=["quorum.etcd.site"])
 
 
 @pytest.mark.parametrize("directory", ["run", "unmounted"])

@@ -12,13 +12,10 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
-    PACKAGE,
     USER,
     RunningMember,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-
-FILE = f"{PACKAGE}/unit.py"
 
 
 @pytest.mark.skipif(sys.version_info < (3, 10), reason="only the controller renders units")
@@ -74,7 +71,7 @@ def test_a_missing_path_in_a_drop_in_is_an_obstacle(member: RunningMember, drop_
         path.unlink()
         file.write_text("")
 
-    tried(FILE, member.check, restore, member.after(remove_line), mentions=[str(file), "daemon-reload"])
+    tried(member.check, restore, member.after(remove_line), mentions=[str(file), "daemon-reload"])
 
 
 @pytest.mark.parametrize(
@@ -151,14 +148,14 @@ def test_a_masked_unit_blocks_a_reboot_but_not_the_update_that_rewrites_it(membe
         member.write_unit()
 
     repair = member.after(unmask_and_write_unit, after_reboot=True)
-    tried(FILE, lambda: member.check(after_reboot=True), repair, mentions=["systemctl unmask etcd.service"])
+    tried(lambda: member.check(after_reboot=True), repair, mentions=["systemctl unmask etcd.service"])
 
 
 def test_a_lost_environment_file_blocks_a_reboot_but_not_the_update_that_writes_it(member: RunningMember) -> None:
     (member.config_dir / "etcd.env").unlink()
     assert not member.problems()
     repair = member.after(lambda: member.write("etc/etcd/etcd.env"), after_reboot=True)
-    tried(FILE, lambda: member.check(after_reboot=True), repair, mentions=["quorum.etcd.site"])
+    tried(lambda: member.check(after_reboot=True), repair, mentions=["quorum.etcd.site"])
 
 
 def test_an_unmanaged_server_needs_its_configuration_file(member: RunningMember) -> None:

@@ -41,7 +41,6 @@ def test_files_of_a_concurrent_run_are_not_overwritten(
         return
     # A new run is planned with what is there now.
     tried(
-        "module_utils/_instance/tls/key_directory.py",
         lambda: directory.refuse_concurrent_changes(seen, first=first),
         lambda: directory.refuse_concurrent_changes(os.listdir(tmp_path / "tls"), first=False),
     )
@@ -112,7 +111,7 @@ def test_without_programs_no_key_is_created(tmp_path: Path, monkeypatch: pytest.
 
     directory = KeyDirectory(str(tmp_path), Owner.current(), run)
     monkeypatch.setattr(key_directory, "find_executable", lambda _name: "")
-    tried("module_utils/_instance/tls/key_directory.py", lambda: directory.create_keys(["server"]), install)
+    tried(lambda: directory.create_keys(["server"]), install)
 
 
 def test_a_damaged_key_is_named_and_kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -137,7 +136,7 @@ def test_a_damaged_key_is_named_and_kept(tmp_path: Path, monkeypatch: pytest.Mon
         key.unlink()
         run()
 
-    tried("module_utils/_instance/tls/key_directory.py", run, run_without, mentions=["tls/client.key"])
+    tried(run, run_without, mentions=["tls/client.key"])
 
 
 def test_a_signal_that_ends_openssl_is_named(tmp_path: Path) -> None:
@@ -157,4 +156,4 @@ def test_a_signal_that_ends_openssl_is_named(tmp_path: Path) -> None:
         code = 0
         directory.create_keys(["peer"])
 
-    tried("module_utils/_instance/tls/key_directory.py", lambda: directory.create_keys(["peer"]), with_memory)
+    tried(lambda: directory.create_keys(["peer"]), with_memory)

@@ -123,13 +123,12 @@ def test_a_key_that_was_staged_long_ago_is_not_certified(tls: Path) -> None:
         assert has_pair(tls)
         return install(current)
 
-    tried("module_utils/_instance/tls/key_directory.py", lambda: install(outdated), run_again)
+    tried(lambda: install(outdated), run_again)
 
 
 def test_only_listed_keys_can_be_replaced(tls: Path) -> None:
     request = replacement(tls)
     tried(
-        "module_utils/_instance/tls/install_files.py",
         lambda: install(dataclasses.replace(request, keys=())),
         lambda: install(request),
     )

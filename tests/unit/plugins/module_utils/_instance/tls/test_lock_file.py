@@ -35,7 +35,7 @@ def test_the_wait_for_a_lock_ends(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
             lock()
 
     other_run.enter_context(locked_directory(str(tmp_path)))
-    tried("module_utils/_instance/tls/lock_file.py", lock, after_the_other_run, after_removal)
+    tried(lock, after_the_other_run, after_removal)
 
 
 def test_the_file_of_a_killed_run_is_removed(tmp_path: Path) -> None:

@@ -32,7 +32,6 @@ def test_the_collections_certificates_need_an_ecdsa_suite(exists: bool, tmp_path
     if exists:
         cluster.run()
     tried(
-        "plugin_utils/_controller_state/tls/cipher_suites.py",
         lambda: check(cluster, RSA)[0][:1],
         lambda: check(cluster, RSA, ECDSA)[0],
         mentions=["TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"],

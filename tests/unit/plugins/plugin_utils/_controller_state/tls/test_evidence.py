@@ -406,7 +406,6 @@ def test_keys_are_encrypted_with_the_chosen_vault_identity(tmp_path: Path, monke
         directory.apply(Update("etcd"), NOW)
 
     tried(
-        "plugin_utils/_controller_state/tls/directory.py",
         lambda: directory.apply(Update("etcd"), NOW),
         choose,
         mentions=["ANSIBLE_VAULT_ENCRYPT_IDENTITY", "vault_encrypt_identity", "ansible.cfg"],

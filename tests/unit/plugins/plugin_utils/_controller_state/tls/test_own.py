@@ -156,7 +156,7 @@ def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
     host = dataclasses.replace(observed(""), certificates=(server,))
     (error,) = check(host)[0]
     assert "client-cert-file and client-key-file" in error.remedy
-    note_as_followed("plugin_utils/_controller_state/tls/own.py", error.remedy, "separate client certificate")
+    note_as_followed(error.remedy, "separate client certificate")
     client_settings = {"client-cert-file": "/pki/client.crt", "client-key-file": "/pki/client.key"}
     assert not check(host, settings={**SETTINGS, **client_settings})[0]
     assert not check(host, connect_client_cert="/pki/client.crt")[0]
@@ -193,10 +193,8 @@ def test_remedy_for_unusable_files() -> None:
         host = dataclasses.replace(host, certificates=(host.certificates[0], trusted))
         return check_user_certificates([SPEC], {"etcd1": host}, NOW)[0]
 
-    tried(
-        "plugin_utils/_controller_state/tls/own.py", lambda: errors(leaf="does not fit its key /pki/server.key"), errors
-    )
-    tried("plugin_utils/_controller_state/tls/own.py", lambda: errors(authority="is not in PEM format"), errors)
+    tried(lambda: errors(leaf="does not fit its key /pki/server.key"), errors)
+    tried(lambda: errors(authority="is not in PEM format"), errors)
 
 
 def test_a_new_member_may_have_a_server_certificate_of_a_separate_ca() -> None:

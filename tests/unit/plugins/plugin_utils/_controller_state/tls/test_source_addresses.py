@@ -59,7 +59,7 @@ def test_a_new_source_address_is_reported_and_certified_without_a_restart(tmp_pa
         assert cluster.run() == [set()]
         cluster.check_status()
 
-    tried("module_utils/_core/finding.py", cluster.check_status, run_site, mentions=["quorum.etcd.site"])
+    tried(cluster.check_status, run_site, mentions=["quorum.etcd.site"])
     assert cluster.run() == []
     cluster.network = ""
     assert cluster.run() == []

@@ -48,13 +48,11 @@ class TestNames:
 
     def test_remedies_for_a_removed_setting(self) -> None:
         tried(
-            "plugin_utils/_desired/settings/setting_checks.py",
             lambda: validate({"experimental-corrupt-check-time": "1h"}, V37),
             lambda: validate({"corrupt-check-time": "1h"}, V37),
             mentions=["corrupt-check-time"],
         )
         tried(
-            "plugin_utils/_desired/settings/setting_checks.py",
             lambda: validate({"enable-v2": True}, V36),
             lambda: validate({}, V36),
         )

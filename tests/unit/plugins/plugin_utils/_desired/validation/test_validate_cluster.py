@@ -86,7 +86,6 @@ def test_members_must_agree(field: str, value: t.Any, variable: str) -> None:
     assert found.startswith(f"{variable}: ")
     assert "etcd2" in found
     tried(
-        "plugin_utils/_desired/validation/validate_cluster.py",
         lambda: check_cluster([spec(1), spec(2, **{field: value})]),
         lambda: check_cluster([spec(1, **{field: value}), spec(2, **{field: value})]),
     )
@@ -125,7 +124,6 @@ def on_one_machine(**variables: t.Any) -> list[MemberSpec]:
 
 def test_remedies_for_hosts_that_are_the_same_machine() -> None:
     tried(
-        "plugin_utils/_desired/validation/validate_cluster.py",
         lambda: check_cluster(on_one_machine()),
         lambda: check_cluster([on_one_machine()[0], spec(2)]),
         lambda: check_cluster(
@@ -134,7 +132,6 @@ def test_remedies_for_hosts_that_are_the_same_machine() -> None:
         mentions=["etcd_service", "etcd_client_port", "etcd_peer_port"],
     )
     tried(
-        "plugin_utils/_desired/validation/validate_cluster.py",
         lambda: check_cluster([spec(number, **LOCAL, reached_at=f"192.0.2.{number}") for number in (1, 2)]),
         lambda: check_cluster([spec(number, reached_at=f"192.0.2.{number}") for number in (1, 2)]),
         mentions=["-c", "--connection=local", "ansible_connection: local"],

@@ -149,29 +149,24 @@ def test_remedies_for_invalid_host_variables() -> None:
 
     for wrong in ("Quay.io/coreos/Etcd:v3.6.16", "quay.io/coreos/etcd:"):
         tried(
-            "plugin_utils/_desired/validation/validate_host.py",
             lambda wrong=wrong: errors(**{**CONTAINED, "release": wrong}),  # type: ignore[misc]
             lambda: errors(**{**CONTAINED, "release": "quay.io/coreos/etcd:v3.6.16"}),
         )
     tried(
-        "plugin_utils/_desired/validation/validate_host.py",
         lambda: errors(version="3.6"),
         *(lambda release=release: errors(version=str(release)) for release in RECOMMENDED_RELEASES),
         mentions=["3.4", "3.5", "3.6", "3.7"],
     )
     tried(
-        "plugin_utils/_desired/validation/validate_host.py",
         lambda: errors(data_dir="/srv/my data"),
         lambda: errors(data_dir="/srv/data"),
     )
     tried(
-        "plugin_utils/_desired/validation/validate_host.py",
         lambda: settings(data_dir=None),
         lambda: errors(data_dir="/srv/data"),
         mentions=["etcd_data_dir"],
     )
     tried(
-        "plugin_utils/_desired/validation/validate_host.py",
         lambda: errors(address="0.0.0.0"),
         lambda: errors(address="etcd1.example.com"),
         lambda: errors(address="10.0.0.1"),
@@ -179,19 +174,16 @@ def test_remedies_for_invalid_host_variables() -> None:
         mentions=["etcd_listen_address", "etcd_peer_port"],
     )
     tried(
-        "plugin_utils/_desired/validation/validate_host.py",
         lambda: settings(advertise_client_urls="http://0.0.0.0:2379"),
         errors,
         lambda: settings(advertise_client_urls="http://10.0.0.1:2379"),
         mentions=["etcd_address", "etcd_client_port"],
     )
     tried(
-        "plugin_utils/_desired/validation/validate_host.py",
         lambda: errors(**DISCOVERY, discovery_endpoints=("http://0.0.0.0:2379",)),
         lambda: errors(**DISCOVERY, discovery_endpoints=("http://10.0.0.9:2379",)),
     )
     tried(
-        "plugin_utils/_desired/validation/validate_host.py",
         lambda: errors(**BY_DNS, dns_addresses=("0.0.0.0",)),
         lambda: errors(**BY_DNS, dns_addresses=("10.0.0.1",)),
     )

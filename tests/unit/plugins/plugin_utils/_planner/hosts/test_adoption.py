@@ -235,7 +235,7 @@ def test_a_server_embedded_in_another_product_is_not_adopted() -> None:
         del scene.desired[1], scene.observed["etcd2"]
         scene.plan()
 
-    tried("module_utils/_unmanaged/other_services.py", scene.plan, leave_out)
+    tried(scene.plan, leave_out)
 
 
 def packaged(scene: Scene, *numbers: int, unused: bool = True) -> Scene:

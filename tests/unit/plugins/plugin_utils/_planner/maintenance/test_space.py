@@ -106,7 +106,6 @@ def test_a_higher_quota_or_a_smaller_database_ends_the_warning() -> None:
         return {"failed": bool(warned_of), "remedy": remedy}
 
     tried(
-        "plugin_utils/_planner/maintenance/alarms.py",
         lambda: without_space(2 * GIB, 2 * GIB),
         lambda: without_space(2 * GIB, 8 * GIB),
         lambda: without_space(GIB, 2 * GIB),

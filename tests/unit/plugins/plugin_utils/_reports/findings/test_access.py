@@ -27,7 +27,6 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.st
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-FILE = "module_utils/_core/finding.py"
 PLAIN, SECURE = "http://192.0.2.1:2379", "https://192.0.2.1:2379"
 CA = {"ETCD_TRUSTED_CA_FILE": "/ca.crt"}
 
@@ -75,7 +74,6 @@ def test_unknown_authentication_is_not_checked(observed: ObservedHost) -> None:
 
 def test_remedy_for_an_open_cluster() -> None:
     tried(
-        FILE,
         lambda: check(listening(PLAIN)),
         lambda: check(listening(SECURE, unit="", auth=False, **CA)),
         lambda: check(listening(PLAIN, auth=True)),
@@ -87,7 +85,6 @@ def test_remedy_for_tls_settings_without_https() -> None:
     ineffective = listening(PLAIN, auth=True, ETCD_CLIENT_CERT_AUTH="true")
     assert codes(ineffective) == ["tls-setting-ineffective"]
     tried(
-        FILE,
         lambda: check(ineffective),
         lambda: check(listening(SECURE, ETCD_CLIENT_CERT_AUTH="true")),
         lambda: check(listening(PLAIN, auth=True, ETCD_CLIENT_CERT_AUTH="false")),
@@ -105,7 +102,7 @@ def test_remedy_for_a_release_with_a_serious_bug() -> None:
 
     (finding,) = status_of({"etcd1": running("3.6.0"), "etcd2": running("3.6.0")}).findings
     assert (finding.code, finding.reason.split()[-1]) == ("release-has-bugs", RELEASE)
-    tried(FILE, lambda: check(running("3.6.0")), lambda: check(running(RELEASE)), mentions=["etcd_version"])
+    tried(lambda: check(running("3.6.0")), lambda: check(running(RELEASE)), mentions=["etcd_version"])
 
 
 @pytest.mark.parametrize(

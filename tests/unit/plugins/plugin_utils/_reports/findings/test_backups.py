@@ -164,4 +164,4 @@ def test_the_state_after_the_remedy_has_no_finding(broken: ObservedHost, code: s
             raise QuorumError(finding.reason, remedy=finding.remedy)
 
     assert codes(broken) == [code]
-    tried("module_utils/_core/finding.py", lambda: check(broken), lambda: check(member(1)), mentions=terms)
+    tried(lambda: check(broken), lambda: check(member(1)), mentions=terms)

@@ -29,7 +29,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import host
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-FILE = "module_utils/_core/finding.py"
 NOW = dt.datetime.now(dt.timezone.utc)
 OLD_VAULT, NEW_VAULT = (VaultLib([("default", VaultSecret(password))]) for password in (b"old", b"new"))
 
@@ -89,7 +88,7 @@ def test_a_rotation_is_unfinished_until_the_members_have_dropped_the_previous_ca
         project.run_site()
         project.check()
 
-    tried(FILE, project.check, finish, mentions=["previous-ca.crt", "quorum.etcd.site"])
+    tried(project.check, finish, mentions=["previous-ca.crt", "quorum.etcd.site"])
 
 
 def test_remedy_for_keys_that_a_rekey_has_missed(project: Project) -> None:
@@ -103,7 +102,7 @@ def test_remedy_for_keys_that_a_rekey_has_missed(project: Project) -> None:
             key.write_bytes(NEW_VAULT.encrypt(OLD_VAULT.decrypt(key.read_bytes())))
         project.check(NEW_VAULT)
 
-    tried(FILE, lambda: project.check(NEW_VAULT), rekey, mentions=["ansible-vault rekey"])
+    tried(lambda: project.check(NEW_VAULT), rekey, mentions=["ansible-vault rekey"])
 
 
 def test_keys_are_not_checked_without_a_vault_password(project: Project) -> None:
@@ -145,4 +144,4 @@ def test_remedy_for_a_certificate_at_its_end(project: Project, days_left: int, c
         project.check()
 
     renewed = certificates.sign(authority, public_key, ["etcd1"], later)
-    tried(FILE, lambda: check_with(text), lambda: check_with(renewed), mentions=["quorum.etcd.site"])
+    tried(lambda: check_with(text), lambda: check_with(renewed), mentions=["quorum.etcd.site"])

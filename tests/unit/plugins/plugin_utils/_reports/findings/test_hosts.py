@@ -63,12 +63,11 @@ def test_an_obstacle_is_reported_first_with_its_own_remedy() -> None:
     observed = dataclasses.replace(host(1), obstacles=(obstacle,), disks=holding(MEMORY, free=0))
     assert codes(observed) == ["start-blocked", "data-in-memory", "disk-space-low"]
     assert obstacle.problem in status_of({"etcd1": observed}).findings[0].reason
-    tried("module_utils/_core/finding.py", lambda: check(obstacles=(obstacle,)), check, mentions=[obstacle.remedy])
+    tried(lambda: check(obstacles=(obstacle,)), check, mentions=[obstacle.remedy])
 
 
 def test_remedy_for_data_in_memory() -> None:
     tried(
-        "module_utils/_core/finding.py",
         lambda: check_with_separate_wal(holding(MEMORY), MEMORY),
         lambda: check_with_separate_wal(holding(ROOT), SECOND),
         mentions=["etcd_data_dir", "wal-dir", "quorum.etcd.site"],
@@ -78,7 +77,6 @@ def test_remedy_for_data_in_memory() -> None:
 def test_remedy_for_a_small_disk() -> None:
     small = holding(ROOT, free=100 << 20)
     tried(
-        "module_utils/_core/finding.py",
         lambda: check(disks=small),
         lambda: check(disks=holding(ROOT, free=500 << 20)),
         lambda: check(

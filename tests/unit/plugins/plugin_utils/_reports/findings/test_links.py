@@ -140,4 +140,4 @@ def test_the_remedy_of_a_link_clears_its_finding(fault: str) -> None:
         for finding in status_of({"etcd1": linked(host(1), {2: present_fault}), "etcd2": host(2)}).findings:
             raise QuorumError(finding.reason, remedy=finding.remedy)
 
-    tried(f"module_utils/_core/{'finding' if fault == TLS else 'links'}.py", lambda: check(fault), lambda: check(""))
+    tried(lambda: check(fault), lambda: check(""))

@@ -38,7 +38,6 @@ def test_remedy_for_data_in_a_volume() -> None:
         check(member._replace(host=dataclasses.replace(member.host, data=data)))
 
     tried(
-        "module_utils/_core/finding.py",
         lambda: with_data("/var/lib/docker/volumes/kv/_data"),
         lambda: with_data("/var/lib/etcd"),
         mentions=["etcd_data_dir", "/var/lib/etcd", "quorum.etcd.site"],
@@ -50,7 +49,6 @@ def test_remedy_for_too_many_open_files() -> None:
         check(server(metrics={"process_open_fds": count, "process_max_fds": limit}))
 
     tried(
-        "module_utils/_core/finding.py",
         lambda: with_files(900, 1000),
         lambda: with_files(300, 1000),
         lambda: with_files(900, 65536),
@@ -59,13 +57,11 @@ def test_remedy_for_too_many_open_files() -> None:
 
 def test_remedies_for_a_lack_of_memory_or_cpus() -> None:
     tried(
-        "module_utils/_core/finding.py",
         lambda: check(server(memory=(95, 100))),
         lambda: check(server(memory=(95, 200))),
         lambda: check(server(memory=(40, 100))),
     )
     tried(
-        "module_utils/_core/finding.py",
         lambda: check(server(waited=0.6)),
         lambda: check(server(waited=0.1)),
         lambda: check(server(waited=0.0)),
@@ -98,8 +94,8 @@ def test_remedy_for_a_package_with_the_names_of_the_server(tmp_path: Path) -> No
             Path(path).write_text(text)
         observe()
 
-    tried("module_utils/_core/finding.py", observe, run_site, mentions=["quorum.etcd.site"])
-    tried("module_utils/_core/finding.py", lambda: run_site("/usr/bin"), run_site, mentions=["quorum.etcd.site"])
+    tried(observe, run_site, mentions=["quorum.etcd.site"])
+    tried(lambda: run_site("/usr/bin"), run_site, mentions=["quorum.etcd.site"])
 
 
 def test_remedy_for_a_slow_disk() -> None:
@@ -108,7 +104,6 @@ def test_remedy_for_a_slow_disk() -> None:
         check(server(metrics={"process_start_time_seconds": NOW - HOUR, **writes("wal_fsync", fast=fast, slow=slow)}))
 
     tried(
-        "module_utils/_core/finding.py",
         lambda: restarted(fast=0, slow=2000),
         lambda: restarted(fast=2000, slow=0),
         lambda: restarted(fast=1990, slow=10),
@@ -122,7 +117,6 @@ def test_remedy_for_a_slow_network() -> None:
         check(server(peers=(ObservedPeer("id-etcd2", 0.1404, 0.0),), settings=settings))
 
     tried(
-        "module_utils/_core/finding.py",
         with_heartbeat,
         lambda: with_heartbeat(ETCD_HEARTBEAT_INTERVAL="150", ETCD_ELECTION_TIMEOUT="1500"),
         mentions=["heartbeat-interval", "election-timeout"],
@@ -131,7 +125,6 @@ def test_remedy_for_a_slow_network() -> None:
 
 def test_remedy_for_frequent_elections() -> None:
     tried(
-        "module_utils/_core/finding.py",
         lambda: check(server(leader_changes=4)),
         lambda: check(server(leader_changes=0)),
     )
@@ -142,20 +135,19 @@ def test_remedy_for_a_member_that_lags() -> None:
         leader = server(peers=(ObservedPeer("id-etcd2", 0.001, 0.0),))
         check(leader, server("etcd2", {"etcd_server_proposals_applied_total": entries}))
 
-    tried("module_utils/_core/finding.py", lambda: with_applied(4000), lambda: with_applied(5000))
+    tried(lambda: with_applied(4000), lambda: with_applied(5000))
 
 
 def test_remedy_for_clocks_that_differ() -> None:
     def with_clock(ahead: float) -> None:
         check(server(peers=(ObservedPeer("id-etcd2", 0.001, ahead),)), server("etcd2"))
 
-    tried("module_utils/_core/finding.py", lambda: with_clock(70.0), lambda: with_clock(0.001))
+    tried(lambda: with_clock(70.0), lambda: with_clock(0.001))
 
 
 def test_remedy_for_a_history_that_is_never_compacted() -> None:
     metrics = {"process_start_time_seconds": NOW - DAY, "etcd_debugging_mvcc_current_revision": 300_000.0}
     tried(
-        "module_utils/_core/finding.py",
         lambda: check(server(metrics=metrics)),
         lambda: check(server(metrics=metrics, settings={"ETCD_AUTO_COMPACTION_RETENTION": "1h"})),
         mentions=["auto-compaction-retention", "1h"],
@@ -164,14 +156,12 @@ def test_remedy_for_a_history_that_is_never_compacted() -> None:
 
 def test_remedies_for_members_that_differ() -> None:
     tried(
-        "module_utils/_core/finding.py",
         lambda: check(server(version="3.6.14"), server("etcd2")),
         lambda: check(server(), server("etcd2")),
         mentions=["quorum.etcd.site"],
     )
     shared = {"ETCD_MAX_TXN_OPS": "256"}
     tried(
-        "module_utils/_core/finding.py",
         lambda: check(server(settings=shared), server("etcd2")),
         lambda: check(server(settings=shared), server("etcd2", settings=shared)),
         mentions=["etcd_settings", "quorum.etcd.site"],

@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.collect import collect_summaries
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summaries
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 ROLES = Path(__file__).parents[6] / "roles"
 HOSTS = ("etcd1", "etcd2", "etcd3")
@@ -166,6 +167,15 @@ def test_an_unreachable_host_is_no_failure_of_a_failover(operation: str, has_fai
     run = Run().register("__etcd_observed", {"unreachable": True, "msg": "No route to host"}, "etcd3")
     assert bool(run.summarize(operation)[0].failures) is has_failed
     assert conclude(run, operation)[2:] == ([HEALTHY, HEALTHY, UNKNOWN], True)
+
+
+def test_a_run_that_reaches_the_host_again_has_no_failure() -> None:
+    def read_failures(run: Run) -> Result:
+        remedies = [remedy for failure in run.summarize()[0].failures for remedy in failure.remedies]
+        return {"failed": bool(remedies), "remedy": " ".join(remedies)}
+
+    cut_off = Run().register("__etcd_observed", {"unreachable": True, "msg": "No route to host"}, "etcd3")
+    tried(lambda: read_failures(cut_off), lambda: read_failures(Run()), mentions=["etcd3"])
 
 
 @pytest.mark.parametrize(("stopped", "serves"), [(HOSTS[:1], None), (HOSTS[:2], False)])

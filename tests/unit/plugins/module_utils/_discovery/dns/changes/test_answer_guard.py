@@ -26,7 +26,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage i
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.test_record_guard import records
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-FILE = "module_utils/_discovery/dns/changes/answer_guard.py"
 NAME, PEER_NAME = "etcd1.example.test", "etcd2.example.test"
 OLD, NEW, PEER = "192.0.2.1", "192.0.2.11", "192.0.2.2"
 RUNNING, UNUSED = "127.0.0.1", "127.0.0.2"
@@ -81,7 +80,6 @@ def guard(port: int, address: str = RUNNING, usage: Usage | None = None) -> Answ
 
 def test_a_name_keeps_the_address_at_which_its_member_runs(port: int) -> None:
     tried(
-        FILE,
         guard(port, UNUSED).check_records,
         guard(port, UNUSED, observed_at(RUNNING, UNUSED)).check_records,
         guard(port, UNUSED, dataclasses.replace(observed_at(RUNNING), can_probe=False)).check_records,
@@ -119,7 +117,6 @@ def change_answers(port: int, before: t.Mapping[str, str] | None, after: t.Mappi
 def test_a_name_must_still_lead_to_its_member(port: int, after: dict[str, str] | None) -> None:
     pytest.importorskip("dns", reason="the answers are only verified with dnspython")
     tried(
-        FILE,
         lambda: change_answers(port, {NAME: RUNNING}, after),
         lambda: change_answers(port, {NAME: RUNNING}, {NAME: RUNNING}),
         mentions=["dnsmasq_records", "dnsmasq_hosts_file", "dnsmasq_upstream"],

@@ -23,7 +23,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.record_
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage import ClusterHost, ClusterUsage, Usage
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-FILE = "module_utils/_discovery/dns/changes/listener_guard.py"
 NAME = "etcd1.example.test"
 FIRST, SECOND = "192.0.2.54", "2001:db8::54"
 RECORDS = f"srv-host=_etcd-server._tcp.example.test,{NAME},2380\nhost-record={NAME},127.0.0.11\n"
@@ -48,7 +47,6 @@ def retain(before: str, after: str, usage: Usage, own_nameserver: str = "127.0.0
 
 def test_the_port_stays_while_members_use_the_names() -> None:
     tried(
-        FILE,
         lambda: check_port(Served("", config()), 5353, asking(None)),
         lambda: check_port(Served("", config()), 53, asking(None)),
         lambda: check_port(Served("", ""), 5353, asking(None)),
@@ -65,7 +63,6 @@ def test_a_port_that_no_member_can_be_using_may_change() -> None:
 @pytest.mark.parametrize("before", [config(), config(FIRST)], ids=["all addresses", "listed"])
 def test_an_address_stays_while_a_member_asks_it(before: str) -> None:
     tried(
-        FILE,
         lambda: retain(before, config(SECOND), asking(FIRST)),
         lambda: retain(before, config(FIRST, SECOND), asking(FIRST)),
         lambda: retain(before, config(SECOND), asking(SECOND)),

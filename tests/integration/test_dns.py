@@ -19,8 +19,7 @@ from pathlib import Path
 import dns.query
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dnsmasq as _dnsmasq
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dnsmasq import hold_queries
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.changes import query_relay
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.records import Expected
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import DnsProblem, Resolver, observe
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.srv import DomainCheck
@@ -243,7 +242,7 @@ def test_queries_wait_while_a_server_restarts(dnsmasq: t.Callable[..., Dnsmasq],
             answers.append(resolver.ask(f"n1.{DOMAIN}.", "A", 5).rows)
         answers.append(resolver.ask(f"n3.{DOMAIN}.", "A", 5).rows)
 
-    with concurrent.futures.ThreadPoolExecutor(4) as pool, hold_queries(["127.0.0.1", "::1"], server.port):
+    with concurrent.futures.ThreadPoolExecutor(4) as pool, query_relay.hold_queries(["127.0.0.1", "::1"], server.port):
         clients = [pool.submit(ask) for _number in range(4)]
         eventually(lambda: answers, why="no answer of the running server")
         server.close()
@@ -257,7 +256,7 @@ def test_queries_wait_while_a_server_restarts(dnsmasq: t.Callable[..., Dnsmasq],
 
 def test_waiting_ends_without_a_server(monkeypatch: pytest.MonkeyPatch) -> None:
     """Clients of a server that does not start go on sending queries."""
-    monkeypatch.setattr(_dnsmasq, "_QUERY_TIMEOUT_SECONDS", 0.5)
+    monkeypatch.setattr(query_relay, "_QUERY_TIMEOUT_SECONDS", 0.5)
     port, stopped = free_port(), threading.Event()
     query_was_sent = threading.Event()
 
@@ -268,7 +267,7 @@ def test_waiting_ends_without_a_server(monkeypatch: pytest.MonkeyPatch) -> None:
                 query_was_sent.set()
 
     thread = threading.Thread(target=send)
-    with hold_queries(["127.0.0.1"], port):
+    with query_relay.hold_queries(["127.0.0.1"], port):
         thread.start()
         eventually(query_was_sent.is_set, why="the first query")
     assert thread.is_alive()

@@ -44,6 +44,14 @@ PACKAGES = (
 )
 LAYERS = (*PACKAGES, "modules", "action", "filter", "lookup", "inventory", "callback")
 
+# The files and subpackages of the planner. Each may import only the entries before it.
+PLANNER_LAYERS = (
+    *("step_options", "plan", "refusals", "view", "messages", "broken_links", "clients"),
+    *("planned_changes", "differences", "step_changes", "protection", "users", "titles", "text"),
+    *("upgrades", "draft", "hosts", "checks", "changes", "startup", "snapshots", "datacenters", "maintenance"),
+    *("finish", "planner", "upgrade_steps"),
+)
+
 # Ansible copies the imports of a module to the host, so this code must not need the controller's Python.
 ON_HOSTS = ("module_utils", "modules")
 
@@ -219,6 +227,20 @@ SOURCES = sorted(PLUGINS.rglob("*.py"))
 
 def test_files_import_only_what_is_above_them() -> None:
     assert [problem for path in SOURCES for problem in problems(path, path.read_text())] == []
+
+
+def test_the_planner_imports_only_its_earlier_layers() -> None:
+    planner = PLUGINS / "plugin_utils/_planner"
+    ranks = {
+        path: PLANNER_LAYERS.index(Path(path.relative_to(planner).parts[0]).stem) for path in planner.rglob("*.py")
+    }
+    backward_imports = [
+        f"{path.name}:{line}: {name}"
+        for path, rank in ranks.items()
+        for name, line in imports_of(path, path.read_text())
+        if name.startswith(PREFIX) and ranks.get(file_of(name), rank) > rank
+    ]
+    assert backward_imports == []
 
 
 def find_undocumented_uses(source: str) -> list[str]:

@@ -28,7 +28,7 @@ from .._desired.validation.validate_cluster import check_conflicts_between_clust
 from .._desired.variables import MemberSpec
 from .._planner.plan import CONVERGE, RESTORE, SWITCHOVER, AbsentHost
 from .._planner.refusals import refusal_headline
-from .._planner.upgrades.upgrade_steps import list_intermediate_versions
+from .._planner.upgrade_steps import list_intermediate_versions
 from .split_by_host import Cluster
 
 # Takes a host, an etcd version and a default address, and returns the host's variables by the field names of its spec.

@@ -35,7 +35,7 @@ from .._desired.variables import MemberSpec, cluster_identity
 from .._planner.datacenters.lost_members import find_lost_members
 from .._planner.plan import BACKUP, CONVERGE, RESTORE, Plan, PlanOptions, with_certificates
 from .._planner.refusals import Refusals
-from .._planner.upgrades.upgrade_steps import plan_upgrade_steps
+from .._planner.upgrade_steps import plan_upgrade_steps
 from .gather_clusters import is_fully_observed, raise_if_invalid
 from .split_by_host import Cluster
 

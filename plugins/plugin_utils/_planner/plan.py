@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...module_utils._cluster.fencing_rules import MISSING, OUTDATED
 from ...module_utils._cluster.quorum import initial_cluster
 from ...module_utils._core.branches import Position
 from ...module_utils._core.choices import NO_PEER_CHECK
@@ -31,8 +32,8 @@ from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.settings.flags import flag_changes
 from ...module_utils._core.settings.listen_addresses import listen_addresses
 from ...module_utils._core.settings.unit import unit_changes, unit_drift
+from ...module_utils._core.text import escape_unprintable
 from .._desired.member import client_tls_options
-from .datacenters.lost_members import fencing_drift
 from .step_options import (
     BackupOptions,
     DefragmentOptions,
@@ -528,10 +529,22 @@ def find_file_changes(desired: Desired, observed: ObservedHost) -> tuple[Change,
     if not observed.files.away:
         changes.append(Change("command etcd-away", "missing or outdated", "written"))
     changes += _find_client_file_changes(desired, observed)
-    changes += fencing_drift(desired, observed)
+    changes += _find_fencing_changes(desired, observed)
     if observed.service.keeper is not None:
         changes.append(Change(str(observed.service.keeper), "starts another server with the same data", "stopped"))
     return tuple(changes)
+
+
+def _find_fencing_changes(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
+    """Yield the changes that a member's fence record and fence service need. These changes need no restart."""
+    fence, record = observed.fence, desired.fence_record
+    if fence is None or record is None:
+        return
+    if fence.record != record and observed.data.initialised:
+        before, after = (escape_unprintable(", ".join(each.members)) or None for each in (fence.record, record))
+        yield Change("previous members for fencing", before, after)
+    if fence.watcher in (MISSING, OUTDATED):
+        yield Change(f"{desired.service}-fence.service", fence.watcher, "running")
 
 
 def _find_client_file_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:

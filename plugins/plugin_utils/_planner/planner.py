@@ -19,6 +19,7 @@ import typing as t
 
 from ...module_utils._core.model import Desired, Member, ObservedHost
 from .changes.connections import check_links, with_peer_checks
+from .changes.downgrade import plan_downgrade_cancellation
 from .changes.member_changes import find_member_changes
 from .changes.membership_checks import check_foreign_cluster, check_learner_limit, mark_joins_if_unknown_members
 from .changes.order import order_changes
@@ -81,7 +82,6 @@ from .startup.bootstrap import draft_bootstrap
 from .startup.cold_start import draft_cold_start
 from .startup.lagging_members import admit_lagging_followers
 from .text import plan_text, step_text
-from .upgrades.downgrade import plan_downgrade_cancellation
 from .upgrades.version_checks import check_join_versions, check_version_changes, warn_of_removal_bug
 from .view import ClusterView
 

@@ -18,8 +18,7 @@ import typing as t
 from ....module_utils._cluster.fencing_rules import FAILING, MISSING, OUTDATED, override_path
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.former_members import address_of, combine_members
-from ....module_utils._core.lineage import distance, is_related
-from ....module_utils._core.model import Change, Desired, FenceRecord, Member, ObservedHost
+from ....module_utils._core.model import Desired, FenceRecord, Member, ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 
 _PEER_TLS_PREFIX = "ETCD_PEER_"
@@ -191,34 +190,3 @@ def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
         yield f"fencing does not work, because {service}-fence.service fails. See `journalctl --unit={service}-fence`"
     elif fence.watcher in (MISSING, OUTDATED) and not repairs:
         yield f"fencing does not work, because {service}-fence.service is {fence.watcher}. Run quorum.etcd.site"
-
-
-def fencing_drift(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
-    """Yield the changes that a member's fence record and fence service need. These changes need no restart."""
-    fence, record = observed.fence, desired.fence_record
-    if fence is None or record is None:
-        return
-    if fence.record != record and observed.data.initialised:
-        before, after = (escape_unprintable(", ".join(each.members)) or None for each in (fence.record, record))
-        yield Change("previous members for fencing", before, after)
-    if fence.watcher in (MISSING, OUTDATED):
-        yield Change(f"{desired.service}-fence.service", fence.watcher, "running")
-
-
-def find_latest_id(observed: t.Collection[ObservedHost], restored_ids: t.Sequence[str]) -> str:
-    """Return the latest known ID of a cluster, from which a restore derives the next cluster ID.
-
-    The IDs that restores give to a cluster form a sequence, by which members that miss a restore recognize the restored
-    cluster. If any host has data of this cluster, the data of an unrelated cluster is ignored, even if its ID is
-    greater.
-
-    :param restored_ids: the IDs that the cluster in the snapshot is known to have had.
-    """
-    with_data = [host for host in observed if host.data.cluster_id]
-    own = [host for host in with_data if not set(host.data.ids).isdisjoint(restored_ids)] or with_data
-    candidates = [host.data.cluster_id for host in own] or list(restored_ids) or ["0"]
-    anchor = max(candidates, key=lambda cluster_id: int(cluster_id, 16))
-    seen = [cluster_id for host in observed for cluster_id in (host.fence.related_ids if host.fence else ())]
-    seen += [host.data.cluster_id for host in with_data]
-    related = [cluster_id for cluster_id in (anchor, *seen, *restored_ids) if is_related(anchor, cluster_id)]
-    return max(related, key=lambda cluster_id: distance(anchor, cluster_id))

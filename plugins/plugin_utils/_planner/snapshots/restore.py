@@ -12,12 +12,11 @@ import typing as t
 from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
 from ....module_utils._core.branches import COPY, REPLACEMENT
 from ....module_utils._core.errors import InvalidInput
-from ....module_utils._core.lineage import Restore, WantedCluster, choose_token
+from ....module_utils._core.lineage import Restore, WantedCluster, choose_token, distance, is_related
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 from ....module_utils._core.version import Version
 from ..changes.removals import note_unmatched_removals
-from ..datacenters.lost_members import find_latest_id
 from ..draft import Draft
 from ..hosts.damaged_data import has_recoverable_data, refuse_possible_loss
 from ..hosts.data_directory import make_space
@@ -331,3 +330,22 @@ def _check_snapshot_version(view: ClusterView) -> t.Iterator[Refusal]:
         wanted = Version.parse(desired.version)
         if version is not None and version[:2] > wanted[:2] >= (3, 6):
             yield Refusal.of("snapshot-too-new", desired.host, version=version, wanted=wanted, line=version.line)
+
+
+def find_latest_id(observed: t.Collection[ObservedHost], restored_ids: t.Sequence[str]) -> str:
+    """Return the latest known ID of a cluster, from which a restore derives the next cluster ID.
+
+    The IDs that restores give to a cluster form a sequence, by which members that miss a restore recognize the restored
+    cluster. If any host has data of this cluster, the data of an unrelated cluster is ignored, even if its ID is
+    greater.
+
+    :param restored_ids: the IDs that the cluster in the snapshot is known to have had.
+    """
+    with_data = [host for host in observed if host.data.cluster_id]
+    own = [host for host in with_data if not set(host.data.ids).isdisjoint(restored_ids)] or with_data
+    candidates = [host.data.cluster_id for host in own] or list(restored_ids) or ["0"]
+    anchor = max(candidates, key=lambda cluster_id: int(cluster_id, 16))
+    seen = [cluster_id for host in observed for cluster_id in (host.fence.related_ids if host.fence else ())]
+    seen += [host.data.cluster_id for host in with_data]
+    related = [cluster_id for cluster_id in (anchor, *seen, *restored_ids) if is_related(anchor, cluster_id)]
+    return max(related, key=lambda cluster_id: distance(anchor, cluster_id))

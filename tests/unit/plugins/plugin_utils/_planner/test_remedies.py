@@ -56,7 +56,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     with_name,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, texts
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.upgrade_steps import plan_upgrade_steps
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps import plan_upgrade_steps
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.datacenters.test_lost_members import (
     after_failover,

@@ -16,10 +16,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import In
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.datacenters.lost_members import (
     describe_problems,
-    find_latest_id,
     find_lost_members,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.snapshots.restore import find_latest_id
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import P
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupDestination, BackupOptions
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrades.upgrade_steps import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps import (
     list_intermediate_versions,
     plan_upgrade_steps,
 )

@@ -13,8 +13,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._cluster.quorum import listed_members
-from ....module_utils._core.model import (
+from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.model import (
     Desired,
     Member,
     ObservedEndpoint,
@@ -23,14 +23,14 @@ from ....module_utils._core.model import (
     Status,
     Versions,
 )
-from ....module_utils._core.text import format_extra_vars_option
-from ....module_utils._core.version import Version
-from ..._desired.releases.etcd_releases import RECOMMENDED_RELEASES
-from ..plan import BACKUP, AbsentHost, Plan, PlanOptions, Turn
-from ..planner import plan
-from ..refusals import PlanRefused, Refusal, refusal_headline
-from ..step_options import BackupDestination, BackupOptions
-from .versions import VERSION_FLOORS
+from ...module_utils._core.text import format_extra_vars_option
+from ...module_utils._core.version import Version
+from .._desired.releases.etcd_releases import RECOMMENDED_RELEASES
+from .plan import BACKUP, AbsentHost, Plan, PlanOptions, Turn
+from .planner import plan
+from .refusals import PlanRefused, Refusal, refusal_headline
+from .step_options import BackupDestination, BackupOptions
+from .upgrades.versions import VERSION_FLOORS
 
 _NUMBER_WORDS = {2: "two", 3: "three", 4: "four", 5: "five"}
 

@@ -14,8 +14,8 @@ from ....module_utils._core.version import Version
 from ..draft import amend_step, make_step
 from ..messages import Message, PlanNote
 from ..plan import Turn
+from ..upgrades.version_checks import find_agreed_versions
 from ..view import ClusterView
-from .version_checks import find_agreed_versions
 
 
 def plan_downgrade_cancellation(

@@ -22,6 +22,7 @@ import yaml
 from .environment import CACHE, COLLECTION, ROOT
 
 RECORDS = ROOT / "tests" / "unit" / "fixtures" / "released"
+VERSIONS_FILE = RECORDS / "versions.yml"
 
 RELEASES = ("e451198", "e87c250", "36571ff", "84f0d71", "3b8250f9", "31ba77ca", "8ff112c4")
 """Commits or tags, the newest last."""
@@ -129,12 +130,17 @@ def interface(collection: Path) -> set[str]:
 
 
 def main() -> None:
-    """Write a file for each release, with the lines of its interface that no newer release has."""
+    """Write a file for each release, with the lines of its interface that no newer release has, and the versions."""
     recorded: set[str] = set()
     for release in reversed(RELEASES):
         lines = interface(checkout(release) / COLLECTION) - recorded
         (RECORDS / f"{release}.txt").write_text("".join(f"{line}\n" for line in sorted(lines)))
         recorded |= lines
+    versions = {
+        release: yaml.safe_load((checkout(release) / COLLECTION / "galaxy.yml").read_text())["version"]
+        for release in RELEASES
+    }
+    VERSIONS_FILE.write_text(yaml.safe_dump(versions, explicit_start=True, sort_keys=False))
 
 
 if __name__ == "__main__":

@@ -9,8 +9,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
+import yaml
 
-from ansible_collections.quorum.etcd.tests.tools.released import RECORDS, RELEASES, interface
+from ansible_collections.quorum.etcd.tests.tools.released import RECORDS, RELEASES, VERSIONS_FILE, interface
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -33,6 +34,14 @@ def today() -> set[str]:
 
 def released(release: str) -> set[str]:
     return set((RECORDS / f"{release}.txt").read_text().splitlines())
+
+
+def test_each_release_in_the_changelog_is_recorded() -> None:
+    """See the last step of "Make a release" in CONTRIBUTING.md."""
+    recorded = yaml.safe_load(VERSIONS_FILE.read_text())
+    changelog = yaml.safe_load((ROOT / "changelogs/changelog.yaml").read_text())
+    assert tuple(recorded) == RELEASES
+    assert changelog["releases"].keys() <= set(recorded.values())
 
 
 @pytest.mark.parametrize("release", RELEASES)

@@ -37,11 +37,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     encode_message,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import cpu_seconds
+from ansible_collections.quorum.etcd.tests.integration.archiving import Archiver, history
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
-from ansible_collections.quorum.etcd.tests.integration.test_history import history
-from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_wal import frame
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.wal_frames import frame
 
 VERSION = ETCD_3_6
 USERS = (b"ann", b"bob", b"eve")

@@ -27,8 +27,8 @@ init_plugin_loader([_CACHE])  # the collection reads its own data files
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time import write_snapshot_from_archive
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
+from ansible_collections.quorum.etcd.tests.integration.archiving import Archiver
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
-from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
 VERSION = ETCD_3_6

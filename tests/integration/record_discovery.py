@@ -24,8 +24,8 @@ sys.path.insert(0, str(_ROOT / ".cache"))
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import UrlHttp
+from ansible_collections.quorum.etcd.tests.integration.discovery_servers import serving
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster
-from ansible_collections.quorum.etcd.tests.integration.test_discovery import serving
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5
 from ansible_collections.quorum.etcd.tests.unit import discovery_talk
 

@@ -10,22 +10,13 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
+from ansible_collections.quorum.etcd.tests.integration.module_calls import Answer, run
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, free_port
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
 
 Clusters = t.Callable[..., Cluster]
-Answer = t.Dict[str, t.Any]
-
-
-def run(module: str, *endpoints: str, **options: t.Any) -> Answer:
-    """Run a module, check that it printed no warning, and return its result."""
-    process = ModuleProcess(module, {"endpoints": list(endpoints), **options})
-    answer = process.result
-    assert "Warning" not in process.errors, process.errors
-    return answer
 
 
 @pytest.mark.parametrize("version", VERSIONS)

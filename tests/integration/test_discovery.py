@@ -18,15 +18,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
-from ansible_collections.quorum.etcd.tests.integration.support import (
-    Cluster,
-    Server,
-    debian_program,
-    eventually,
-    free_port,
-    release,
-)
-from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import run
+from ansible_collections.quorum.etcd.tests.integration.discovery_servers import serving
+from ansible_collections.quorum.etcd.tests.integration.module_calls import run
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 Clusters = t.Callable[..., Cluster]
@@ -50,50 +44,6 @@ CASES = [  # every third case is a sample that covers the different protocols
     Case("public", ETCD_3_5, ETCD_3_5),
     Case("public", ETCD_3_4, ETCD_3_4),
 ]
-
-
-def mount_namespace_command() -> list[str]:
-    """Return the prefix that runs a command with private mounts. Skip the test if the machine forbids that."""
-    as_root = [] if os.geteuid() == 0 else ["--map-root-user"]
-    command = ["unshare", *as_root, "--mount", "--propagation=private"]
-    if subprocess.run([*command, "true"], check=False).returncode != 0:
-        pytest.skip("the v2 discovery service needs a mount namespace")
-    return command
-
-
-@contextlib.contextmanager
-def serving(registry: str, directory: Path) -> t.Iterator[str]:
-    """Run the discovery service in front of the etcd at ``registry``, and yield the service's URL.
-
-    The service reads its configuration from a fixed path, so it gets a private ``/etc``.
-    """
-    url = f"http://127.0.0.1:{free_port()}"
-    settings = directory / "etc" / "etcd-discovery" / "etcd-discovery.conf"
-    settings.parent.mkdir(parents=True)
-    address = url.partition("://")[2]
-    settings.write_text(
-        f"[server]\nprefix_url={url}\nweb_service_address={address}\n[etcd]\nendpoint_location={registry}\n"
-    )
-    program = debian_program("etcd-discovery", "discovery.etcd.io")
-    inside = ["sh", "-c", 'mount --bind "$0" /etc && exec "$1"', str(directory / "etc"), program]
-    with subprocess.Popen(
-        [*mount_namespace_command(), *inside],
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.DEVNULL,
-        stderr=subprocess.DEVNULL,
-    ) as process:
-        try:
-            host, _colon, port = address.rpartition(":")
-
-            def answers() -> bool:
-                assert process.poll() is None, "the discovery service has exited"
-                with socket.socket() as probe:
-                    return probe.connect_ex((host, int(port))) == 0
-
-            eventually(answers, why="the discovery service does not listen")
-            yield url
-        finally:
-            process.kill()
 
 
 @pytest.fixture

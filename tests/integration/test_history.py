@@ -21,9 +21,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history import read
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.parts import Span, choose_parts
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.query import HistoryRequest, read_history
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.read import Effect, Reader, Wanted
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import decode_request
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import (
     NewMember,
@@ -31,11 +29,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.stagin
     stage_restored_data,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import lock_backup_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take_verified_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import PRECISION_SECONDS
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError
@@ -44,8 +40,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_di
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import history_info
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import format_history
+from ansible_collections.quorum.etcd.tests.integration.archiving import Archiver, archivers, history
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
-from ansible_collections.quorum.etcd.tests.integration.test_moments import Archiver, archivers
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 VERSIONS = [ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7] if "SOAK" in os.environ else [ETCD_3_5, ETCD_3_7]
@@ -53,18 +49,6 @@ ROOT = Connection(user="root", password="pw")
 USERS = ("root", "ann", "bob")
 
 __all__ = ("archivers",)
-
-
-def history(archiver: Archiver, version: str, logs: int = 1, **wanted: t.Any) -> tuple[list[Effect], list[Span]]:
-    """Return the archive's changes and gaps. The archive is read ``logs`` times, to simulate several members."""
-    kept = find_cluster_backups(str(archiver.backups), "etcd", ())
-    selection = Wanted(**{"since": 0.0, "until": time.time(), "limit": 100_000, **wanted})
-    reader = Reader(lambda _version: Binaries(str(release(version))), str(archiver.backups), selection)
-    parts, gaps = choose_parts(kept.chains, kept.snapshots, selection.since, archiver.until())
-    with lock_backup_directory(str(archiver.backups)):  # a backup would remove the reader's temporary files
-        for part in logs * parts:
-            reader.read(part)
-    return list(reader.changes), gaps
 
 
 def text(value: str) -> str:

@@ -14,8 +14,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import Lock
+from ansible_collections.quorum.etcd.tests.integration.module_calls import run
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port
-from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import run
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)

@@ -25,16 +25,16 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ow
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored_logs import parse_log
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import newest_raft_snapshot
-from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
-from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
-from ansible_collections.quorum.etcd.tests.integration.test_history import history
-from ansible_collections.quorum.etcd.tests.integration.test_moments import (
+from ansible_collections.quorum.etcd.tests.integration.archiving import (
     Archiver,
     Moments,
     archivers,
     content,
+    history,
     restored,
 )
+from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
 VERSION = ETCD_3_6

@@ -25,17 +25,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import PRECISION_SECONDS
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.tests.integration import test_cluster_modules as modules
+from ansible_collections.quorum.etcd.tests.integration import module_calls as modules
+from ansible_collections.quorum.etcd.tests.integration.archiving import Archiver, Moments, archivers, content, restored
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
-from ansible_collections.quorum.etcd.tests.integration.test_moments import (
-    Archiver,
-    Moments,
-    archivers,
-    content,
-    restored,
-)
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 SOAK = "SOAK" in os.environ

@@ -26,8 +26,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.authent
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import PermissionDenied, Unauthenticated
 from ansible_collections.quorum.etcd.plugins.modules import auth, role, user
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
+from ansible_collections.quorum.etcd.tests.integration.module_calls import Answer
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually
-from ansible_collections.quorum.etcd.tests.integration.test_cluster_modules import Answer
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 

@@ -19,8 +19,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
+from ansible_collections.quorum.etcd.tests.integration.server_site import Site
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, release
-from ansible_collections.quorum.etcd.tests.integration.test_server import Site
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 OLD, MIDDLE, NEW = ETCD_3_5, ETCD_3_6, ETCD_3_7

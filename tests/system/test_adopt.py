@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import dataclasses
 import shutil
-import sys
 import typing as t
 from pathlib import Path
 
@@ -21,17 +20,8 @@ import yaml
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
-from ansible_collections.quorum.etcd.tests.system.harness import (
-    APT,
-    VERSION,
-    Cluster,
-    Host,
-    MakeCluster,
-    Playbook,
-    Run,
-    Writer,
-    soak,
-)
+from ansible_collections.quorum.etcd.tests.system.harness import APT, VERSION, Cluster, Host, MakeCluster, Writer, soak
+from ansible_collections.quorum.etcd.tests.system.steps import play
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
 pytestmark = soak
@@ -233,15 +223,6 @@ def client_of(tool: Tool, host: Host) -> str:
     files = zip(("CACERT", "CERT", "KEY"), tool.names)
     words = " ".join(f"ETCDCTL_{kind}={tool.tls}/{name.format(host.name)}" for kind, name in files)
     return f"ETCDCTL_API=3 ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 {words}"
-
-
-def play(cluster: Cluster, directory: Path, *arguments: str) -> Run:
-    """Run ansible-playbook in a directory, as a user does."""
-    directory.mkdir(exist_ok=True)
-    (directory / "results").unlink(missing_ok=True)
-    program = str(Path(sys.executable).parent / "ansible-playbook")
-    with Playbook([program, *arguments], cluster._environment, directory) as started:
-        return started.wait()
 
 
 def adopted(cluster: Cluster, directory: Path) -> dict[str, t.Any]:

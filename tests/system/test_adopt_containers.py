@@ -29,8 +29,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     eventually,
     soak,
 )
-from ansible_collections.quorum.etcd.tests.system.test_containers import CONTAINERS, STORAGE
-from ansible_collections.quorum.etcd.tests.system.test_tls import REQUEST
+from ansible_collections.quorum.etcd.tests.system.steps import CONTAINERS, REQUEST, STORAGE
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
 VERSION = ETCD_3_5

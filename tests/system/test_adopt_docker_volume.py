@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     eventually,
     kill_at,
 )
-from ansible_collections.quorum.etcd.tests.system.test_containers import STORAGE
+from ansible_collections.quorum.etcd.tests.system.steps import STORAGE
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
 VERSION = ETCD_3_5

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, restarted, soak
-from ansible_collections.quorum.etcd.tests.system.test_adopt import play
+from ansible_collections.quorum.etcd.tests.system.steps import play
 
 pytestmark = soak
 

@@ -13,7 +13,7 @@ from pathlib import Path
 import yaml
 
 from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster, restarted, soak
-from ansible_collections.quorum.etcd.tests.system.test_adopt import play
+from ansible_collections.quorum.etcd.tests.system.steps import play
 
 pytestmark = soak
 

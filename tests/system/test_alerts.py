@@ -34,8 +34,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     _descendants,
     eventually,
 )
-from ansible_collections.quorum.etcd.tests.system.test_certificates import TLS, expired
-from ansible_collections.quorum.etcd.tests.system.test_database_size import MIB, fill
+from ansible_collections.quorum.etcd.tests.system.steps import MIB, TLS, expired, fill
 from ansible_collections.quorum.etcd.tests.tools.environment import RULEBOOK
 
 RULES = Path(__file__).resolve().parents[2] / "playbooks" / "files" / "etcd.rules.yml"

@@ -6,28 +6,12 @@
 
 from __future__ import annotations
 
-import datetime as dt
-import typing as t
 from pathlib import Path
 
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Writer, restarted
+from ansible_collections.quorum.etcd.tests.system.steps import TLS, expired
 
-TLS = "/etc/etcd/tls"
 AUTHORITIES = {"server": "ca", "peer": "peer-ca"}
-
-
-def expired(certificate: str, key: str) -> str:
-    """Return an expired copy of a certificate. ``key`` is the private key of its CA."""
-    leaf, now = x509.load_pem_x509_certificate(certificate.encode()), dt.datetime.now(dt.timezone.utc)
-    builder = x509.CertificateBuilder(leaf.issuer, leaf.subject, leaf.public_key(), x509.random_serial_number())
-    for extension in leaf.extensions:
-        builder = builder.add_extension(extension.value, extension.critical)
-    builder = builder.not_valid_before(now - dt.timedelta(days=2)).not_valid_after(now - dt.timedelta(hours=1))
-    signer: t.Any = serialization.load_pem_private_key(key.encode(), None)
-    return builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
 
 
 def change(cluster: Cluster, tls: bool | str) -> None:

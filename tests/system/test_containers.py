@@ -25,20 +25,11 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     role_play,
     soak,
 )
-from ansible_collections.quorum.etcd.tests.system.test_adopt import play
+from ansible_collections.quorum.etcd.tests.system.steps import CONTAINERS, REPOSITORY, STORAGE, play
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
 
 OLD, NEW = EARLIER_ETCD_3_6, ETCD_3_6
-REPOSITORY = "gcr.io/etcd-development/etcd"
 REGISTRY = "version: 0.1\nstorage: {filesystem: {rootdirectory: /var/lib/docker-registry}}\nhttp: {addr: ':5000'}\n"
-# Podman needs this configuration when it runs inside a container.
-STORAGE = '[storage]\ndriver = "vfs"\nrunroot = "/run/containers/storage"\ngraphroot = "/var/lib/containers/storage"\n'
-CONTAINERS = """[containers]
-default_ulimits = ["memlock=65536:65536", "nofile=10000:10000", "nproc=10000:10000"]
-pids_limit = 0
-[engine]
-runtime = "runc"
-"""
 ENGINES = {
     "etcd1": {"etcd_deployment": "docker", "etcd_container_network": "bridge"},
     "etcd2": {"etcd_deployment": "podman", "etcd_container_network": "bridge"},

@@ -9,21 +9,14 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, soak
+from ansible_collections.quorum.etcd.tests.system.steps import MIB, fill
 
 DEFRAGMENT = "quorum.etcd.defragment"
-MIB = 1 << 20
-FILL = "head -c 1000000 /dev/zero | tr '\\0' x >/tmp/v; for n in $(seq {count}); do {etcdctl} put big </tmp/v; done"
 
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
     return make_cluster()
-
-
-def fill(cluster: Cluster, count: int) -> str:
-    """Write a 1 MB value to the same key ``count`` times, and return the output of etcdctl."""
-    command = FILL.format(count=count, etcdctl="/etc/etcd/release/etcdctl")
-    return cluster.hosts["etcd1"].run(f". /etc/etcd/etcdctl.env; {command} 2>&1", check=False)
 
 
 def sizes(cluster: Cluster) -> list[int]:

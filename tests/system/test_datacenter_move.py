@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     soak,
     ssh_options,
 )
-from ansible_collections.quorum.etcd.tests.system.test_containers import CONTAINERS, REPOSITORY, STORAGE
+from ansible_collections.quorum.etcd.tests.system.steps import CONTAINERS, REPOSITORY, STORAGE
 
 SWITCHOVER, FAILOVER = "quorum.etcd.switchover", "quorum.etcd.failover"
 HOSTS = {

@@ -7,31 +7,13 @@
 from __future__ import annotations
 
 import re
-import subprocess
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.tests.system.harness import (
-    LAB,
-    Cluster,
-    Host,
-    MakeCluster,
-    Writer,
-    eventually,
-    soak,
-    ssh_options,
-)
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.steps import FAILOVER, podman
 
 SIDES = {"fra": ("etcd1", "etcd2", "etcd3"), "ams": ("etcd4", "etcd5", "etcd6")}
-FAILOVER = "quorum.etcd.failover"
-
-
-def podman(host: Host, command: str, *words: str) -> str:
-    """Close the SSH connection to a host, run a Podman command on its container, and return the output."""
-    subprocess.run(["ssh", *ssh_options(host.lab), "-Oexit", f"root@{host.address}"], capture_output=True, check=False)
-    container = f"quorum-etcd-{host.lab}.{host.name}"
-    done = subprocess.run([LAB / "podman", command, container, *words], capture_output=True, text=True, check=True)
-    return done.stdout
 
 
 def serves(cluster: Cluster, side: str) -> bool:

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import base64
-import math
 import re
 import time
 import typing as t
@@ -15,6 +14,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Host, MakeCluster, eventually
+from ansible_collections.quorum.etcd.tests.system.steps import mark_point_in_time
 
 RESTORE = "quorum.etcd.restore"
 BACKUPS = "/var/backups/etcd"
@@ -45,13 +45,6 @@ def archived(cluster: Cluster) -> list[str]:
 def values(cluster: Cluster) -> dict[str, str]:
     pairs = cluster.etcdctl("get /app/ --prefix")[0].get("kvs", [])
     return {base64.b64decode(pair["key"]).decode(): base64.b64decode(pair["value"]).decode() for pair in pairs}
-
-
-def mark_point_in_time() -> str:
-    """Return a whole second that is after all earlier writes, and before all later writes."""
-    second = math.ceil(time.time())
-    eventually(lambda: time.time() > second + 1, "that second is over")
-    return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(second))
 
 
 def test_deleted_keys_and_the_whole_cluster_are_restored_to_a_point_in_time(cluster: Cluster) -> None:

@@ -12,7 +12,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, soak
-from ansible_collections.quorum.etcd.tests.system.test_point_in_time import mark_point_in_time
+from ansible_collections.quorum.etcd.tests.system.steps import mark_point_in_time
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
 
 RESTORE = "quorum.etcd.restore"

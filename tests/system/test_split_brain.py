@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     lab,
     soak,
 )
-from ansible_collections.quorum.etcd.tests.system.test_failover import FAILOVER, podman
+from ansible_collections.quorum.etcd.tests.system.steps import FAILOVER, podman
 from ansible_collections.quorum.etcd.tests.unit import peer_pki
 
 STATUS = "quorum.etcd.status"

@@ -16,6 +16,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, restarted, soak
+from ansible_collections.quorum.etcd.tests.system.steps import REQUEST
 
 CERTIFICATES = {
     "peer-cert-file": "/etc/ssl/etcd/own.pem",
@@ -32,7 +33,6 @@ CLIENTS = {
     "listen-client-urls": ["https://{{ ansible_host }}:2379", "https://127.0.0.1:2379"],
     "advertise-client-urls": ["https://{{ ansible_host }}:2379"],
 }
-REQUEST = ("openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1")
 
 
 def make_certificates(cluster: Cluster, directory: Path) -> None:

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import r
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.tests.unit import roles
 from ansible_collections.quorum.etcd.tests.unit.desired import VARIABLES
-from ansible_collections.quorum.etcd.tests.unit.plugins.action.test_plan import in_checkout, played
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import in_checkout, played
 
 DEBIAN = {
     "Debian 12": 'PRETTY_NAME="Debian GNU/Linux 12 (bookworm)"\nVERSION_ID="12"\nID=debian\n',

@@ -356,6 +356,13 @@ def test_no_package_has_more_than_20_files() -> None:
     assert [str(package.relative_to(PLUGINS)) for package, count in file_counts.items() if count > 20] == []
 
 
+def test_no_test_imports_a_test_file() -> None:
+    """Shared code belongs in a support module, so that a test file can change or move without breaking others."""
+    imported_test = re.compile(r"(?m)^from \S+\.test_\w+ import|^from \S+ import [(\s]*test_")
+    files = (PLUGINS.parent / "tests").rglob("*.py")
+    assert [path.name for path in files if imported_test.search(path.read_text())] == []
+
+
 def test_module_utils_are_private() -> None:
     places = (PLUGINS / "module_utils").iterdir()
     assert [path.name for path in places if not path.name.startswith("_")] == []

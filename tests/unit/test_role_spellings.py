@@ -11,7 +11,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles, encode
-from ansible_collections.quorum.etcd.tests.unit.plugins.action.test_validate import validate
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.validating import validate
 from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
 
 

@@ -9,12 +9,8 @@ import dataclasses
 import datetime as dt
 import functools
 import json
-import os
 import random
 import re
-import shutil
-import subprocess
-import sys
 import types
 import typing as t
 from pathlib import Path
@@ -22,11 +18,7 @@ from unittest import mock
 
 import pytest
 from ansible import constants
-from ansible.errors import AnsibleError
-from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible.playbook.task import Task
-from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action import plan as action
 from ansible_collections.quorum.etcd.plugins.action import reboots
@@ -42,19 +34,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 )
 from ansible_collections.quorum.etcd.plugins.modules.member import argument_spec as member_spec
 from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import known_hosts, play_hosts
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import known_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import client_tls_options, desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import (
-    gather_clusters,
-    plan_cluster,
-    plan_run,
-    restore_source,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import plan_cluster, plan_run, restore_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls as _secured_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import warn_of_skipped_clusters
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import decode_host_plan, encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
     Cluster,
@@ -75,101 +61,26 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import A
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, refusal_headline
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
+    HOSTS,
+    Factless,
+    HostVars,
+    act,
+    described,
+    gather,
+    hostvars,
+    in_checkout,
+    observe,
+    played,
+    run_of,
+    variables,
+    world,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.simulation import UNIT, World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
 
 SERVED_WITH = {"trusted-ca-file": "/ca", "cert-file": "/c", "key-file": "/k"}
-HOSTS = ["etcd1", "etcd2", "etcd3"]
-
-
-def world(*, formed: bool = False) -> World:
-    made = World(3, random.Random(3))
-    if formed:
-        assert run(made, [make_desired(number) for number in (1, 2, 3)], PlanOptions("etcd")) == "bootstrap"
-    return made
-
-
-def observe(made: World) -> dict[str, ObservedHost]:
-    observed = {}
-    for host in made.hosts:
-        one = made.observe(host)
-        system = dataclasses.replace(one.system, addresses=(f"10.0.0.{host.number}",))
-        observed[host.name] = dataclasses.replace(one, system=system)
-    return observed
-
-
-def described(number: int, **changes: t.Any) -> dict[str, t.Any]:
-    return {
-        "cluster": "etcd",
-        "name": f"etcd{number}",
-        "address": f"10.0.0.{number}",
-        "version": "3.6.16",
-        "release": "/opt/etcd/3.6.16",
-        "unit": UNIT,
-        "data_dir": "/var/lib/etcd",
-        "config_dir": "/etc/etcd",
-        "service": "etcd",
-        "tls": "false",
-        **changes,
-    }
-
-
-class HostVars(t.Dict[str, t.Dict[str, t.Any]]):
-    """A fake of Ansible's ``HostVars``, whose ``raw_get`` returns the variables of a host without templating."""
-
-    raw_get = dict.__getitem__
-
-
-def hostvars(observed: t.Mapping[str, ObservedHost], **specs: dict[str, t.Any]) -> HostVars:
-    return HostVars(
-        {
-            host: {
-                "__etcd_observed": {"server": encode(observed[host]), "spec": described(number, **specs.get(host, {}))}
-            }
-            for number, host in enumerate(HOSTS, start=1)
-        }
-    )
-
-
-def variables(theirs: t.Mapping[str, t.Any], **lists: t.Sequence[str]) -> dict[str, t.Any]:
-    return {
-        "hostvars": theirs,
-        "ansible_play_hosts": lists.get("active", HOSTS),
-        "ansible_play_hosts_all": lists.get("everyone", HOSTS),
-        "ansible_play_batch": lists.get("batch", HOSTS),
-    }
-
-
-def run_of(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **options: t.Any) -> Run:
-    """Return a run with these hosts, which can belong to different clusters."""
-    everyone = play_hosts(hosts, known)
-    errors = gather_clusters.find_cluster_conflicts(everyone)
-    given: dict[str, t.Any] = {"operation": "converge", "other_hosts": (), "loader": DataLoader(), **options}
-
-    def unexpected(*_arguments: str) -> t.NoReturn:
-        pytest.fail("nothing is evaluated again, and no directory is opened")
-
-    return Run(hosts=everyone, errors=errors, variables=known, evaluate=unexpected, open_directory=unexpected, **given)
-
-
-def gather(host: str, hosts: t.Sequence[str], known: t.Mapping[str, t.Any], *, rounds: int = 0) -> Cluster:
-    """Return the cluster of ``host``, as a run gathers it from the variables."""
-    made = run_of(hosts, known)
-    name = next(one.known.cluster for one in made.hosts if one.known.host == host)
-    return gather_clusters.gather_cluster(name, made.hosts, made.errors.get(name, ()), made.evaluate, rounds=rounds)
-
-
-def act(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **arguments: t.Any) -> dict[str, t.Any]:
-    """Run the task ``Plan the cluster`` in check mode, and return its result."""
-    loader, task = DataLoader(), Task()
-    task.check_mode = True
-    plugin = action.ActionModule(task, mock.Mock(), mock.Mock(), loader, Templar(loader), mock.Mock())
-    options = {"operation": "converge", "other_hosts": [], "spec": "__etcd_spec", "plans": "__etcd_plans"}
-    given = {"inventory_hostname": "etcd1", "groups": {}, "playbook_dir": "/", **known}
-    with mock.patch.object(action, "make_variables_getter", return_value=known["hostvars"].__getitem__):
-        flags = dict.fromkeys(("again", "client_installed", "users_read", "releases_found"), False)
-        return plugin.act({**options, "hosts": hosts, **flags, **arguments}, given)
 
 
 # --- which hosts are members --------------------------------------------------------------------------------------
@@ -258,18 +169,6 @@ def test_the_status_leaves_out_clusters_that_a_limit_excludes() -> None:
     assert [one.name for one in build_cluster_statuses(HOSTS, variables(theirs))] == ["etcd", "other"]
     limited = variables(theirs, active=["etcd3"], everyone=["etcd3"], batch=["etcd3"])
     assert [one.name for one in build_cluster_statuses(HOSTS, limited)] == ["other"]
-
-
-class Factless(t.Dict[str, t.Any]):
-    """Host variables in which the value ``...`` marks a variable that fails because facts were not gathered."""
-
-    def get(self, key: str, default: t.Any = None) -> t.Any:
-        if self.__getitem__(key) is ...:
-            raise AnsibleError("object of type 'dict' has no attribute 'hostname'")
-        return super().get(key, default)
-
-    def __missing__(self, key: str) -> None:
-        return None
 
 
 def test_a_name_may_depend_on_facts_of_an_unobserved_host() -> None:
@@ -1089,56 +988,6 @@ PLAY = """
     - ansible.builtin.debug:
         msg: "RESULT {name} {{{{ inventory_hostname }}}} {{{{ made | to_json | b64encode }}}}"
 """
-
-
-def playbook() -> str:
-    beside = Path(sys.executable).parent / "ansible-playbook"
-    return str(beside) if beside.exists() else shutil.which("ansible-playbook") or ""
-
-
-CHECKOUT = Path(__file__).resolve().parents[4]
-in_checkout = pytest.mark.skipif(
-    not playbook() or not (CHECKOUT / ".cache/ansible_collections").is_dir(),
-    reason="needs ansible-playbook and a checkout",
-)
-
-
-def played(tmp_path: Path, plays: str, extra: t.Mapping[str, t.Any], **environment: str) -> str:
-    """Run plays on hosts with a local connection, and return the output."""
-    (tmp_path / "vars.json").write_text(json.dumps(extra))
-    inventory = {
-        "all": {
-            "hosts": {"web1": {}},
-            "children": {"etcd": {"hosts": dict.fromkeys(HOSTS)}},
-            "vars": {"ansible_connection": "local", "ansible_python_interpreter": sys.executable},
-        }
-    }
-    (tmp_path / "inventory.json").write_text(json.dumps(inventory))
-    (tmp_path / "play.yml").write_text(plays)
-    done = subprocess.run(
-        [
-            sys.executable,
-            CHECKOUT / "tests/lab/bin/ansible-playbook",
-            "-i",
-            "inventory.json",
-            "-e",
-            "@vars.json",
-            "play.yml",
-        ],
-        cwd=tmp_path,
-        env={
-            **os.environ,
-            "ANSIBLE_COLLECTIONS_PATH": str(CHECKOUT / ".cache"),
-            "ANSIBLE_LOCALHOST_WARNING": "False",
-            **environment,
-        },
-        capture_output=True,
-        text=True,
-        check=False,
-        timeout=600,
-    )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
 
 
 @pytest.mark.long

@@ -25,8 +25,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_users import list_user_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan
-from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_observe
-from ansible_collections.quorum.etcd.tests.unit.plugins.action.test_plan import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.action import observing
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     gather,
     hostvars,
@@ -66,10 +66,10 @@ def observe_host(
     def variables_of(name: str) -> TaskVariables:
         return TaskVariables(Templar(DataLoader()), raw_variables(name))
 
-    answer = {"server": {**test_observe.OBSERVED["server"], "accounts": encode(UNCHANGED)}}
+    answer = {"server": {**observing.OBSERVED["server"], "accounts": encode(UNCHANGED)}}
     arguments = {"spec": "described", "reads_users": True, **(options or {})}
     with mock.patch.object(observe_action, "make_variables_getter", return_value=variables_of):
-        result, module = test_observe.observe(answer, arguments, inventory_hostname=host, **raw_variables(host))
+        result, module = observing.observe(answer, arguments, inventory_hostname=host, **raw_variables(host))
     return result, [call.args[1] for call in module.call_args_list]
 
 
@@ -123,7 +123,7 @@ def test_a_later_round_keeps_the_users_only_of_the_same_cluster() -> None:
     first = dataclasses.replace(observe(world(formed=True))["etcd1"], accounts=UNCHANGED)
     blank = observe(world())["etcd1"]
     for second, expected in ((first, encode(UNCHANGED)), (blank, None)):
-        with mock.patch.object(test_observe, "OBSERVED", {"server": encode(second)}):
+        with mock.patch.object(observing, "OBSERVED", {"server": encode(second)}):
             result, (options,) = observe_host("a1", __etcd_observed={"server": encode(first)})
         assert "users" not in options
         assert result["server"]["accounts"] == expected

@@ -7,39 +7,16 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
-    ObservedData,
-    ObservedFiles,
-    ObservedHost,
-    ObservedService,
-    dataclass_from_mapping,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._machine import system as _system
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles, dataclass_from_mapping
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import reboot_hosts
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.machines import UNMANAGED, WRITTEN, HostVars, observed
 
 HERE, ELSEWHERE = "own boot", "another boot"
-UNMANAGED, WRITTEN = ObservedFiles(), ObservedFiles(environment={})
 MACHINE, POD, OTHER = "4026531836", "4026532001", "4026532002"
-
-
-class HostVars(dict[str, dict[str, t.Any]]):
-    def raw_get(self, host: str) -> dict[str, t.Any]:
-        return self[host]
-
-
-def observed(service: str = "etcd", files: ObservedFiles = UNMANAGED, **shown: t.Any) -> ObservedHost:
-    return ObservedHost(
-        nonce="",
-        system=dataclasses.replace(_system.observe(), servers={}, reboot=(), **shown),
-        service=ObservedService(service, exists=True),
-        files=files,
-        data=ObservedData("/d", "/d", "absent"),
-    )
 
 
 def planned(boot: str, namespace: str, **variables: str) -> str:

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-import types
 import typing as t
 from pathlib import Path
 from unittest import mock
@@ -16,7 +15,6 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import output
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure_digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import make_key
@@ -26,7 +24,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     Directory,
     Update,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.run_step import step_timing
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Step
@@ -35,28 +32,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     RestoreKeysOptions,
     SnapshotOnHost,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
-
-
-class HostVars(t.Dict[str, t.Dict[str, t.Any]]):
-    raw_get = dict.__getitem__
-
-
-class Turn(ActionModule):
-    """The plugin, with modules that return the given results."""
-
-    __module__ = ActionModule.__module__
-
-    def __init__(self, answers: t.Sequence[dict[str, t.Any]], **arguments: t.Any) -> None:
-        self._task: t.Any = types.SimpleNamespace(
-            args={"plan": "planned", "number": 0, **arguments}, check_mode=False, async_val=0
-        )
-        self.answers = list(answers)
-        self.called: list[tuple[str, dict[str, t.Any]]] = []
-
-    def _execute_module(self, name: str, options: dict[str, t.Any], **_more: t.Any) -> dict[str, t.Any]:  # type: ignore[override]
-        self.called.append((name, options))
-        return self.answers.pop(0)
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.turns import SNAPSHOT, Turn, variables
 
 
 @pytest.fixture(autouse=True)
@@ -64,23 +40,6 @@ def no_base(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("ansible.plugins.action.ActionBase.run", lambda *_args, **_more: {})
 
 
-def variables(step: Step, *needs: str, **failed: dict[str, t.Any]) -> dict[str, t.Any]:
-    planned = encode_host_step(HostStep(step, ("etcd1",), required_hosts=needs))
-    everyone: dict[str, dict[str, t.Any]] = {"etcd1": {}, "etcd2": {}, "etcd3": {}}
-    return {
-        "planned": {
-            "cluster": "etcd",
-            "desired": encode(make_desired(1)),
-            "steps": [planned],
-            "spec": {"auth_user": "", "discovery_user": ""},
-        },
-        "inventory_hostname": "etcd1",
-        "ansible_play_hosts": [host for host in everyone if host not in failed],
-        "hostvars": HostVars({**everyone, **failed}),
-    }
-
-
-SNAPSHOT = {"problem": "not compared with the members", "revision": 1, "member": "etcd1", "size": 1, "path": "/a.db"}
 LEAVING = Step("etcd1", "remove", "x", remove="f", decommission=True)
 
 

@@ -17,24 +17,10 @@ from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action.validate import ActionModule, find_unapplied_include_tags
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.arguments import find_argument_errors, lacks_facts
-from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.validating import FACTS, validate
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.roles import variables
 
 ROLE = Path(__file__).parents[4] / "roles" / "etcd"
-FACTS = {"ansible_default_ipv4": {"address": "192.0.2.7"}, "ansible_eth1": {"ipv4": {"address": "198.51.100.7"}}}
-
-
-def validate(
-    shown: dict[str, t.Any] | None = None, *, role: str = "etcd", **given: str
-) -> tuple[dict[str, t.Any], mock.Mock]:
-    """Run the plugin with these role variables, and return its result and the mock module that gathers facts."""
-    loader = DataLoader()
-    play = {"ansible_facts": {}, "ansible_play_hosts_all": ["etcd1"], "ansible_check_mode": False, "hostvars": {}}
-    known = variables(role, **play, **{name: trust_as_template(value) for name, value in given.items()})
-    plugin = ActionModule(Task(), mock.Mock(), mock.Mock(), loader, Templar(loader, known), mock.Mock())
-    with mock.patch.object(plugin, "_execute_module", return_value=shown or {"ansible_facts": FACTS}) as module:
-        return plugin.run(task_vars=known), module
 
 
 def test_no_facts_are_gathered_if_no_variable_uses_them() -> None:

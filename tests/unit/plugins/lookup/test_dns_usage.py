@@ -20,8 +20,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedEndpoint,
     ObservedFiles,
     ObservedHost,
-    ObservedService,
-    ObservedSystem,
     Status,
     decode,
     encode,
@@ -29,11 +27,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage import ClusterUsage, Usage
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import injected_facts
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.blank_host import BLANK, SYSTEM
 
-SYSTEM = ObservedSystem("etcd", "192.0.2.1", ("192.0.2.1",), "amd64", "Debian", "debian", "12", "systemd")
-BLANK = ObservedHost(
-    "0", SYSTEM, ObservedService("etcd", exists=False), ObservedFiles(), ObservedData("/data", "/wal", "absent")
-)
 MEMBERS = (
     Member("a1", "etcd1", ("https://192.0.2.1:2380",), ("https://Client.test:2379", "http://localhost:2379")),
     Member("a2", "etcd2", ("https://etcd2.new.test:2380",)),

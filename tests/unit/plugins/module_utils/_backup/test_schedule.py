@@ -33,6 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import locks
 from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_systemd import Killed, Systemd
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 UNIT = "# Managed by quorum.etcd\n"
@@ -43,45 +44,6 @@ FILES = {"config": "c", "environment": "e", "service": UNIT, "timer": UNIT}
 def private_locks(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch) -> None:
     """Keep the locks for the installation of the host tool out of the machine's ``/run``."""
     monkeypatch.setattr(locks, "LOCK_DIRECTORY", str(tmp_path_factory.getbasetemp() / "locks"))
-
-
-class Killed(BaseException):
-    """As SIGKILL: nothing in the code under test may catch it."""
-
-
-class Systemd:
-    """Enables units by links, and is killed at one of its calls."""
-
-    def __init__(self, root: Path) -> None:
-        self._units = root / "etc/systemd/system"
-        for target in ("timers", "multi-user"):
-            (self._units / f"{target}.target.wants").mkdir(parents=True)
-        self.kill_at = 0
-        self.calls: list[str] = []
-        self.stopped: set[str] = set()
-        self.awaited: list[str] = []  # units with a job that all others are ordered after
-
-    def __call__(self, args: list[str], **_more: t.Any) -> tuple[int, str, str]:
-        if args[1] == "list-jobs":
-            return 0, "".join(f"1 {unit} start running\n" for unit in self.awaited), ""
-        if args[1] == "show":
-            return 0, f"After={' '.join(self.awaited)}\n", ""
-        starts = args[1] in ("start", "restart", "try-restart")
-        assert not (starts and self.awaited and "--no-block" not in args), "systemctl would never return"
-        if args[1] == "is-active":
-            return 0, "\n".join("inactive" if unit in self.stopped else "active" for unit in args[2:]), ""
-        if args[1] == "restart":
-            self.stopped -= {args[-1]}
-        self.calls.append(args[1])
-        if len(self.calls) == self.kill_at:
-            raise Killed
-        target = "timers" if args[-1].endswith(".timer") else "multi-user"
-        link = self._units / f"{target}.target.wants" / args[-1]
-        if args[1] == "enable" and not link.is_symlink():
-            link.symlink_to(f"../{args[-1]}")
-        if args[1] == "disable":
-            link.unlink(missing_ok=True)
-        return 0, "", ""
 
 
 @pytest.mark.parametrize("at", [1, 2, 3])

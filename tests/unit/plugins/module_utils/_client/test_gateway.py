@@ -11,7 +11,6 @@ import json
 import select
 import socket
 import ssl
-import subprocess
 import threading
 import types
 import typing as t
@@ -40,6 +39,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unreachable,
 )
 from ansible_collections.quorum.etcd.tests.unit.gateway_paths import PATHS
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._client.gateway_support import (
+    EC,
+    openssl,
+    read_request,
+)
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 RECORDED: dict[str, dict[str, dict[str, t.Any]]] = {
@@ -190,20 +194,6 @@ class Served:
                     status, body = answer
                     data = body.encode()
                     connection.sendall(f"HTTP/1.1 {status} X\r\nContent-Length: {len(data)}\r\n\r\n".encode() + data)
-
-
-def read_request(stream: t.BinaryIO) -> str:
-    text = b""
-    length = 0
-    while True:
-        line = stream.readline()
-        if not line:
-            return ""
-        text += line
-        if line.lower().startswith(b"content-length:"):
-            length = int(line.split(b":")[1])
-        if line == b"\r\n":
-            return (text + stream.read(length)).decode()
 
 
 @pytest.fixture
@@ -591,14 +581,6 @@ def test_invalid_endpoints_are_refused_without_their_password(endpoint: str) -> 
 )
 def test_connect_normalizes_the_endpoint(endpoint: str, options: dict[str, t.Any], url: str) -> None:
     assert connect(endpoint, Connection(**options)).endpoint == url
-
-
-EC = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes"
-
-
-def openssl(directory: Path, command: str, given: bytes = b"") -> bytes:
-    run = subprocess.run(["openssl", *command.split()], cwd=directory, check=True, capture_output=True, input=given)
-    return run.stdout
 
 
 def test_remedies_for_unreadable_certificates(tmp_path: Path) -> None:

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._client.test_gateway import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._client.gateway_support import (
     EC,
     openssl,
     read_request,

@@ -18,33 +18,14 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.formats.recognize import needs_conversion
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import bolt
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database, meta_checksum
-
-SIZE = 512
-
-
-def pack(layout: str, *values: int) -> bytes:
-    """Encode numbers in the machine's byte order, as bbolt does."""
-    return struct.pack(f"={layout}", *values)
-
-
-def leaf(*entries: tuple[bytes, bytes]) -> bytes:
-    """Encode the entries of a leaf page, without the page header."""
-    heads, contents = b"", b""
-    for number, (key, value) in enumerate(entries):
-        distance = 16 * (len(entries) - number) + len(contents)
-        heads += pack("IIII", 0, distance, len(key), len(value))
-        contents += key + value
-    return heads + contents
-
-
-def page(number: int, kind: int, length: int, content: bytes) -> bytes:
-    return pack("QHHI", number, kind, length, (16 + len(content)) // SIZE) + content
-
-
-def meta(number: int, root: int, transaction: int) -> bytes:
-    fields = pack("IIIIQQQQQ", 0xED0CDAED, 2, SIZE, 0, root, 0, 0, 9, transaction)
-    return page(number, 4, 0, fields + pack("Q", meta_checksum(fields)))
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.bolt_pages import (
+    SIZE,
+    leaf,
+    meta,
+    pack,
+    page,
+)
 
 
 @pytest.fixture

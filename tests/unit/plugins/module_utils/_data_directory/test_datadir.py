@@ -28,50 +28,26 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal_record
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.data_files import (
+    _FIRST,
+    begin,
+    field,
+    normal,
+    record,
+    snap,
+    snapshot,
+    tree,
+    varint,
+    write,
+)
 
 _RECORDED = Path(__file__).resolve().parents[3] / "fixtures" / "wal"
 _FACTS = json.loads((_RECORDED / "recorded.json").read_text())
-_FIRST = "0000000000000000-0000000000000000.wal"
-_SECOND = "0000000000000001-0000000000000005.wal"
 _NOW = 1763964000.0  # 2025-11-24T06:00:00Z
-
-
-def varint(number: int) -> bytes:
-    out = b""
-    while number > 0x7F:
-        out += bytes((number & 0x7F | 0x80,))
-        number >>= 7
-    return out + bytes((number,))
-
-
-def record(kind: int, data: bytes | None = None, checksum: int = 0) -> bytes:
-    body = b"\x08" + varint(kind) + b"\x10" + varint(checksum)
-    if data is not None:
-        body += b"\x1a" + varint(len(data)) + data
-    padding = -len(body) % 8
-    length = len(body) | ((0x80 | padding) << 56 if padding else 0)
-    return length.to_bytes(8, "little") + body + bytes(padding)
-
-
-def begin(member: int = 0x1F, cluster: int = 0xF1) -> bytes:
-    metadata = b"\x08" + varint(member) + b"\x10" + varint(cluster)
-    return record(4) + record(1, metadata, wal_record.crc32c(metadata, 0))
 
 
 def entry(index: int, *, payload: int = 0) -> bytes:
     return record(2, b"\x08\x00\x10\x02\x18" + varint(index) + b"\x22" + varint(payload) + b"x" * payload)
-
-
-def snapshot(index: int, *, committed: int = 1 << 20) -> bytes:
-    return record(5, b"\x08" + varint(index) + b"\x10\x01") + record(3, b"\x08\x01\x10\x05\x18" + varint(committed))
-
-
-def write(directory: Path, *segments: bytes) -> str:
-    wal = directory / "member" / "wal"
-    wal.mkdir(parents=True)
-    for name, text in zip((_FIRST, _SECOND), segments):
-        (wal / name).write_bytes(text)
-    return str(directory)
 
 
 @pytest.mark.parametrize("version", sorted(_FACTS))
@@ -227,37 +203,15 @@ def test_unreadable_data_counts_as_initialised(tmp_path: Path, monkeypatch: pyte
 # --- leftovers of the v2 API ---
 
 
-def field(number: int, data: bytes) -> bytes:
-    return varint(number << 3 | 2) + varint(len(data)) + data
-
-
 def v2_request(method: bytes, path: bytes, value: bytes = b"{}") -> bytes:
     """Encode a v2 request as etcd does, with the fields in order and including unset fields."""
     return b"\x08" + varint(0x7E57) + field(2, method) + field(3, path) + field(4, value) + b"\x28\x00\x32\x00"
-
-
-def normal(index: int, body: bytes, *, kind: int = 0) -> bytes:
-    return record(2, b"\x08" + varint(kind) + b"\x10\x02\x18" + varint(index) + field(4, body))
 
 
 PUBLISH = v2_request(b"PUT", b"/0/members/8211f1d0f64f3269/attributes")
 RAISE = v2_request(b"PUT", b"/0/version", b"3.5.0")
 # a key, and what looks like a request inside its value
 V3_PUT = b"\x08\x07" + field(4, field(1, b"key") + field(2, PUBLISH))
-
-
-def tree(**children: t.Any) -> dict[str, t.Any]:
-    return {"Path": "/", "Value": "", "Children": children or None}
-
-
-def snap(directory: Path, index: int, root: dict[str, t.Any] | None = None, *, text: bytes = b"") -> Path:
-    place = directory / "member" / "snap"
-    place.mkdir(exist_ok=True)
-    store = {"Root": root or tree(**{"0": tree(members=tree()), "1": tree()}), "CurrentVersion": 2}
-    content = text or field(1, json.dumps(store).encode()) + field(2, b"\x10" + varint(index))
-    path = place / f"{1:016x}-{index:016x}.snap"
-    path.write_bytes(b"\x08" + varint(wal_record.crc32c(content, 0)) + field(2, content))
-    return path
 
 
 def v2(path: str) -> tuple[int | None, str, bool]:

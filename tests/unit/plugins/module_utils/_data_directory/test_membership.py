@@ -12,13 +12,13 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_bolt import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.bolt_pages import (
     SIZE,
     leaf,
     meta,
     page,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_datadir import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.data_files import (
     begin,
     field,
     normal,

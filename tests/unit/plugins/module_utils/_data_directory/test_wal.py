@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import tempfile
 import typing as t
-from pathlib import Path
 from unittest import mock
 
 import pytest
@@ -17,49 +16,19 @@ from hypothesis import strategies as st
 
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal as _wal
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal_record
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.wal_frames import (
+    Record,
+    entry,
+    message,
+    snapshot,
+    write,
+)
 
 Mark = t.Tuple[int, int]
-Record = t.Tuple[int, bytes]
-
-
-def varint(number: int) -> bytes:
-    return (bytes((number & 0x7F | 0x80,)) + varint(number >> 7)) if number > 0x7F else bytes((number,))
-
-
-def message(*numbers: int) -> bytes:
-    return b"".join(varint(position << 3) + varint(number) for position, number in enumerate(numbers, 1))
-
-
-def entry(term: int, index: int, payload: bytes = b"") -> Record:
-    return wal_record.ENTRY, message(0, term, index) + b"\x22" + varint(len(payload)) + payload
 
 
 def state(term: int, commit: int) -> Record:
     return wal_record.STATE, message(term, 7, commit)
-
-
-def snapshot(term: int, index: int) -> Record:
-    return wal_record.SNAPSHOT, message(index, term)
-
-
-def frame(kind: int, data: bytes, checksum: int) -> bytes:
-    body = b"\x08" + varint(kind) + b"\x10" + varint(checksum) + b"\x1a" + varint(len(data)) + data
-    padding = -len(body) % 8
-    length = len(body) | ((0x80 | padding) << 56 if padding else 0)
-    return length.to_bytes(8, "little") + body + bytes(padding)
-
-
-def write(directory: str, files: t.Sequence[t.Sequence[Record]]) -> str:
-    """Write a WAL in etcd's format, and return the path of its last file."""
-    checksum, path = 0, ""
-    for number, records in enumerate(files):
-        frames = [frame(wal_record.CHECKSUM, b"", checksum)]
-        for kind, data in ((wal_record.METADATA, message(0x1F, 0xF1)), *records):
-            checksum = wal_record.crc32c(data, checksum)
-            frames.append(frame(kind, data, checksum))
-        path = f"{directory}/{number:016x}-{number:016x}.wal"
-        Path(path).write_bytes(b"".join(frames) + bytes(64))
-    return path
 
 
 def read_all(files: t.Iterable[t.Iterable[Record]]) -> Mark:

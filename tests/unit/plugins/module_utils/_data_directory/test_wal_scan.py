@@ -18,7 +18,7 @@ from hypothesis import strategies as st
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal import _frame_offsets
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import ENTRY, STATE, encode_message
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_scan import Scan, read_entries, scan_wal
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_wal import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.wal_frames import (
     Record,
     entry,
     snapshot,

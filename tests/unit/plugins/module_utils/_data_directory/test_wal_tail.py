@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import io
 import tempfile
-import typing as t
 from pathlib import Path
 from unittest import mock
 
@@ -23,11 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     METADATA,
     SNAPSHOT,
     STATE,
-    as_integer,
     crc32c,
-    decode_fields,
-    decode_frame_length,
-    encode_frame,
     encode_message,
     fast_crc32c,
     is_whole_raft_snapshot,
@@ -41,46 +36,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_ta
     newest_raft_snapshot,
     read_new_records,
 )
-
-Record = t.Tuple[int, bytes]
-
-
-def entry(index: int, term: int = 1, size: int = 0) -> Record:
-    return ENTRY, encode_message({1: 0, 2: term, 3: index, 4: bytes(size)})
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.wal_segments import (
+    Record,
+    entry,
+    records_in,
+    segment,
+    write,
+)
 
 
 def raft(index: int) -> Record:
     return SNAPSHOT, encode_message({1: index, 2: 1})
-
-
-def segment(records: t.Iterable[Record], before: int) -> tuple[bytes, int]:
-    """Return a WAL segment and its final checksum. ``before`` is the checksum of the previous segment."""
-    written = [encode_frame(CHECKSUM, b"", before)]
-    for kind, data in ((METADATA, encode_message({1: 0x1F, 2: 0xF1})), *records):
-        written.append(encode_frame(kind, data, before))
-        before = crc32c(data, before)
-    return b"".join(written), before
-
-
-def records_in(log: bytes, before: int) -> list[Record]:
-    """Decode the records of a WAL, and verify their checksums."""
-    records, start = [], 0
-    while start < len(log):
-        size, padding = decode_frame_length(int.from_bytes(log[start : start + 8], "little"))
-        record = decode_fields(log[start + 8 : start + 8 + size])
-        data = record.get(3, b"")
-        assert isinstance(data, bytes)
-        before = before if record[1] == CHECKSUM else crc32c(data, before)
-        assert record[2] == before
-        records.append((as_integer(record[1]), data))
-        start += 8 + size + padding
-    return records
-
-
-def write(directory: Path | str, name: int, text: bytes) -> Path:
-    path = Path(directory, f"{name:016x}-{name:016x}.wal")
-    path.write_bytes(text + bytes(64))
-    return path
 
 
 @pytest.mark.long

@@ -28,7 +28,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.adoptio
     list_adoption_changes,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_tools import specs_of, written
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.written_inventories import (
+    specs_of,
+    written,
+)
 
 
 @dataclasses.dataclass(frozen=True)

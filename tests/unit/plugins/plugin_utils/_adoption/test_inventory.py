@@ -11,7 +11,6 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, ObservedPath, Supervisor
-from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.clusters import find_clusters
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import (
     ObservedServer,
     build_cluster_groups,
@@ -19,48 +18,23 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory im
     rename_hosts_after_members,
     render_inventory,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.inventories import (
+    HOSTS,
+    PLAIN,
+    change,
+    clusters_of,
+    content,
+    plain,
+    refused,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
 from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_code
-
-
-def plain(name: str, address: str) -> dict[str, t.Any]:
-    return {
-        "name": name,
-        "listen-client-urls": f"http://{address}:2379,http://127.0.0.1:2379",
-        "advertise-client-urls": f"http://{address}:2379",
-        "listen-peer-urls": f"http://{address}:2380",
-        "initial-advertise-peer-urls": f"http://{address}:2380",
-    }
 
 
 def secure(name: str, address: str) -> dict[str, t.Any]:
     settings = {key: value.replace("http:", "https:") for key, value in plain(name, address).items()}
     return {**settings, "cert-file": f"/tls/{name}.crt"}
-
-
-HOSTS = ("etcd1", "etcd2", "etcd3")
-PLAIN = Tool(plain)
-
-
-def clusters_of(servers: t.Sequence[ObservedServer]) -> t.Sequence[t.Sequence[ObservedServer]]:
-    return find_clusters(servers, {}, Refusals(headline="Nothing was written"))
-
-
-def content(
-    servers: t.Sequence[ObservedServer], groups: t.Mapping[str, t.Sequence[str]] | None = None, user: str = ""
-) -> dict[str, t.Any]:
-    text = render_inventory(build_cluster_groups(clusters_of(servers), groups or {}, user=user))
-    return t.cast("dict[str, t.Any]", yaml.safe_load(text)["etcd"])
-
-
-def change(server: ObservedServer, part: str = "", **changes: t.Any) -> ObservedServer:
-    """Return the server with a changed observation. ``part`` selects a nested field, such as ``local``."""
-    observed = server.observed
-    if part:
-        changes = {part: dataclasses.replace(getattr(observed, part), **changes)}
-    return dataclasses.replace(server, observed=dataclasses.replace(observed, **changes))
 
 
 def test_a_cluster_with_defaults_is_a_list_of_hosts() -> None:
@@ -188,12 +162,6 @@ def test_braces_of_a_server_are_no_template() -> None:
 
 
 # --- refusals -----------------------------------------------------------------------------------------------------
-
-
-def refused(servers: t.Sequence[ObservedServer], absent: t.Mapping[str, str] | None = None) -> PlanRefused:
-    with pytest.raises(PlanRefused) as caught:
-        find_clusters(servers, absent or {}, Refusals(headline="Nothing was written"))
-    return caught.value
 
 
 def without_server(server: ObservedServer, **changes: t.Any) -> ObservedServer:

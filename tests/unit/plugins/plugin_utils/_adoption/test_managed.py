@@ -22,8 +22,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.summary impo
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections, MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import cluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_inventory import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.inventories import (
     HOSTS,
     PLAIN,
     change,
@@ -31,7 +30,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.t
     content,
     refused,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_tools import written
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import cluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.written_inventories import written
 
 VERSION = PLAIN.version
 DEFAULTS: dict[str, t.Any] = {

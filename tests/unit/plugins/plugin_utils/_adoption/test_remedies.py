@@ -13,17 +13,17 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedPath
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import cluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_inventory import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.inventories import (
     PLAIN,
     change,
     clusters_of,
     content,
     refused,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.test_adoption import unmanaged
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import cluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.host_states import unmanaged
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.restore_sources import SNAPSHOT
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_remedies import SNAPSHOT
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 (SERVER,) = cluster(PLAIN, "etcd1")

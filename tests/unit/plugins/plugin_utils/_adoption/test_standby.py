@@ -19,14 +19,17 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_inventory import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.inventories import (
     change,
     content,
     plain,
     refused,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.test_tools import specs_of, written
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.written_inventories import (
+    specs_of,
+    written,
+)
 from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_code
 
 

@@ -10,29 +10,22 @@ The generated inventory must be short, and a run with that inventory must keep t
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
 import pytest
-import yaml
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.clusters import find_clusters
-from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import (
-    ObservedServer,
-    build_cluster_groups,
-    has_same_content,
-    render_inventory,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.variables import role_defaults, server_variables
+from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer, has_same_content
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.adoption import (
     find_adoption_obstacles,
     list_adoption_changes,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import Refusals
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.written_inventories import (
+    specs_of,
+    written,
+)
 
 
 def urls(address: str, scheme: str = "https") -> dict[str, str]:
@@ -257,45 +250,6 @@ CLUSTERS = {
     ),
     "by hand": cluster(Tool(by_hand, service="etcd-main"), "etcd1", "etcd2", "etcd3"),
 }
-
-
-def written(servers: t.Sequence[ObservedServer]) -> str:
-    clusters = find_clusters(servers, {}, Refusals(headline="Nothing was written"))
-    return render_inventory(build_cluster_groups(clusters, {}))
-
-
-def specs_of(text: str, servers: t.Sequence[ObservedServer]) -> list[MemberSpec]:
-    """Return the member specs that the role derives from the inventory in ``text``."""
-    group = yaml.safe_load(text)["etcd"]
-    specs = []
-    for server in servers:
-        own = group["hosts"][server.host] or {}
-        described = server_variables(server.observed, server.member, server.host)
-        defaults = role_defaults(server.observed, described, server.host)
-        variables = {"inventory_hostname": server.host, **defaults, **(group.get("vars") or {}), **own}
-        variables = {name: rendered(value, variables) for name, value in variables.items()}
-        fields = ("name", "address", "listen_address", "client_port", "peer_port", "service", "user", "data_dir")
-        specs.append(
-            MemberSpec(
-                host=server.host,
-                machine=server.host,
-                cluster="etcd",
-                version=str(server.observed.version),
-                release="/opt/etcd",
-                config_dir="/etc/etcd",
-                settings=t.cast("dict[str, t.Any]", variables["etcd_settings"]),
-                **{field: t.cast("t.Any", variables[f"etcd_{field}"]) for field in fields},
-            )
-        )
-    return specs
-
-
-def rendered(value: t.Any, variables: t.Mapping[str, t.Any]) -> t.Any:
-    if isinstance(value, dict):
-        return {name: rendered(item, variables) for name, item in value.items()}
-    if not isinstance(value, str):
-        return value
-    return re.sub(r"{{ (\w+) }}", lambda match: str(rendered(variables[match[1]], variables)), value)
 
 
 @pytest.mark.parametrize("tool", CLUSTERS)

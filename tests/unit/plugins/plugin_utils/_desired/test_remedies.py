@@ -67,22 +67,23 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.alerts import parse_alerts, parse_timestamp
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, simultaneous, spec
-from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_plan as plans
-from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_reboots as machines
-from ansible_collections.quorum.etcd.tests.unit.plugins.action import test_turn as turns
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import test_own as own
+from ansible_collections.quorum.etcd.tests.unit.plugins.action import machines, turns
+from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning as plans
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import (
+    own_certificates as own,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import blank_host
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
     CA,
     IDENTIFIER,
     authority_of_openssl,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
     NOW,
     YEAR,
     Cluster,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline import test_restore_source as backups
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline import hosts_with_backups as backups
 from ansible_collections.quorum.etcd.tests.unit.remedies import assert_mentions, note_as_followed, terms_of
 from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run

@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule impor
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import compute_digests
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
 from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.test_schedule import Systemd
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_systemd import Systemd
 
 
 def test_the_program_runs_on_a_host_without_ansible(tmp_path: Path) -> None:

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import peer_url, role_settings
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, VARIABLES, errors_of, spec
-from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.test_dns_usage import BLANK
+from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.blank_host import BLANK
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 

@@ -44,8 +44,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.test_schedule import Systemd
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.test_split_by_host import only_host_plan
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_systemd import Systemd
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.host_plans import only_host_plan
 from ansible_collections.quorum.etcd.tests.unit.simulation import World
 
 # Each secret contains this word.

@@ -8,7 +8,6 @@ from __future__ import annotations
 import dataclasses
 import random
 import typing as t
-from pathlib import Path
 from unittest import mock
 
 import pytest
@@ -36,17 +35,16 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
-from ansible_collections.quorum.etcd.tests.unit.roles import variables
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.role_variables import (
+    HOSTS,
+    OBSERVE,
+    HostVars,
+    act,
+    role,
+)
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
 
-ROLE = Path(__file__).parents[5] / "roles" / "etcd"
-HOSTS = ["etcd1", "etcd2", "etcd3"]
 ETCD_3_5, ETCD_3_6, ETCD_3_7 = (str(MINOR_VERSIONS[line].recommended) for line in ("3.5", "3.6", "3.7"))
-OBSERVE = {"spec": "__etcd_spec"}
-
-
-class HostVars(t.Dict[str, t.Dict[str, t.Any]]):
-    raw_get = dict.__getitem__
 
 
 def observations(members: int, version: str = "3.6.16") -> dict[str, ObservedHost]:
@@ -56,28 +54,6 @@ def observations(members: int, version: str = "3.6.16") -> dict[str, ObservedHos
         run(formed, [make_desired(number + 1, version=version) for number in range(members)], PlanOptions("etcd"))
     hosts = [formed.observe(host) for host in formed.hosts]
     return dict(zip(HOSTS, [*hosts, *(blank.observe(host) for host in blank.hosts[members:])]))
-
-
-def role(host: str, hostvars: HostVars, **given: t.Any) -> dict[str, t.Any]:
-    """Return the variables that a task of the role sees on ``host``."""
-    known = {
-        "hostvars": hostvars,
-        "inventory_hostname": host,
-        "ansible_play_hosts": HOSTS,
-        "ansible_play_hosts_all": HOSTS,
-        "ansible_search_path": [str(ROLE)],
-    }
-    return variables("etcd", **{**known, **given})
-
-
-def act(module: t.Any, options: dict[str, t.Any], variables: dict[str, t.Any], shown: t.Any = None) -> t.Any:
-    loader, task = DataLoader(), Task()
-    task.args = options
-    connection = mock.Mock(**{"get_option_and_origin.return_value": (True, "ansible.cfg")})
-    plugin = module.ActionModule(task, connection, mock.Mock(), loader, Templar(loader, variables), mock.Mock())
-    plugin._is_pipelining_enabled = lambda _style: False
-    with mock.patch.object(plugin, "_execute_module", return_value=shown):
-        return plugin.run(task_vars=variables)
 
 
 def known_to_the_plan(shown: t.Mapping[str, ObservedHost], **given: t.Any) -> Cluster:

@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.prox
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, HostStep, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
-from ansible_collections.quorum.etcd.tests.unit.plugins.action.test_plan import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     act,
     hostvars,

@@ -14,83 +14,16 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, WantedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import decode_host_plan, encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, generate_step_calls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, HostStep, Step
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
-    ArchivedMoment,
-    BackupDestination,
-    BackupOptions,
-    DefragmentOptions,
-    DestroyOptions,
-    KeptSnapshot,
-    PrepareOptions,
-    ProvideOptions,
-    RestoreKeysOptions,
-    RestoreOptions,
-    SnapshotOnController,
-    SnapshotOnHost,
-    SnapshotSize,
-    StartAfterReconnecting,
-    StartWithoutWaiting,
-    StepOptions,
-    StopOptions,
-    SwitchoverOptions,
-    UsageOptions,
-    VerifyOptions,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import DestroyOptions, StepOptions
 from ansible_collections.quorum.etcd.tests.tools.released import documentation_of
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.step_samples import OPTIONS, PREPARE
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
 
 MODULES = Path(__file__).resolve().parents[5] / "plugins" / "modules"
 PLAN = HostPlan(make_desired(1), spec={"backup_restic": []})
-PREPARE = PrepareOptions(
-    SnapshotOnController(),
-    name="etcd1",
-    peer_urls=("http://a:2380",),
-    rehearse=True,
-    quota_bytes=100,
-    initial_cluster="etcd1=http://a:2380",
-    token="etcd-1",
-    revision_bump=1000,
-    former_ids=("c1",),
-    branches=("a branch",),
-    former_end=(2, 30),
-    has_history_file=False,
-)
-RESTIC = ProvideOptions(
-    "restic", download=True, wanted=WantedCluster(("c1",), is_recorded=True), restore=Restore("copy")
-)
-KEYS = RestoreKeysOptions(SnapshotOnController(), ("/app/",), overwrite=True, delete=False)
-OPTIONS: list[tuple[str, StepOptions]] = [
-    ("restart", None),
-    ("start", None),
-    ("start", StartWithoutWaiting()),
-    ("start", StartAfterReconnecting({"a1": ("http://a:2380",)})),
-    ("backup", BackupOptions()),
-    ("backup", BackupOptions(BackupDestination("/srv", "/etc/etcd", "etcd"))),
-    ("provide", ProvideOptions("data", "/var/lib/etcd", keep=True, allow_data_loss=True)),
-    ("provide", ProvideOptions("moment", "/srv", wanted=WantedCluster(("c1",)), moment=900.5)),
-    ("provide", ProvideOptions("moment", "/srv", wanted=WantedCluster(), complete=True)),
-    ("provide", RESTIC),
-    ("prepare", PREPARE),
-    ("prepare", dataclasses.replace(PREPARE, snapshot=SnapshotOnHost("/srv/a.db"))),
-    ("prepare", dataclasses.replace(PREPARE, snapshot=KeptSnapshot(), has_history_file=True)),
-    ("prepare", dataclasses.replace(PREPARE, snapshot=SnapshotSize(0))),
-    ("restore", RestoreOptions()),
-    ("restore", RestoreOptions(stop_after=("http://b:2380",))),
-    ("verify", VerifyOptions()),
-    ("restore-keys", KEYS),
-    ("restore-keys", dataclasses.replace(KEYS, source=SnapshotOnHost("/srv/a.db"))),
-    ("restore-keys", dataclasses.replace(KEYS, source=ArchivedMoment(900.5, "/srv", "etcd"))),
-    ("restore-keys", dataclasses.replace(KEYS, source=ProvideOptions("convert", "/srv/a.tgz", keep=True))),
-    ("defragment", DefragmentOptions(compact=True, disarm=True)),
-    ("usage", UsageOptions(("http://a:2379",))),
-    ("switchover", SwitchoverOptions(coming=("b1",), leaving=("a1",))),
-    ("stop", StopOptions()),
-    ("destroy", DestroyOptions(delete_data=True)),
-]
 
 
 @functools.lru_cache(maxsize=None)

@@ -15,11 +15,14 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source as find
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import ProvideOptions
 from ansible_collections.quorum.etcd.tests.unit.packed_backups import database, with_checksum
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.hosts_with_backups import (
+    hosts_with,
+    observed_with,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, options_of
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
 
@@ -59,21 +62,6 @@ def test_the_latest_snapshot_is_not_guessed(tmp_path: Path) -> None:
     (tmp_path / "copies").touch()
     with pytest.raises(InvalidInput, match=f"etcd_restore: {tmp_path}/copies "):
         find_source("latest", "etcd", hosts, str(tmp_path / "copies"))
-
-
-def observed_with(**moments: tuple[tuple[float, float], ...]) -> t.Any:
-    """Return hosts whose WAL archives cover these time spans, with a snapshot from the start of the last span."""
-    hosts = Scene().observed
-    return {
-        host: dataclasses.replace(
-            hosts["etcd1"],
-            clock=10_000.0,
-            backup=ObservedBackup(f"/srv/{host}.db", host, spans[-1][0], 7, 1, "3.6.16", moments=spans)
-            if spans
-            else None,
-        )
-        for host, spans in moments.items()
-    }
 
 
 def test_a_moment_comes_from_the_host_with_the_least_log_to_read() -> None:
@@ -296,16 +284,6 @@ def test_the_only_cluster_is_taken_whatever_its_members_were_called(tmp_path: Pa
     assert (source.time, "of the cluster etcd (aaaaaa, old1)" in source.text) == (2000.0, True)
     copies(tmp_path, 3000.0, cluster_id="bbbbbb", member="other1")
     assert find_source("latest", "etcd", hosts, str(tmp_path), **known).kind == ""
-
-
-def hosts_with(**data: dict[str, t.Any]) -> t.Any:
-    """Return hosts that each have the data of a member, with these changes."""
-    host = Scene().observed["etcd1"]
-    common = {"last_term": 2, "restored": 0, "former_ids": (), "peer_urls": {"1": ("http://10.0.0.1:2380",)}}
-    return {
-        name: dataclasses.replace(host, data=dataclasses.replace(host.data, **{**common, **values}))
-        for name, values in data.items()
-    }
 
 
 def test_the_longest_log_that_is_left_may_be_that_of_another_cluster() -> None:

@@ -15,8 +15,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
     Cluster,
-    build_host_plan,
-    collect_members,
     etcdctl_environment,
     is_idle,
 )
@@ -26,20 +24,14 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     DESTROY,
     SWITCHOVER,
     USAGE,
-    HostPlan,
     Step,
     Turn,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.test_plan_data import OPTIONS
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.host_plans import only_host_plan
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.step_samples import OPTIONS
 from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
-
-
-def only_host_plan(cluster_plan: Plan, cluster: Cluster) -> HostPlan:
-    """Return the plan for the host of a cluster with one member."""
-    (desired,) = map(desired_member, cluster.specs)
-    return build_host_plan(desired, cluster_plan, cluster, collect_members(cluster, [desired]), at_once=True)
 
 
 @pytest.mark.parametrize("version", ["3.6", "latest"])

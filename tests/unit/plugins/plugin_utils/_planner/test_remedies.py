@@ -58,31 +58,28 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, texts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps import plan_upgrade_steps
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.datacenters.test_lost_members import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.datacenters.failed_over import (
     after_failover,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.test_adoption import (
-    packaged,
-    unmanaged,
-)
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.test_damaged_data import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.host_states import (
     GONE,
     RECOVERABLE,
     damaged,
-)
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.test_other_clusters import (
+    packaged,
     parted,
+    restored_on_each,
     taken,
+    unmanaged,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.test_split import restored_on_each
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.maintenance import (
-    test_reboots as machines,
+    maintenance_scenes as machines,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.maintenance.test_space import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.maintenance.maintenance_scenes import (
     GIB,
     QUOTA,
     grown,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.restore_sources import SNAPSHOT
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
     ELSEWHERE,
@@ -99,13 +96,12 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     mixed,
     with_tls,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.startup.test_cold_start import denying
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.startup.denying_servers import denying
 from ansible_collections.quorum.etcd.tests.unit.remedies import assert_mentions, note_as_followed, terms_of
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired, peer_url, run
 
 Options = t.Dict[str, t.Any]
 Follow = t.Callable[[t.Any], t.Any]
-SNAPSHOT = Source("file", "a snapshot", "/tmp/x", "etcd2", "/srv/x.db", time=1000.0, revision=5, version="3.6.16")
 SURVIVOR = Source("data", "what is left", "/tmp/x", "etcd2", "/var/lib/etcd")
 OWN_ID = Scene().observed["etcd1"].data.cluster_id
 OWN_CLUSTER = Trace(Identity((OWN_ID,)))

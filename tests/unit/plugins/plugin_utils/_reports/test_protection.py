@@ -16,8 +16,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import f
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, ObservedHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports import protection
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.outcome import extract_protection
-from ansible_collections.quorum.etcd.tests.unit.plugins.action.test_call_counts import Play
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.counted_play import Play
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
     host,
     status_of,
     stopped,

@@ -78,7 +78,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
     ArchivedMember,
     raft_snapshot_file,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.test_wal_tail import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.wal_segments import (
     entry,
     records_in,
     segment,

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import systemd
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dns_host, dnsmasq
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import Answer, Resolver
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.test_dnsmasq import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.dnsmasq_host import (
     Host,
     use_clock_of,
 )

@@ -27,14 +27,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.served_
     render_retained,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage import ClusterHost, ClusterUsage, Usage
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.test_resolv_conf import Host
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.test_resolver_guard import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.fake_network import (
     DNSMASQ,
     NAME,
     OTHER,
     UPSTREAM,
     Network,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.resolv_conf_host import Host
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.served_records import records
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 PATH = "/etc/dnsmasq-etcd.conf"
@@ -64,12 +65,6 @@ def silent_port(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[int]:
             client.setblocking(False)
             client.connect_ex(server.getsockname())
         yield server.getsockname()[1]
-
-
-def records(name: str, port: int, address: str = "127.0.0.1") -> str:
-    """Return the dnsmasq records of one member."""
-    domain = name.partition(".")[2]
-    return f"srv-host=_etcd-server-ssl._tcp.{domain},{name},{port}\nhost-record={name},{address}\n"
 
 
 def usage_of(port: int, *names: str, is_complete: bool = True, **fields: t.Any) -> Usage:

@@ -7,73 +7,33 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.host_resolver import HostResolver
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.hosts_file import with_block
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolved import Resolved
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import DnsProblem, SystemAnswer
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver_guard import (
-    ResolverGuard,
-    ResolverRequest,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver_guard import ResolverRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage import (
     ClusterHost,
     ClusterUsage,
     HostAddress,
     Usage,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.test_host_resolver import (
-    ResolvedHost,
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.fake_network import (
+    DNSMASQ,
+    IN_USE,
+    NAME,
+    OTHER,
+    UPSTREAM,
+    Network,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.test_resolv_conf import (
-    FakeResolver,
-    Host,
-)
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.resolv_conf_host import Host
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.resolved_host import ResolvedHost
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
-NAME = "etcd1.old.test"
-UPSTREAM, DNSMASQ, OTHER = "192.0.2.53", "192.0.2.54", "192.0.2.55"
-IN_USE = Usage("etcd1", (ClusterUsage((ClusterHost("etcd1"),), (NAME,), is_complete=True),), local_names=())
 UNUSED = Usage("etcd1", (ClusterUsage((ClusterHost("etcd1"),), is_complete=True),), local_names=())
 UNOBSERVED = Usage("etcd1", (ClusterUsage((ClusterHost("etcd1"),)),), local_names=())
-
-
-class Network:
-    """A host, and the names that each running nameserver resolves."""
-
-    def __init__(self, host: Host) -> None:
-        self.host = host
-        host.world.add(OTHER)
-        if not isinstance(host, ResolvedHost):
-            host.write("/etc/resolv.conf", f"nameserver {UPSTREAM}\n")
-
-        self.names: dict[str, set[str]] = {UPSTREAM: set(), DNSMASQ: {NAME}, OTHER: set()}
-
-    def resolver(self) -> HostResolver:
-        def resolver_at(address: str) -> FakeResolver:
-            problem = None if address in {*self.names, "127.0.0.53"} else DnsProblem("no answer", answered=False)
-            return FakeResolver(address, {f"{name}." for name in self.names.get(address, ())}, True, problem)
-
-        resolved = Resolved(lambda *_args, **_options: (0, "", ""), root=str(self.host.root))
-        return HostResolver(
-            self.host.resolv_conf(), resolved, resolver_at, lambda names, _timeout: dict.fromkeys(names, SystemAnswer())
-        )
-
-    def guard(self, usage: Usage, **options: t.Any) -> ResolverGuard:
-        return ResolverGuard(self.resolver(), usage, root=str(self.host.root), **options)
-
-    def use(self, nameserver: str, usage: Usage = IN_USE, domain: str = "old.test") -> bool:
-        """Configure a nameserver, and return whether the host has kept outdated settings."""
-        return self.guard(usage).manage(ResolverRequest((nameserver,), (domain,), fallback=False)).is_deferred
-
-    @property
-    def nameserver(self) -> str:
-        return self.resolver().nameservers()[0]
 
 
 @pytest.fixture(params=[Host, ResolvedHost], ids=["resolv.conf", "systemd-resolved"])

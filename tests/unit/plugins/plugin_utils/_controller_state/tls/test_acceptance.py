@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     IS_CA,
     build_certificate,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
     openssl,
 )
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import datetime as dt
 import ssl
-import subprocess
 import types
 import typing as t
 from pathlib import Path
@@ -29,43 +28,21 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     build_certificate,
     bundle,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
+    CA,
+    IDENTIFIER,
+    authority_of_openssl,
+    openssl,
+    verify,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern, is_error
 
 NOW = dt.datetime.now(dt.timezone.utc)
-CA, IDENTIFIER = "basicConstraints=critical,CA:TRUE", "subjectKeyIdentifier=hash"
 NAMES = ("192.0.2.11", "::1", "etcd1.example.com")
 
 
 def public_key() -> str:
     return certificates.make_key()[1]
-
-
-def verify(tmp_path: Path, certificate: str, authority: certificates.SigningCA, *purpose: str) -> str:
-    """Return the error output of ``openssl verify``, or an empty string if the certificate is valid."""
-    (tmp_path / "ca").write_text(certificates.to_pem(authority.certificate))
-    (tmp_path / "leaf").write_text(certificate)
-    command = ["openssl", "verify", "-x509_strict", "-CAfile", "ca", "-untrusted", "leaf", *purpose, "leaf"]
-    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-    return "" if done.returncode == 0 else done.stderr
-
-
-def authority_of_openssl(
-    path: Path, *extensions: str, key: str = "P-256", strings: str = "utf8only", serial: int = 1, name: str = "/CN=ca"
-) -> tuple[str, str]:
-    """Create a CA with openssl, and return its certificate and key as text. An existing key is reused."""
-    lines = ["[req]", "distinguished_name=name", "x509_extensions=own", f"string_mask={strings}", "[name]", "[own]"]
-    (path / "cnf").write_text("\n".join([*lines, *extensions, ""]))
-    if not (path / "ca.key").exists():
-        kind = [key] if key in ("ed448", "RSA-PSS") else ["EC", "-pkeyopt", f"ec_paramgen_curve:{key}"]
-        kind = ["RSA", "-pkeyopt", f"rsa_keygen_bits:{key}"] if key.isdigit() else kind
-        openssl(path, "genpkey", "-out", "ca.key", "-algorithm", *kind)
-    command = ["req", "-x509", "-config", "cnf", "-key", "ca.key", "-days", "3000", "-subj", name]
-    openssl(path, *command, "-set_serial", str(serial), "-out", "ca.crt")
-    return (path / "ca.crt").read_text(), (path / "ca.key").read_text()
-
-
-def openssl(path: Path, *command: str) -> None:
-    subprocess.run(["openssl", *command], cwd=path, check=True, capture_output=True)
 
 
 @pytest.mark.parametrize("purpose", ["sslserver", "sslclient"])

@@ -14,8 +14,10 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ValidationError
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_user_certificates
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import test_own
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import Cluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import own_certificates
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
+    Cluster,
+)
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 RSA, ECDSA = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
@@ -53,11 +55,15 @@ def test_a_cluster_without_tls_needs_no_suite(tmp_path: Path) -> None:
 def test_the_users_rsa_certificate_needs_an_rsa_suite() -> None:
     key = rsa.generate_private_key(65537, 2048).public_key()
     public = key.public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo).decode()
-    host = test_own.observed(certificates.sign(test_own.AUTHORITY, public, ["etcd1.example.com"], test_own.NOW))
+    host = own_certificates.observed(
+        certificates.sign(own_certificates.AUTHORITY, public, ["etcd1.example.com"], own_certificates.NOW)
+    )
 
     def errors_with(suite: str) -> list[ValidationError]:
-        spec = dataclasses.replace(test_own.SPEC, settings={**test_own.SETTINGS, "cipher-suites": suite})
-        return check_user_certificates([spec], {spec.host: host}, test_own.NOW)[0]
+        spec = dataclasses.replace(
+            own_certificates.SPEC, settings={**own_certificates.SETTINGS, "cipher-suites": suite}
+        )
+        return check_user_certificates([spec], {spec.host: host}, own_certificates.NOW)[0]
 
     assert [RSA in error.remedy for error in errors_with(ECDSA)] == [True]
     assert not errors_with(RSA)
@@ -67,10 +73,10 @@ def test_the_users_rsa_certificate_needs_an_rsa_suite() -> None:
 def test_a_running_servers_list_is_an_error_once_its_certificate_changes(
     running_certificate: str, is_error: bool
 ) -> None:
-    host = test_own.observed(test_own.signed(), running=True)
+    host = own_certificates.observed(own_certificates.signed(), running=True)
     assert host.process is not None
     environment = dict(host.running, ETCD_CERT_FILE=running_certificate, ETCD_CIPHER_SUITES=RSA)
     host = dataclasses.replace(host, process=dataclasses.replace(host.process, environment=environment))
-    spec = dataclasses.replace(test_own.SPEC, settings={**test_own.SETTINGS, "cipher-suites": RSA})
-    errors, notes = check_user_certificates([spec], {spec.host: host}, test_own.NOW)
+    spec = dataclasses.replace(own_certificates.SPEC, settings={**own_certificates.SETTINGS, "cipher-suites": RSA})
+    errors, notes = check_user_certificates([spec], {spec.host: host}, own_certificates.NOW)
     assert (len(errors), len(notes)) == ((1, 0) if is_error else (0, 1))

@@ -53,7 +53,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     bundle,
     ca_texts,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
     verify,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern

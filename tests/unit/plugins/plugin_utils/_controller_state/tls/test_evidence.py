@@ -49,14 +49,14 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls 
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
+    authority_with,
+    rsa_key,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
     NOW,
     YEAR,
     Cluster,
-)
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_unmanaged import (
-    authority_with,
-    rsa_key,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried

@@ -9,7 +9,6 @@ The fake members apply each plan at once: they receive the certificates, and the
 
 from __future__ import annotations
 
-import builtins
 import dataclasses
 import datetime as dt
 import shutil
@@ -19,178 +18,30 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
-    ObservedCertificate,
-    ObservedData,
-    ObservedEndpoint,
-    ObservedFiles,
-    ObservedHost,
-    ObservedProcess,
-    ObservedService,
-    ObservedSystem,
-)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
     CA_LIFETIME,
     SigningCA,
     cross_sign,
     generate_ca,
-    make_key,
     serialize_ca,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import KINDS, PEERS, Directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import (
-    Secured,
-    certificate_files_options,
-    make_signer,
-    plan_cluster_tls,
-)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import check_tls, next_change
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_certificates import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
     CA,
     IDENTIFIER,
     authority_of_openssl,
 )
-
-NOW = dt.datetime.now(dt.timezone.utc)
-YEAR = dt.timedelta(days=365)
-
-
-class Cluster:
-    """Three fake members, and the directory of their CAs."""
-
-    def __init__(self, path: Path, **variables: t.Any) -> None:
-        self.now = NOW
-        self.behind = 0.0  # seconds by which the hosts' clocks are
-        self.temporary: tuple[str, ...] = ()  # addresses of each host
-        self.directory = Directory(str(path))
-        self.specs = [
-            MemberSpec(
-                host=f"etcd{number}",
-                cluster="etcd",
-                name=f"etcd{number}",
-                address=f"10.0.0.{number}",
-                version="3.6.16",
-                release="/opt/etcd/3.6.16",
-                data_dir="/var/lib/etcd",
-                config_dir="/etc/etcd",
-                service="etcd",
-                machine=f"m{number}",
-                tls_dir=str(path),
-            )
-            for number in (1, 2, 3)
-        ]
-        self.set(**variables)
-        self.keys = {spec.host: {leaf: make_key()[1] for leaf in ("peer", "server")} for spec in self.specs}
-        self.files: dict[str, dict[str, str]] = {spec.host: {} for spec in self.specs}
-        self.environments: dict[str, dict[str, str]] = {spec.host: {} for spec in self.specs}
-
-    def set(self, **variables: t.Any) -> None:
-        self.specs = [dataclasses.replace(spec, **variables) for spec in self.specs]
-
-    def observe(self) -> dict[str, ObservedHost]:
-        found = {}
-        for spec in self.specs:
-            environment = self.environments[spec.host]
-            running = bool(environment)
-            certificates = (
-                ObservedCertificate(f"/etc/etcd/tls/{name}", text, ("cert-file",) if name == "server.crt" else ())
-                for name, text in self.files[spec.host].items()
-            )
-            found[spec.host] = ObservedHost(
-                nonce=spec.host,
-                system=ObservedSystem(
-                    spec.host,
-                    spec.address,
-                    (spec.address, *self.temporary),
-                    "amd64",
-                    "Debian",
-                    "Debian",
-                    "12",
-                    "systemd",
-                    temporary=self.temporary,
-                ),
-                service=ObservedService("etcd", exists=running),
-                files=ObservedFiles(environment=environment or None),
-                data=ObservedData("/var/lib/etcd", "", "initialised" if running else "absent", member_id=spec.host),
-                process=ObservedProcess(1, "/opt/etcd/3.6.16/etcd", environment, 0.0) if running else None,
-                local=ObservedEndpoint("", healthy=True) if running else None,
-                certificates=tuple(certificates),
-                clock=self.now.timestamp() - self.behind,
-            )
-        return found
-
-    def plan(self, *, new_authority: bool = False, absent: t.Collection[str] = ()) -> Secured:
-        specs = [spec for spec in self.specs if spec.host not in absent]
-        observed = {host: found for host, found in self.observe().items() if host not in absent}
-        change = next_change(specs, observed, complete=not absent)
-
-        def secured() -> Secured:
-            return plan_cluster_tls(
-                specs,
-                observed,
-                change,
-                self.directory,
-                self.now,
-                complete=not absent,
-                new_authority=new_authority,
-                refusals=Refusals("etcd"),
-            )
-
-        planned = secured()
-        if planned.update is not None:
-            self.directory.apply(planned.update, self.now)
-            planned = secured()
-        self.unfinished = change.unfinished or planned.needed.unfinished
-        return planned
-
-    def run(self, *, absent: t.Collection[str] = (), new_authority: bool = False) -> list[builtins.set[str]]:
-        """Apply plans until nothing is left to do, and return the names of the settings that each plan changed."""
-        rounds = []
-        for number in range(6):
-            planned = self.plan(new_authority=new_authority and not number, absent=absent)
-            for host, leaves in planned.needed.leaves.items():
-                self.certify(planned, host, leaves)
-            changed: set[str] = set()
-            for spec in planned.specs:
-                environment = desired_member(spec).environment
-                before = self.environments[spec.host]
-                if before != environment:
-                    changed |= {name for name in {*environment, *before} if before.get(name) != environment.get(name)}
-                    self.environments[spec.host] = environment
-            if not changed and not planned.needed.leaves:
-                break
-            rounds.append(changed)
-            if not self.unfinished:
-                break
-        return rounds
-
-    def certify(self, planned: Secured, host: str, leaves: t.Sequence[str]) -> None:
-        spec = next(spec for spec in planned.specs if spec.host == host)
-        digests = dict(zip(KINDS, (spec.connections.client_trust, spec.connections.peer_trust)))
-        names = sorted(planned.needed.names[host].signed)
-        sign = make_signer(self.directory, self.now, names, leaves, digests, Refusals("etcd"))
-        files = sign(self.keys[host])
-        for name in certificate_files_options(spec, self.observe()[host], desired_member(spec).environment).get(
-            "absent", []
-        ):
-            del self.files[host][name]
-        self.files[host].update(files)
-
-    def urls(self) -> builtins.set[tuple[str, str]]:
-        """Return the pairs of client and peer URL schemes on which the members listen."""
-        return {
-            (
-                ",".join(dict.fromkeys(url.partition(":")[0] for url in found["ETCD_LISTEN_CLIENT_URLS"].split(","))),
-                found["ETCD_LISTEN_PEER_URLS"].partition(":")[0],
-            )
-            for found in self.environments.values()
-        }
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
+    NOW,
+    YEAR,
+    Cluster,
+)
 
 
 @pytest.fixture

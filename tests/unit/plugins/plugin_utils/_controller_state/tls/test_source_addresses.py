@@ -19,9 +19,13 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     running_member,
     with_system,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import Cluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_findings import server
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_remedies import check
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
+    Cluster,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.measured_servers import (
+    check,
+    server,
+)
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 GAINED_ADDRESS = "10.0.0.100"

@@ -12,9 +12,8 @@ import typing as t
 from pathlib import Path
 
 import pytest
-from cryptography import x509
 from cryptography.hazmat.primitives import serialization
-from cryptography.hazmat.primitives.asymmetric import ed25519, rsa
+from cryptography.hazmat.primitives.asymmetric import ed25519
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
@@ -44,9 +43,12 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     PEER_CA,
     bundle,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.test_secure import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
+    authority_with,
+    rsa_key,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
     NOW,
-    YEAR,
     Cluster,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import is_refusal, refusal_cases
@@ -61,22 +63,6 @@ SETTINGS = {
     "peer-key-file": "server.key",
     "peer-trusted-ca-file": "ca.crt",
 }
-
-
-def authority_with(key: t.Any, name: str = "etcd-ca") -> certificates.SigningCA:
-    """Return another tool's CA, with the given key and a key identifier that the collection would not compute."""
-    own = certificates._Identity(
-        certificates.generate_ca(name, NOW).certificate.subject,
-        key.public_key(),
-        x509.SubjectKeyIdentifier(b"\1" * 20),
-    )
-    return certificates.SigningCA(certificates._build_ca_certificate(own, own, key, NOW, 10 * YEAR), key)
-
-
-@functools.lru_cache(maxsize=None)
-def rsa_key(_name: str = "") -> rsa.RSAPrivateKey:
-    """Return an RSA key, cached by name because generating a key takes longer than most tests."""
-    return rsa.generate_private_key(65537, 2048)
 
 
 class FormerCluster(Cluster):

@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.fall
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.test_gather_clusters import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.role_variables import (
     OBSERVE,
     HostVars,
     act,

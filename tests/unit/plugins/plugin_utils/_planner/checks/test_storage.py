@@ -13,24 +13,16 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedDisk
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, RESTORE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.checks.disks import (
+    GIB,
+    GROWTH,
+    MEMORY,
+    ROOT,
+    SECOND,
+    WAL_FILE,
+    holding,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, hosts_in
-
-GIB = 1 << 30
-WAL_FILE, GROWTH = 64_000_000, 16 << 20
-DATA = "/var/lib/etcd"
-ROOT = ObservedDisk("", "/", "8:1", "ext4", free=100 * GIB)
-SECOND = ObservedDisk("", "/srv", "8:17", "xfs", free=100 * GIB)
-MEMORY = ObservedDisk("", "/run", "0:25", "tmpfs", in_memory=True, free=100 * GIB)
-
-
-def holding(
-    disk: ObservedDisk, data_dir: str = DATA, *, wal_size: int = 0, **changes: t.Any
-) -> tuple[ObservedDisk, ...]:
-    """Return the observations of a data directory and its default WAL directory on a disk."""
-    return (
-        dataclasses.replace(disk, path=data_dir, **changes),
-        dataclasses.replace(disk, path=f"{data_dir}/member/wal", wal_size=wal_size, **changes),
-    )
 
 
 def warnings(made: Plan) -> list[tuple[str, list[str]]]:

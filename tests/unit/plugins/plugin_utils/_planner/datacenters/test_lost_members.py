@@ -22,6 +22,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import R
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.snapshots.restore import find_latest_id
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.datacenters.failed_over import (
+    RECORD,
+    after_failover,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
     UNHEALTHY,
@@ -34,16 +38,6 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired, peer_url
-
-RECORD = FenceRecord({"etcd1": peer_url(1), "fra1": "http://10.9.0.1:2380"}, ("9",))
-
-
-def after_failover(record: FenceRecord = RECORD) -> Scene:
-    """Return a cluster in which etcd1 has taken over from fra1, and two members have joined since."""
-    scene = Scene()
-    for number in (1, 2, 3):
-        scene.change(number, fence=ObservedFence(record, watcher="running"))
-    return scene
 
 
 def status_of(scene: Scene) -> str:

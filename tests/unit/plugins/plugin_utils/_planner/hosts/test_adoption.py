@@ -15,17 +15,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Change,
     DataMove,
     Listener,
-    Member,
-    ObservedData,
-    ObservedEndpoint,
     ObservedPath,
-    ObservedProcess,
-    Status,
     Supervisor,
-    Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged import other_services
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY, RESTORE, Source
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.host_states import (
+    packaged,
+    unmanaged,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     ELSEWHERE,
     UNHEALTHY,
@@ -48,20 +46,6 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import (
     peer_url,
     refusals_by_code,
 )
-
-
-def unmanaged(scene: Scene) -> Scene:
-    """Turn the cluster into an unmanaged cluster, whose servers have other units and use flags."""
-    for desired in scene.desired:
-        number = int(desired.host[-1])
-        process = scene.observed[desired.host].process
-        scene.change(number, "files", environment=None, unit="[Service]\nExecStart=/usr/bin/etcd\n", release=None)
-        if process is not None:
-            flags = {"ETCD_NAME": desired.name, "ETCD_QUOTA_BACKEND_BYTES": "8589934592"}
-            words = ("--name", desired.name)
-            other = dataclasses.replace(process, environment=flags, executable="/usr/bin/etcd", arguments=words)
-            scene.change(number, process=other)
-    return scene
 
 
 def test_an_unmanaged_cluster_is_adopted_one_by_one() -> None:
@@ -236,21 +220,6 @@ def test_a_server_embedded_in_another_product_is_not_adopted() -> None:
         scene.plan()
 
     tried(scene.plan, leave_out)
-
-
-def packaged(scene: Scene, *numbers: int, unused: bool = True) -> Scene:
-    """Give these hosts an etcd server that a package has started automatically."""
-    member = Member("8e9e05c52164694d", "host", ("http://localhost:2380",), ("http://localhost:2379",))
-    status = Status(member.id, "cdf818194e3a8c32", "3.4.23", leader_id=member.id)
-    local = ObservedEndpoint("http://127.0.0.1:2379", True, "", Versions("3.4.23", "3.4.0"), status, (member,))
-    data = ObservedData(
-        "/var/lib/etcd/default", "/var/lib/etcd/default/member/wal", "initialised", member.id, unused=unused
-    )
-    for number in numbers:
-        scene.change(
-            number, local=local, data=data, process=ObservedProcess(7, "/usr/bin/etcd", {"ETCD_NAME": "host"}, 0.0)
-        )
-    return scene
 
 
 def test_hosts_with_the_unused_etcd_of_a_package_count_as_new() -> None:

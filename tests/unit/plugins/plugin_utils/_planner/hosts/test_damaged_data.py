@@ -12,18 +12,12 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedSalvage
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.host_states import (
+    GONE,
+    RECOVERABLE,
+    damaged,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, step_of
-
-RECOVERABLE = ObservedSalvage("db is truncated", "WAL", term=2, index=100, entries=100)
-GONE = ObservedSalvage("db is truncated", loss="the WAL does not reach back to the first write")
-
-
-def damaged(scene: Scene, salvage: ObservedSalvage, *numbers: int) -> Scene:
-    """Stop these members, and let their data be damaged."""
-    scene.down(*numbers)
-    for number in numbers:
-        scene.change(number, "data", salvage=salvage, damage=salvage.fault)
-    return scene
 
 
 def test_a_cold_start_leaves_out_a_member_whose_wal_is_unreadable() -> None:

@@ -12,7 +12,6 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     BACKUP,
     DESTROY,
@@ -20,6 +19,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     USAGE,
     AbsentHost,
     Source,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.host_states import (
+    NEW,
+    parted,
+    taken,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     OLD,
@@ -30,22 +34,6 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name
-
-NEW = "abcdef"
-
-
-def parted(*, restored: bool = True, size: int = 3) -> Scene:
-    """Return a scene in which etcd1 was cut off and forms its own cluster, while the other members still serve."""
-    scene = Scene(size)
-    observed = scene.observed["etcd1"]
-    local = observed.local
-    assert local is not None
-    assert local.status is not None
-    member = Member("a1", "etcd1", scene.desired[0].peer_urls, scene.desired[0].client_urls)
-    status = dataclasses.replace(local.status, member_id="a1", leader_id="a1", cluster_id=NEW)
-    former = {"restored": 9, "former_ids": (observed.data.cluster_id,)} if restored else {}
-    scene.change(1, "data", member_id="a1", cluster_id=NEW, **former)
-    return scene.change(1, local=dataclasses.replace(local, status=status, members=(member,)))
 
 
 def test_members_of_the_previous_cluster_join_the_restored_cluster() -> None:
@@ -111,14 +99,6 @@ def test_a_restore_includes_the_members_that_missed_an_earlier_restore() -> None
 
 
 # --- a machine that was taken from another cluster ------------------------------------------------------------------
-
-
-def taken(size: int = 3) -> Scene:
-    """Return a scene whose inventory has only etcd1 of an existing cluster, and a new host."""
-    scene = Scene(size).more(size + 1)
-    scene.desired = [scene.desired[0], scene.desired[-1]]
-    scene.observed = {desired.host: scene.observed[desired.host] for desired in scene.desired}
-    return scene
 
 
 def test_a_host_does_not_join_the_cluster_of_another_inventory() -> None:

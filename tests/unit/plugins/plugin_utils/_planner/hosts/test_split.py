@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import re
 
 import pytest
@@ -15,32 +14,16 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Mem
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.split import group_by_cluster, label_clusters
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.host_states import (
+    DEFAULT_CLUSTER,
+    DEFAULT_MEMBER,
+    restored_on_each,
+    serves,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions
 from ansible_collections.quorum.etcd.tests.unit.simulation import host_name
 
-DEFAULT_CLUSTER, DEFAULT_MEMBER = "cdf818194e3a8c32", "8e9e05c52164694d"
 HOSTS = ("etcd1", "etcd2", "etcd3")
-
-
-def serves(scene: Scene, number: int, own: str, members: tuple[Member, ...], cluster: str, revision: int = 5) -> None:
-    """Let a host serve as the member ``own`` of a cluster, whose first member is the leader."""
-    local = scene.observed[f"etcd{number}"].local
-    assert local is not None
-    assert local.status is not None
-    status = dataclasses.replace(
-        local.status, member_id=own, leader_id=members[0].id, cluster_id=cluster, revision=revision
-    )
-    scene.change(number, "data", member_id=own, cluster_id=cluster)
-    scene.change(number, local=dataclasses.replace(local, status=status, members=members))
-
-
-def restored_on_each(newest: int = 1) -> Scene:
-    """Return a cluster after ``etcdutl snapshot restore`` without options on each host."""
-    scene = Scene()
-    for number, desired in enumerate(scene.desired, start=1):
-        member = Member(DEFAULT_MEMBER, desired.name, ("http://localhost:2380",), desired.client_urls)
-        serves(scene, number, DEFAULT_MEMBER, (member,), DEFAULT_CLUSTER, revision=9 if number == newest else 5)
-    return scene
 
 
 def test_the_remedy_keeps_the_highest_revision() -> None:

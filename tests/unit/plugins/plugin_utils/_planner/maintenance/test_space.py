@@ -6,10 +6,13 @@
 
 from __future__ import annotations
 
-import dataclasses
-
 import pytest
 
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.maintenance.maintenance_scenes import (
+    GIB,
+    QUOTA,
+    grown,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
     Scene,
@@ -19,22 +22,6 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-
-GIB = 2**30
-QUOTA = "ETCD_QUOTA_BACKEND_BYTES"
-
-
-def grown(size: int, *, quota: int = 8 * GIB, members: int = 3) -> Scene:
-    """Return a cluster whose members run with this quota, and have databases of this size."""
-    scene = Scene(members)
-    for number in range(1, members + 1):
-        observed = scene.observed[f"etcd{number}"]
-        assert observed.local is not None
-        assert observed.local.status is not None
-        assert observed.process is not None
-        scene.change(number, "local", status=dataclasses.replace(observed.local.status, db_size=size))
-        scene.change(number, "process", environment={**observed.process.environment, QUOTA: str(quota)})
-    return scene
 
 
 @pytest.mark.parametrize(

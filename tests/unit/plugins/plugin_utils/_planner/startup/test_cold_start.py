@@ -26,6 +26,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warned_hosts,
     warnings_with,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.startup.denying_servers import denying
 from ansible_collections.quorum.etcd.tests.unit.simulation import client_url, host_name, peer_url, run
 
 
@@ -142,14 +143,6 @@ def test_a_running_member_without_quorum_needs_the_others() -> None:
         "quorum-lost": ["etcd", "etcd2"],
         "hosts-missing": ["etcd1", "etcd3"],
     }
-
-
-def denying(scene: Scene) -> Scene:
-    """Make all servers deny access because of an expired certificate."""
-    for number in range(1, len(scene.desired) + 1):
-        local = ObservedEndpoint(client_url(number), False, "certificate has expired", denied=True)
-        scene.change(number, local=local)
-    return scene
 
 
 def test_servers_that_cannot_be_queried_are_not_stopped() -> None:

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Qu
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup, ObservedHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
     OWN,
     SYSTEM,
     host,

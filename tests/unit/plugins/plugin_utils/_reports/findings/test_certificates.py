@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.evidence import TRUST_SETTINGS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import CaAccess, build_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import host
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import host
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 NOW = dt.datetime.now(dt.timezone.utc)

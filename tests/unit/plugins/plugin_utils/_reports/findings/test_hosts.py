@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedHost,
     ObservedObstacle,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.checks.test_storage import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.checks.disks import (
     GROWTH,
     MEMORY,
     ROOT,
@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.ch
     WAL_FILE,
     holding,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
     host,
     status_of,
     stopped,

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings import hosts as _hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.test_status import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
     MEMBERS,
     host,
     status_of,

@@ -9,26 +9,18 @@ from __future__ import annotations
 import dataclasses
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import ObservedPeer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.package_guard import PackageGuard
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.findings import Server, diagnose_cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.hosts import diagnose_hosts
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.test_findings import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.measured_servers import (
     DAY,
     HOUR,
     NOW,
+    check,
     server,
     writes,
 )
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-
-
-def check(*servers: Server) -> None:
-    hosts = [(member.name, member.host) for member in servers]
-    for finding in (*diagnose_cluster("main", servers), *diagnose_hosts(hosts)):
-        raise QuorumError(finding.reason, remedy=finding.remedy)
 
 
 def test_remedy_for_data_in_a_volume() -> None:

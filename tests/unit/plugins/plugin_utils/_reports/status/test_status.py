@@ -22,64 +22,29 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedHost,
     ObservedProcess,
     ObservedService,
-    ObservedSystem,
     PastChange,
-    Status,
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
-from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import release_to_use
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.rows import Row
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-
-SYSTEM = ObservedSystem("h", "192.0.2.1", ("192.0.2.1",), "amd64", "Debian", "debian", "12", "systemd")
-MEMBERS = tuple(
-    Member(f"{number}a", f"etcd{number}", (f"http://192.0.2.{number}:2380",), (f"http://192.0.2.{number}:2379",))
-    for number in (1, 2, 3)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
+    MEMBERS,
+    OWN,
+    RELEASE,
+    SYSTEM,
+    host,
+    status_of,
+    stopped,
 )
 
-RELEASE = str(release_to_use(Version(3, 6, 0)))  # has no known serious bug
-OWN = Identity(("c1",))
 DOWN = "its server is not running"
 
 
 def headline(status: ClusterStatus) -> str:
     return format_status(status).splitlines()[0]
-
-
-def host(number: int, *, leader: str = "1a", index: int = 100, members: tuple[Member, ...] | None = MEMBERS,
-         alarms: tuple[Alarm, ...] = (), learner: bool = False, term: int = 2) -> ObservedHost:  # fmt: skip
-    status = Status(
-        f"{number}a", "c1", RELEASE, leader_id=leader, raft_index=index, db_size=20480, db_size_in_use=512,
-        is_learner=learner, raft_term=term,
-    )  # fmt: skip
-    return ObservedHost(
-        nonce="n",
-        system=SYSTEM,
-        service=ObservedService("etcd", True, True, "active", 7),
-        files=ObservedFiles(environment={}),
-        data=ObservedData("/var/lib/etcd", "/var/lib/etcd/member/wal", "initialised", f"{number}a", "c1"),
-        process=ObservedProcess(7, f"/opt/etcd/{RELEASE}/etcd", {}, 1_700_000_000.0),
-        local=ObservedEndpoint("u", True, "", Versions(RELEASE, "3.6.0"), status, members, alarms),
-    )
-
-
-def stopped(number: int, *, data: str = "initialised") -> ObservedHost:
-    return ObservedHost(
-        nonce="n",
-        system=SYSTEM,
-        service=ObservedService("etcd", True),
-        files=ObservedFiles(environment={}),
-        data=ObservedData("/var/lib/etcd", "/w", data, f"{number}a" if data == "initialised" else ""),
-    )
-
-
-def status_of(observed: dict[str, ObservedHost], absent: dict[str, str] | None = None) -> ClusterStatus:
-    absent = absent or {}
-    return cluster_status("etcd", observed, absent, {name: name for name in [*observed, *absent]})
 
 
 def test_v2_keys_are_reported_as_not_backed_up() -> None:

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.changes
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import Answer, DnsProblem, Resolver
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.served_names import parse_served_names
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage import ClusterHost, ClusterUsage, Usage
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.test_record_guard import records
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._discovery.dns.served_records import records
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 NAME, PEER_NAME = "etcd1.example.test", "etcd2.example.test"

@@ -1,0 +1,84 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Provides the steps and settings that several system tests share."""
+
+from __future__ import annotations
+
+import datetime as dt
+import math
+import subprocess
+import sys
+import time
+import typing as t
+from pathlib import Path
+
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+
+from ansible_collections.quorum.etcd.tests.system.harness import (
+    LAB,
+    Cluster,
+    Host,
+    Playbook,
+    Run,
+    eventually,
+    ssh_options,
+)
+
+TLS = "/etc/etcd/tls"
+REPOSITORY = "gcr.io/etcd-development/etcd"
+# Podman needs this configuration when it runs inside a container.
+STORAGE = '[storage]\ndriver = "vfs"\nrunroot = "/run/containers/storage"\ngraphroot = "/var/lib/containers/storage"\n'
+CONTAINERS = """[containers]
+default_ulimits = ["memlock=65536:65536", "nofile=10000:10000", "nproc=10000:10000"]
+pids_limit = 0
+[engine]
+runtime = "runc"
+"""
+MIB = 1 << 20
+FILL = "head -c 1000000 /dev/zero | tr '\\0' x >/tmp/v; for n in $(seq {count}); do {etcdctl} put big </tmp/v; done"
+FAILOVER = "quorum.etcd.failover"
+REQUEST = ("openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1")
+
+
+def play(cluster: Cluster, directory: Path, *arguments: str) -> Run:
+    """Run ansible-playbook in a directory, as a user does."""
+    directory.mkdir(exist_ok=True)
+    (directory / "results").unlink(missing_ok=True)
+    program = str(Path(sys.executable).parent / "ansible-playbook")
+    with Playbook([program, *arguments], cluster._environment, directory) as started:
+        return started.wait()
+
+
+def expired(certificate: str, key: str) -> str:
+    """Return an expired copy of a certificate. ``key`` is the private key of its CA."""
+    leaf, now = x509.load_pem_x509_certificate(certificate.encode()), dt.datetime.now(dt.timezone.utc)
+    builder = x509.CertificateBuilder(leaf.issuer, leaf.subject, leaf.public_key(), x509.random_serial_number())
+    for extension in leaf.extensions:
+        builder = builder.add_extension(extension.value, extension.critical)
+    builder = builder.not_valid_before(now - dt.timedelta(days=2)).not_valid_after(now - dt.timedelta(hours=1))
+    signer: t.Any = serialization.load_pem_private_key(key.encode(), None)
+    return builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
+
+
+def fill(cluster: Cluster, count: int) -> str:
+    """Write a 1 MB value to the same key ``count`` times, and return the output of etcdctl."""
+    command = FILL.format(count=count, etcdctl="/etc/etcd/release/etcdctl")
+    return cluster.hosts["etcd1"].run(f". /etc/etcd/etcdctl.env; {command} 2>&1", check=False)
+
+
+def podman(host: Host, command: str, *words: str) -> str:
+    """Close the SSH connection to a host, run a Podman command on its container, and return the output."""
+    subprocess.run(["ssh", *ssh_options(host.lab), "-Oexit", f"root@{host.address}"], capture_output=True, check=False)
+    container = f"quorum-etcd-{host.lab}.{host.name}"
+    done = subprocess.run([LAB / "podman", command, container, *words], capture_output=True, text=True, check=True)
+    return done.stdout
+
+
+def mark_point_in_time() -> str:
+    """Return a whole second that is after all earlier writes, and before all later writes."""
+    second = math.ceil(time.time())
+    eventually(lambda: time.time() > second + 1, "that second is over")
+    return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(second))

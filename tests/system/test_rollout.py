@@ -67,7 +67,7 @@ def test_members_restart_one_at_a_time_and_the_leader_last(cluster: Cluster, wri
     after = cluster.servers()
     assert restarted(before, after)[2] == leader
     for key in ("release", "ETCD_SNAPSHOT_COUNT"):
-        assert run.output.count(f"      {key}: ") == 3, "the plan names what changes, for each member"
+        assert run.output.count(f"    {key}: ") == 1, "the plan names a change of all members once"
     assert any(action.startswith("transfer leadership to ") for action in run.changes[-1].result["actions"])
     assert {name: one.id for name, one in cluster.state().items()} == {name: one.id for name, one in state.items()}
     for server in after.values():

@@ -52,6 +52,7 @@ CONTROLLER_ACTIONS = frozenset(
         "set_fact",
         "show",
         "status",
+        "summary",
         "validate",
         "validate_argument_spec",
     }

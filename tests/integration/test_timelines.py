@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import back_up
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver, timeline
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver, log_pruning, timeline
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import time_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
@@ -116,7 +116,7 @@ def machine(
         create_repository(tmp_path / "repository", "secret")
     else:
         PlainRestic(tmp_path / "repository", monkeypatch)
-    monkeypatch.setattr(archiver, "_FORGET_INTERVAL_PERIODS", 1)
+    monkeypatch.setattr(log_pruning, "MAX_REPLACED_UPLOADS", 0)
     # With an early raft snapshot, the archive does not begin with the cluster, and needs a snapshot as its base.
     machine = Machine(clusters(VERSION).bootstrap(1, ETCD_SNAPSHOT_COUNT="10"), tmp_path)
     machine.write(b"before", 15)

@@ -114,7 +114,7 @@ def _summarize(
     earlier: tuple[Work, ...] = ()
     if operation in (STOP, REBOOT, UNADOPT):
         record, latest = PlanRecord(), _judge_single_tasks(operation, hosts, check_mode=check_mode and not failures)
-        failures = tuple(_with_server_after_reboot(failure, hosts[failure.host]) for failure in failures)
+        failures = tuple(_with_server_state(failure, hosts[failure.host]) for failure in failures)
     elif _is_observed_again(record, hosts):
         earlier, latest = record.work_before_next_plan, Progress()
     else:
@@ -166,7 +166,7 @@ def _judge_single_tasks(operation: str, hosts: Hosts, *, check_mode: bool) -> Pr
     return Progress(tuple(done), tuple(not_done))
 
 
-def _with_server_after_reboot(failure: Failure, host_variables: Variables) -> Failure:
+def _with_server_state(failure: Failure, host_variables: Variables) -> Failure:
     """Return the failure of an operation without turns, with what is known about the host's server."""
     if _has_succeeded(host_variables, "__etcd_restarted"):
         return dataclasses.replace(failure, stage=0, server=HEALTHY)

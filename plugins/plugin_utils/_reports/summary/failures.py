@@ -20,6 +20,7 @@ from .judge import Failure
 Result = t.Mapping[str, t.Any]
 
 LAST_TASK = "__etcd_task"  # the result of any task that has no variable of its own
+_UNKNOWN_CAUSE = "The first error above has the cause."
 _INVALID_VARIABLE = "variable-invalid"
 _PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
 _TURN_RESULTS = (TURN_RESULT, "__etcd_waited", "__etcd_awaited_quorum")
@@ -30,7 +31,7 @@ def read_failure(host: str, host_variables: Result) -> Failure:
     """Describe the failure of a host that is known to have failed."""
     name, result = find_failed_result(host_variables)
     if not result:
-        return Failure(host, ("The first error above has the cause.",))
+        return Failure(host, (_UNKNOWN_CAUSE,))
     if result.get("unreachable"):
         cause = _read_message(result).splitlines()[-1]
         remedy = f"Make {host} reachable for Ansible."
@@ -93,7 +94,7 @@ def _describe_refusal(refusal: Result) -> str:
 
 
 def _describe_remedy(refusal: Result) -> str:
-    """Return the remedy of a refusal. The remedy for an invalid variable needs the variable, to which it says "it"."""
+    """Return the remedy of a refusal. For an invalid variable, prefix the name, which the remedy lacks."""
     subject = f"{refusal['subject'].rpartition(': ')[2]}: " if refusal["code"] == _INVALID_VARIABLE else ""
     return f"{subject}{refusal['remedy']}"
 
@@ -102,4 +103,4 @@ def _read_message(result: Result) -> str:
     """Return the message of a failed task, or of the first failed item of its loop."""
     items = [item for item in result.get("results") or () if isinstance(item, dict) and item.get("failed")]
     first = next(iter(items), result)
-    return str(first.get("msg") or first.get("stderr") or "The first error above has the cause.").strip()
+    return str(first.get("msg") or first.get("stderr") or _UNKNOWN_CAUSE).strip()

@@ -39,9 +39,9 @@ class Uploader(t.NamedTuple):
 def list_replaced(listing: Listing, uploader: Uploader, now: float) -> list[StoredLog]:
     """Return the uploads of the member, and of its cluster, that a later upload of the same timeline contains."""
     logs = [
-        parse_log(entry)
-        for entry in listing.logs
-        if uploader.member_id in entry["tags"] or parse_log(entry).cluster_id == uploader.cluster_id
+        log
+        for entry, log in zip(listing.logs, map(parse_log, listing.logs))
+        if uploader.member_id in entry["tags"] or log.cluster_id == uploader.cluster_id
     ]
     last_ids = {log.id for log in last_entries(logs, now)}
     return [log for log in logs if log.id not in last_ids]

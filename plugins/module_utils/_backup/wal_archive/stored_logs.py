@@ -143,7 +143,8 @@ def store_archive(
         timeline = f"{_TIMELINE}{os.urandom(4).hex()}" if last or listing.unread else ""
         serial, since = 1, _first_time_after(present, last)
     if listing.unread:
-        serial = max(serial, int(time.time()))  # uploads are less frequent than seconds
+        # The time exceeds the serial of any unread entry, because a serial grows by less than one per second.
+        serial = max(serial, int(time.time()))
     piece = present.pieces[-1]
     checksum = read_content(piece.path).position[3]
     end = LogEnd(serial, since, int(piece.until), piece.number, checksum, *read_end(present).numbers)

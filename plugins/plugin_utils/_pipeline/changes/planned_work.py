@@ -39,6 +39,7 @@ class PlanRecord:
     """The work of a cluster's latest plan, and of the plans before it in the same run.
 
     :ivar kind: the kind of the run's first plan.
+    :ivar earlier: the work of the run's earlier plans, all of which is done.
     :ivar nonces: the nonces of the observations for the latest plan.
     :ivar continues: whether the cluster is to be planned again.
     :ivar source: a description of the source of a restore.

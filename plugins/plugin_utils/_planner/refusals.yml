@@ -7,9 +7,8 @@
 Backups and restores:
   data-would-be-lost:
     page: |
-      The restore could discard data that is newer than the backup,
-      [keys of the v2 API](backup.md#keys-of-the-v2-api-are-not-included), or the last writes in
-      [damaged data](damaged-data.md). It therefore needs
+      The restore could discard newer data, [keys of the v2 API](backup.md#keys-of-the-v2-api-are-not-included), or the
+      last writes in [damaged data](damaged-data.md), so it needs
       [your confirmation](disaster.md#restore-a-cluster-from-a-backup).
     damaged:
       reason: "{source} can be restored, but later writes may be lost: {loss}{note}"
@@ -47,9 +46,8 @@ Backups and restores:
 
   snapshot-missing:
     page: |
-      The restore found no backup of the cluster on the hosts or on the controller, or
+      The restore found no [backup](disaster.md#choose-the-backup) of the cluster, or
       [cannot tell which cluster you mean](files.md#which-backups-a-restore-uses).
-      [Choose another backup](disaster.md#choose-the-backup).
     none:
       reason: no snapshot of the cluster was found on its hosts or on the controller
       remedy: >-
@@ -134,7 +132,7 @@ Backups and restores:
 
   destroy-unconfirmed:
     page: |
-      To [destroy a cluster](operations.md#destroy-a-cluster-and-uninstall-etcd), you must name it in `etcd_destroy`.
+      `etcd_destroy` does not name the [cluster to destroy](operations.md#destroy-a-cluster-and-uninstall-etcd).
     reason: this would permanently shut down the cluster, and remove it from {hosts}
     remedy: If this is intended, add {option}.
 
@@ -190,8 +188,8 @@ Variables:
 
   drop-in-overrides-unit:
     page: |
-      A systemd drop-in overrides `ExecStart` or adds `ETCD_*` variables, so etcd would run with settings that differ
-      from the inventory. Other systemd options can stay in the drop-in.
+      A systemd drop-in overrides `ExecStart` or adds `ETCD_*` variables, so etcd's settings would differ from the
+      inventory. Other systemd options can stay.
     reason: "drop-ins on {subject} override the unit {service}: {overrides}"
     remedy: Remove these lines from the drop-in, and put etcd's settings into etcd_settings.
 
@@ -313,7 +311,7 @@ Hosts:
 
   members-not-observable:
     page: |
-      The servers are running, but the playbook cannot query them, usually because it lacks a
+      The playbook cannot query the running servers, usually because it lacks a
       [login](authentication.md#the-user-that-playbooks-log-in-as) or
       [suitable certificates](tls.md#separate-cas-for-servers-and-clients). It restarts nothing, because the cluster may
       be healthy. If you know that the cluster serves no clients, run `quorum.etcd.stop`, and then `quorum.etcd.site`.
@@ -379,8 +377,8 @@ Hosts:
 
   machine-shared:
     page: |
-      A machine that would reboot also runs an etcd server outside this run, whose cluster could lose its quorum.
-      [`etcd-away --reboot`](reboots.md#reboots-by-other-programs) checks all clusters on the machine.
+      A machine that would [reboot](reboots.md) also runs an etcd server outside this run, whose cluster could lose its
+      quorum.
     reason: >-
       the machine of {subject} also runs an etcd server that is not part of this run ({others}), and the quorum of that
       server's cluster was not checked
@@ -391,14 +389,13 @@ Hosts:
   machine-runs-ansible:
     page: |
       `quorum.etcd.reboot` [cannot reboot the controller](reboots.md#reboot-the-machines-of-a-cluster). If the
-      controller's member is already stopped for a reboot, you must reboot the controller before the other machines.
+      controller's member is already stopped for a reboot, reboot the controller first.
     reason: "{subject} is the machine on which Ansible runs, so its reboot would end the run"
     remedy: "Reboot it yourself, as root on that machine: {command}"
 
   program-not-allowed:
     page: |
-      [SELinux](tested.md#selinux) would not let systemd execute the etcd binary, so the service would fail with
-      `203/EXEC`.
+      [SELinux](tested.md#selinux) would not let systemd execute the etcd binary (`203/EXEC`).
     reason: "SELinux does not let systemd run {program} on {subject}: {place} has the label {label}"
     remedy: >-
       As root on that host, run mkdir -p {directory} and restorecon -Rv {directory}. If the label does not change, run
@@ -407,8 +404,8 @@ Hosts:
 Data:
   log-beside-others:
     page: |
-      With [SELinux](containers.md#selinux), a container would relabel the parent directory of `wal-dir`, which contains
-      files of other services. If these services have already lost access, run `restorecon -RF` on their directories.
+      A container would [relabel](containers.md#selinux) other services' files in the parent directory of `wal-dir`. If
+      these services have already lost access, run `restorecon -RF` on their directories.
     reason: >-
       the container of {subject} would relabel {directory} for SELinux, and other services would lose access to their
       files there: {others}
@@ -416,7 +413,7 @@ Data:
 
   path-untrusted:
     page: |
-      A user other than root can modify `etcd_config_dir`, etcd's binaries or a directory above them, and
+      A user other than root can modify etcd's configuration or binaries, and
       [could become root](files.md#file-ownership).
     reason: "{path} on {subject} {problem}, so another user could replace what root reads or runs"
     remedy: >-
@@ -452,9 +449,8 @@ Data:
 
   member-data-lost:
     page: |
-      A member's data was deleted, or its disk is not mounted. Without its data, the member could vote twice in the same
-      election, so it is not started. Mount the disk or, if the data is gone,
-      [replace the member](membership.md#replace-a-member-that-lost-its-disk).
+      A member's [data was deleted](membership.md#replace-a-member-that-lost-its-disk), or its disk is not mounted.
+      Without its data, the member could vote twice in the same election, so it is not started.
     member:
       reason: >-
         {loss}. It is member {member} and has joined the cluster before, so it must not start without its
@@ -611,8 +607,8 @@ Adopting a cluster:
 
   several-servers:
     page: |
-      A host runs several etcd servers, so you must [select the server](takeover.md#how-etcd-is-started) with
-      `etcd_service`.
+      A host runs [several etcd servers](takeover.md#the-generated-inventory), and `etcd_service` does not select a
+      server.
     clusters:
       reason: "{subject} runs {count} etcd servers: {servers}"
       remedy: >-
@@ -626,8 +622,7 @@ Adopting a cluster:
 
   server-without-unit:
     page: |
-      A server that you want to adopt [has no systemd unit](takeover.md#how-etcd-is-started), or shares its unit with
-      other servers.
+      A server [has no systemd unit](takeover.md#how-etcd-is-started), or shares its unit with other servers.
     reason: the etcd server of {subject} does not run in its own systemd service
     remedy: Run the server in its own systemd unit first.
 
@@ -664,7 +659,7 @@ Adopting a cluster:
 
   version-unsupported:
     page: |
-      The cluster runs a version of etcd outside the supported range, 3.4 to 3.7.
+      The cluster runs an [unsupported version](tested.md) of etcd.
     reason: "{subject} runs etcd {version}"
     remedy: >-
       The collection supports releases of {lines}. Upgrade an older etcd first. For a newer etcd, upgrade the
@@ -684,8 +679,8 @@ Adopting a cluster:
 
   unmanaged-member-down:
     page: |
-      A host has the data of an unmanaged server that is stopped, unhealthy or unresponsive, so the playbook cannot read
-      its configuration. To [adopt](takeover.md) the server, start it, and set `etcd_service` to the name of its unit.
+      An unmanaged server is stopped, unhealthy or unresponsive, so the playbook cannot read its configuration to
+      [adopt](takeover.md) it.
     data:
       reason: "{subject} has the data of a member in {path}, but its server does not run"
       remedy: Start it ({command}). If it is no longer a member, leave the host out.
@@ -727,15 +722,14 @@ Adopting a cluster:
 
   config-dir-taken:
     page: |
-      `etcd_config_dir` already contains a file `etcd.env` from another tool, such as etcdadm. `quorum.etcd.adopt`
-      chooses another directory for you.
+      `etcd_config_dir` already contains a file `etcd.env` from another tool, such as etcdadm.
     reason: "{config_dir}/etcd.env on {subject} belongs to another tool"
     remedy: Set etcd_config_dir to another directory, such as {directory}.
 
   local-cluster-in-use:
     page: |
-      The host already runs an etcd server on localhost, such as the server of
-      [Debian's package](takeover.md#a-member-installed-by-debians-package), and clients have written to it.
+      Clients have written to an etcd server on the host's localhost, such as the server of
+      [Debian's package](takeover.md#a-member-installed-by-debians-package).
     reason: >-
       {subject} already runs a separate etcd at localhost that has been written to, and other members could not reach it
       there (data in {path})
@@ -792,8 +786,7 @@ Members that join, move or leave:
 
   datacenter-not-ready:
     page: |
-      A [switchover](datacenters.md#planned-switchover) needs a quorum, etcd 3.6.4 or newer, and standby members that
-      are healthy and up to date.
+      The cluster does not meet the requirements of a [switchover](datacenters.md#planned-switchover).
     members:
       reason: "{subject} cannot take over: {reasons}"
       remedy: Run quorum.etcd.site, which repairs what it can, and then repeat the switchover.
@@ -810,9 +803,8 @@ Members that join, move or leave:
 
   lost-members-unfenced:
     page: |
-      After this run, no member would be left at an address that the
-      [members of the lost data center](datacenters.md#if-the-lost-data-center-never-returns) know, so they could cause
-      a split brain.
+      No member would keep an address that the [lost members](datacenters.md#if-the-lost-data-center-never-returns)
+      know, so they could cause a split brain.
     reason: >-
       {subject} did not rejoin after a failover or restore, and nothing would fence them once {witnesses} leave or
       change their addresses
@@ -861,8 +853,7 @@ Members that join, move or leave:
 
   peers-would-lose-tls:
     page: |
-      During the rolling restart, members without peer certificates could not connect to peers that use `https`.
-      [Enable or disable TLS in two runs](tls.md#move-a-running-cluster-to-tls).
+      Enabling or disabling TLS between the members [takes two runs](tls.md#move-a-running-cluster-to-tls).
     moving:
       reason: >-
         {subject} cannot switch to TLS for peers yet: {blind} run without peer-trusted-ca-file and could not connect to
@@ -878,8 +869,8 @@ Members that join, move or leave:
 
   authority-replaced:
     page: |
-      During the rolling restart, members with the new CA and members with the old CA would reject each other.
-      [Rotate the CA in three steps](tls.md#rotate-your-own-ca).
+      Members with the new and the old CA would reject each other, unless you
+      [rotate in three steps](tls.md#rotate-your-own-ca).
     restart:
       reason: >-
         {subject} could not reconnect to {others} after its restart, since their certificates do not match: {problem}
@@ -894,8 +885,8 @@ Members that join, move or leave:
 
   peer-unreachable:
     page: |
-      A running member cannot open a new connection to another member. Their open connections hide the fault, but would
-      end with a restart. See [Connections between members](plan.md#connections-between-members).
+      A running member cannot [open a new connection](plan.md#connections-between-members) to another member, as it must
+      after a restart.
     restart:
       reason: "{problem}, so a restart would end connections that cannot be opened again"
       remedy: "{repair} If you are sure that the members can connect, set etcd_verify_ports: false."
@@ -922,8 +913,8 @@ Versions:
   minor-version-skipped:
     page: |
       etcd can change by only one minor version at a time. The playbook
-      [goes through the intermediate versions](upgrades.md#over-several-minor-versions) only in an upgrade, and only if
-      it installs etcd itself.
+      [takes several steps](upgrades.md#over-several-minor-versions) only in an upgrade, and only if it installs etcd
+      itself.
     up:
       reason: "{subject}: etcd cannot go from {before} to {after} in one step"
       remedy: >-
@@ -952,8 +943,7 @@ Versions:
 
   downgrade-not-allowed:
     page: |
-      `etcd_version` is an older minor version than the cluster runs, and a [downgrade](upgrades.md#downgrade) needs
-      your confirmation.
+      A [downgrade](upgrades.md#downgrade) to an older minor version needs your confirmation.
     reason: "{subject}: {after} is older than the running {old}, and downgrades are not allowed"
     remedy: >-
       If you did not intend a downgrade, your inventory is out of date: update it, or set etcd_version to a release of
@@ -1007,7 +997,7 @@ Versions:
 
   v2-data-left:
     page: |
-      etcd 3.6 does not start with [keys or write requests of the v2 API](upgrades.md#data-of-the-v2-api).
+      [Data of the v2 API](upgrades.md#data-of-the-v2-api) blocks the upgrade to 3.6.
     keys:
       reason: "{subject}: {path} contains keys made through etcd's v2 API, and {new} refuses to start with them"
       remedy: >-
@@ -1066,10 +1056,8 @@ TLS:
 
   authority-missing:
     page: |
-      The controller lacks the cluster's [CA directory](tls.md#the-ca-directory), so it cannot issue certificates that
-      the members trust. Usually, the cluster was created from another controller, or
-      [another tool issued its certificates](tls.md#replace-certificates-of-another-tool). If the directory is lost,
-      [rotate the CA](tls.md#rotate-the-ca).
+      The controller lacks the cluster's [CA directory](tls.md#the-ca-directory). Usually, the cluster was created from
+      another controller, or [another tool issued its certificates](tls.md#replace-certificates-of-another-tool).
     directory:
       reason: "{location} a certificate authority that {state} {subject}"
       remedy: >-

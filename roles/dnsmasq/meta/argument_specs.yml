@@ -16,8 +16,9 @@ argument_specs:
       dnsmasq_state:
         description:
           - Whether the host serves the records.
-          - V(absent) stops the service, removes the role's files and restores the previous resolv.conf. Packages stay
-            installed. The role fails instead if etcd members need names that no other nameserver resolves.
+          - With V(absent), the role stops the service, removes its files and restores the previous resolv.conf.
+            Packages stay installed. The role fails instead if etcd members need names that no other nameserver
+            resolves.
         type: str
         choices: [present, absent]
         default: present
@@ -79,8 +80,8 @@ argument_specs:
                 default: 2379
       dnsmasq_addresses:
         description:
-          - Where to store the members' address records. V(host-records) stores them in the dnsmasq configuration.
-          - V(hosts-file) stores them in O(dnsmasq_hosts_file), which the host itself also uses. The other entries of
+          - Where to store the members' address records. With V(host-records), they are in the dnsmasq configuration.
+          - With V(hosts-file), they are in O(dnsmasq_hosts_file), which the host itself also uses. The other entries of
             that file are then served as well. The file is read when the service starts.
         type: str
         choices: [host-records, hosts-file]
@@ -133,8 +134,9 @@ argument_specs:
       dnsmasq_fallback:
         description:
           - Whether to keep the host's previous nameservers as a fallback.
-          - By default, they are only kept if the host uses its own dnsmasq. A query to another host may get lost, and a
-            fallback nameserver that does not know a member would then report that the name does not exist.
+          - If the variable is not set, they are only kept if the host uses its own dnsmasq. A query to another host may
+            get lost, and a fallback nameserver that does not know a member would then report that the name does not
+            exist.
         type: bool
       dnsmasq_prove:
         description: Names that must resolve through O(dnsmasq_nameservers), in addition to the names of all members.

@@ -41,8 +41,8 @@ argument_specs:
       etcd_bootstrap:
         description:
           - How the members of a new cluster find each other.
-          - V(static) uses the hosts of the inventory. V(discovery) uses a discovery service, either another etcd
-            cluster or a public service. V(dns) uses SRV records.
+          - They use the hosts of the inventory (V(static)), SRV records (V(dns)), or a discovery service
+            (V(discovery)), which is another etcd cluster or a public service.
         type: str
         choices: [static, discovery, dns]
         default: static
@@ -164,8 +164,8 @@ argument_specs:
         default: ""
       etcd_upgrade_through:
         description:
-          - The intermediate releases of an upgrade across several minor versions, such as V([3.5.33, 3.6.14]). Use it
-            if your mirror does not have all releases.
+          - The intermediate releases of an upgrade across several minor versions. An example is V([3.5.33, 3.6.14]).
+            Use it if your mirror does not have all releases.
           - For a minor version that is not in the list, the newest release that this collection knows is used, with the
             same fallback as for O(etcd_version).
         type: list
@@ -200,8 +200,8 @@ argument_specs:
         default: ""
       etcd_users:
         description:
-          - "The etcd users to manage, by name, such as C({app: {password: SECRET, readwrite: [/app/*]}}). Users that
-            are not listed are not changed."
+          - "The etcd users to manage, by name. An example is C({app: {password: SECRET, readwrite: [/app/*]}}). Users
+            that are not listed are not changed."
           - Each user has C(password) or C(certificate=true), and lists its permitted keys under C(read), C(write) or
             C(readwrite). C(state=absent) removes the user.
           - A key that ends in C(*) matches all keys with that prefix.
@@ -233,16 +233,16 @@ argument_specs:
         default: 2380
       etcd_firewall:
         description:
-          - Whether to open O(etcd_client_port) and O(etcd_peer_port), and dnsmasq's port on DNS hosts, if C(ufw) or
-            C(firewalld) is active. A port is opened for all addresses, unless a rule already opens it for specific
-            addresses.
+          - Whether to open ports in C(ufw) or C(firewalld), if either is active. These ports are O(etcd_client_port)
+            and O(etcd_peer_port), and dnsmasq's port on DNS hosts. A port is opened for all addresses, unless a rule
+            already opens it for specific addresses.
           - Requires the collection C(community.general) for C(ufw), and C(ansible.posix) for C(firewalld).
         type: bool
         default: false
       etcd_verify_ports:
         description:
-          - Whether to verify that the members resolve and reach each other's peer URLs, before a first start, a change
-            of a URL, a restart or a reboot, and afterwards. The quorum gate applies in any case.
+          - Whether to verify that the members resolve and reach each other's peer URLs. The checks run before a first
+            start, a change of a URL, a restart or a reboot, and afterwards. The quorum gate applies in any case.
         type: bool
         default: true
       etcd_listen_address:
@@ -255,8 +255,8 @@ argument_specs:
         default: ""
       etcd_tls:
         description:
-          - Whether connections use mutual TLS (mTLS), in which both sides present a certificate. The collection
-            creates, installs and renews the certificates.
+          - Whether connections use mutual TLS (mTLS). Both sides then present a certificate, which the collection
+            creates, installs and renews.
           - V(optional) also accepts clients without TLS on the same port. Use it as an intermediate step when you
             enable or disable TLS in a running cluster.
           - If it is empty, a running cluster keeps its current mode. A new cluster uses TLS, unless its members only
@@ -268,33 +268,33 @@ argument_specs:
         description:
           - The directory on the controller that holds the cluster's CAs. Do not lose it, and keep it secret. The
             private keys are encrypted if the run has a vault password.
-          - By default, C(.etcd/pki/CLUSTER) next to the inventory, or C(pki/CLUSTER) if an earlier version of the
-            collection created that directory. Hosts that belong to no inventory, such as hosts from C(add_host), use
-            the directory next to the first inventory of the run.
+          - By default, C(.etcd/pki/CLUSTER) next to the inventory. If an earlier version of the collection created
+            C(pki/CLUSTER), that directory is used instead. Hosts that belong to no inventory, such as hosts from
+            C(add_host), use the directory next to the first inventory of the run.
         type: str
       etcd_tls_names:
         description:
-          - Additional host names and IP addresses (SANs) for the server certificates, such as the name of a load
+          - Additional host names and IP addresses (SANs) for the server certificates. An example is the name of a load
             balancer. Wildcards such as C(*.example.com) are allowed.
         type: list
         elements: str
         default: []
       etcd_tls_authorities:
         description:
-          - The contents of the CA files in O(etcd_tls_dir) by file name (C(ca.crt), C(ca.key), C(peer-ca.crt),
-            C(peer-ca.key)), for controllers that keep no files between runs.
+          - The contents of the CA files, for controllers that keep no files between runs. The dictionary is keyed by
+            the file names in O(etcd_tls_dir), which are C(ca.crt), C(ca.key), C(peer-ca.crt) and C(peer-ca.key).
         type: dict
         default: {}
       etcd_tls_new_authority:
         description:
-          - Whether to rotate the CAs, which also replaces the members' private keys. Set it for one run, with C(-e).
-            Applications can use certificates from the previous CA until you remove C(previous-ca.crt) from
+          - Whether to rotate the CAs. This also replaces the members' private keys. Set the variable for one run, with
+            C(-e). Applications can use certificates from the previous CA until you remove C(previous-ca.crt) from
             O(etcd_tls_dir).
         type: bool
         default: false
       etcd_connect_ca_path:
         description:
-          - The path on each host of the CA certificate that verifies the servers, by default the setting
+          - The path on each host of the CA certificate that verifies the servers. The default is the setting
             C(trusted-ca-file).
           - Only applies if you provide your own certificates. Playbook runs, backups and C(etcdctl) use this file.
         type: str
@@ -302,8 +302,8 @@ argument_specs:
         version_added: 1.1.0
       etcd_connect_client_cert:
         description:
-          - The path on each host of the client certificate for playbook runs, backups and C(etcdctl), by default the
-            setting C(client-cert-file) or C(cert-file).
+          - The path on each host of the client certificate for playbook runs, backups and C(etcdctl). The default is
+            the setting C(client-cert-file) or C(cert-file).
           - Only applies if you provide your own certificates.
         type: str
         default: ""
@@ -315,8 +315,9 @@ argument_specs:
         version_added: 1.1.0
       etcd_settings:
         description:
-          - Any etcd settings, keyed by the name of the command-line flag. V(null) removes a setting, for example from a
-            dictionary that was merged with C(combine). Settings that every member needs cannot be removed.
+          - Any etcd settings, keyed by the name of the command-line flag. The value V(null) removes a setting, for
+            example from a dictionary that was merged with C(combine). Settings that every member needs cannot be
+            removed.
           - The settings are validated for the member's version before any host is changed. C(advertise-client-urls)
             must be reachable from other hosts, like O(etcd_address).
         type: dict
@@ -324,9 +325,10 @@ argument_specs:
       etcd_deployment:
         description:
           - How the members run.
-          - V(systemd) runs each member as a systemd unit.
-          - V(docker) and V(podman) run each member in a container that a systemd unit manages. See O(etcd_image).
-          - V(procfile) runs members from a Procfile, without root. Each member has its own runner process.
+          - With V(systemd), each member runs as a systemd unit.
+          - With V(docker) and V(podman), each member runs in a container that a systemd unit manages. See
+            O(etcd_image).
+          - With V(procfile), members run from a Procfile, without root. Each member has its own runner process.
         type: str
         choices: [systemd, docker, podman, procfile]
         default: systemd
@@ -364,8 +366,8 @@ argument_specs:
       etcd_release_path:
         description:
           - The directory with the etcd binaries to run.
-          - By default, the subdirectory O(etcd_version) of O(etcd_release_dir); C(/usr/bin) with
-            O(etcd_install=package); C(/usr/local/bin) with O(etcd_install=existing).
+          - By default, the subdirectory O(etcd_version) of O(etcd_release_dir). With O(etcd_install=package), the
+            default is C(/usr/bin) instead, and with O(etcd_install=existing) it is C(/usr/local/bin).
         type: str
       etcd_image:
         description:
@@ -380,8 +382,8 @@ argument_specs:
           - Where to pull the image from, in order of preference. The pulled image is tagged as O(etcd_image). See the
             module M(quorum.etcd.image).
           - Nothing is pulled if the container engine already has O(etcd_image) with the right O(etcd_version).
-          - By default, the official images C(gcr.io/etcd-development/etcd), C(quay.io/coreos/etcd) and
-            C(registry.k8s.io/etcd) of O(etcd_version).
+          - By default, the official images of O(etcd_version). These are C(gcr.io/etcd-development/etcd),
+            C(quay.io/coreos/etcd) and C(registry.k8s.io/etcd).
         type: list
         elements: str
       etcd_image_registries:
@@ -396,16 +398,17 @@ argument_specs:
         default: 300
       etcd_container_engine_install:
         description:
-          - Whether to install Docker (Debian and Ubuntu) or Podman (also the Red Hat family) if it is missing.
+          - Whether to install the container engine if it is missing. Docker is available on Debian and Ubuntu, and
+            Podman also on the Red Hat family.
           - Otherwise, the run fails on hosts without the container engine.
         type: bool
         default: false
       etcd_container_network:
         description:
           - The network mode of the container.
-          - V(host) uses the host's network.
-          - V(bridge) uses a separate network, and publishes the client and peer ports on the address that etcd would
-            listen on.
+          - With V(host), the container uses the host's network.
+          - With V(bridge), the container uses a separate network, and publishes the client and peer ports on the
+            address that etcd would listen on.
         type: str
         choices: [host, bridge]
         default: host
@@ -420,9 +423,9 @@ argument_specs:
         elements: str
       etcd_container_mounts:
         description:
-          - Additional host directories to mount into the container, for example for certificates. C(DIRECTORY) and
-            C(DIRECTORY:TARGET) are mounted read-only. C(DIRECTORY:TARGET:OPTIONS) is read-only only if the options
-            include C(ro), as in C(ro,z).
+          - Additional host directories to mount into the container. Use them for certificates, for example.
+            C(DIRECTORY) and C(DIRECTORY:TARGET) are mounted read-only. C(DIRECTORY:TARGET:OPTIONS) is read-only only if
+            the options include C(ro), as in C(ro,z).
           - The data directory is always mounted, at the same path as on the host.
         type: list
         elements: str
@@ -436,8 +439,8 @@ argument_specs:
         default: []
       etcd_container_options:
         description:
-          - Additional options for C(docker run) or C(podman run), one per item, such as C(--memory=2g) or C(--memory
-            2g).
+          - Additional options for C(docker run) or C(podman run), one per item. Examples are C(--memory=2g) and
+            C(--memory 2g).
           - Values are passed unchanged, so do not quote or escape them for a shell.
         type: list
         elements: str
@@ -446,12 +449,13 @@ argument_specs:
         description:
           - The name of the systemd unit and its container, or of the entry in the Procfile. It must be unique on a
             machine.
-          - By default, V(etcd), or O(etcd_name) for a Procfile.
+          - By default, V(etcd). For a Procfile, the default is O(etcd_name).
         type: str
       etcd_config_dir:
         description:
           - The directory for the member's environment files. It must be unique on a machine.
-          - By default, a directory named after O(etcd_service) in C(/etc), or in O(etcd_procfile_dir) for a Procfile.
+          - By default, a directory named after O(etcd_service) in C(/etc). For a Procfile, that directory is in
+            O(etcd_procfile_dir).
         type: str
       etcd_data_dir:
         description:
@@ -459,12 +463,12 @@ argument_specs:
             restarts the member. A new member is refused if the directory contains other files. Files that you add later
             stay when the data is deleted or moved aside, but only etcd's user can reach them. Hidden files, and files
             with names like etcd's own, such as C(*.tmp), count as part of the data.
-          - By default, a directory named after O(etcd_service) in C(/var/lib), or below O(etcd_procfile_dir) for a
-            Procfile.
+          - By default, a directory named after O(etcd_service) in C(/var/lib). For a Procfile, that directory is below
+            O(etcd_procfile_dir).
         type: str
       etcd_former_data_dir:
         description:
-          - The previous data directory of an unmanaged server in a container, from which adoption moves the data to
+          - The previous data directory of an unmanaged server in a container. Adoption moves the data from there to
             O(etcd_data_dir).
           - The playbook C(quorum.etcd.adopt) sets it if the data is in a volume, which the container engine may delete,
             or in a home or temporary directory. It has no effect after the member is adopted.
@@ -531,8 +535,8 @@ argument_specs:
         default: false
       etcd_allow_downtime:
         description:
-          - Whether to restart a member even if the cluster loses its quorum during the restart, as a two-member cluster
-            does.
+          - Whether to restart a member even if the cluster loses its quorum during the restart. This applies to a
+            two-member cluster, for example.
         type: bool
         default: false
       etcd_allow_downgrade:
@@ -565,9 +569,9 @@ argument_specs:
         default: ""
       etcd_backup_log_every:
         description:
-          - How often each member archives its write-ahead log (WAL) for point-in-time recovery, if O(etcd_backup_every)
-            is set. The WAL archive is stored next to the snapshots. With a restic repository, this interval is also the
-            recovery point objective (RPO) for the loss of all disks.
+          - How often each member archives its write-ahead log (WAL), if O(etcd_backup_every) is set. The WAL archive,
+            which point-in-time recovery needs, is stored next to the snapshots. With a restic repository, this interval
+            is also the recovery point objective (RPO) for the loss of all disks.
           - V(0) or V(false) disables WAL archiving.
         type: str
         default: 1m
@@ -581,12 +585,12 @@ argument_specs:
       etcd_backup_dir:
         description:
           - The directory for snapshots on the members' hosts. Scheduled snapshots cannot be stored in C(/tmp).
-          - By default, C(/var/backups/etcd), or C(backups) in O(etcd_procfile_dir) for a Procfile.
+          - By default, C(/var/backups/etcd). For a Procfile, the default is C(backups) in O(etcd_procfile_dir).
         type: path
       etcd_backup_restic:
         description:
-          - Environment variables for restic, such as C(RESTIC_REPOSITORY) and C(RESTIC_PASSWORD), to also store each
-            snapshot in a restic repository. The repository is created if it does not exist.
+          - Environment variables for restic, to also store each snapshot in a restic repository. Examples are
+            C(RESTIC_REPOSITORY) and C(RESTIC_PASSWORD). The repository is created if it does not exist.
         type: dict
         default: {}
       etcd_backup_metrics_dir:
@@ -599,8 +603,8 @@ argument_specs:
         description:
           - The directory on the controller to which C(quorum.etcd.backup) copies the snapshot. If it is empty, the
             snapshot is not copied.
-          - By default, C(.etcd/backups/CLUSTER) next to the inventory, or C(backups/CLUSTER) if an earlier version of
-            the collection created that directory.
+          - By default, C(.etcd/backups/CLUSTER) next to the inventory. If an earlier version of the collection created
+            C(backups/CLUSTER), that directory is used instead.
         type: str
       etcd_restore:
         description:
@@ -619,9 +623,10 @@ argument_specs:
         default: ""
       etcd_restore_as:
         description:
-          - What a cluster that is restored on other machines is to the cluster that made the backup.
-          - V(copy) restores a drill or a staging copy, which never takes its original's place.
-          - V(replacement) declares that the original is gone, so that its backups expire with O(etcd_backup_keep).
+          - What a cluster that is restored on other machines is to the cluster that made the backup, either its V(copy)
+            or its V(replacement).
+          - A V(copy) is a drill or a staging cluster, which never takes its original's place.
+          - A V(replacement) declares that the original is gone, so that its backups expire with O(etcd_backup_keep).
           - If the variable is empty, the restored cluster counts as a copy if the original makes another backup, and
             otherwise as its replacement.
         type: str
@@ -877,14 +882,15 @@ argument_specs:
       <<: *options
       etcd_reboot:
         description:
-          - The hosts to reboot, or V(all), by default the hosts that need a reboot, for example after a kernel update.
+          - The hosts to reboot, or V(all), by default the hosts that need a reboot. A host needs a reboot after a
+            kernel update, for example.
         type: list
         elements: str
         default: []
       etcd_reboot_tasks:
         description:
-          - A task file to run on each machine after its member has stopped and before it reboots, for example to
-            install updates. The path is relative to the working directory.
+          - A task file to run on each machine after its member has stopped and before it reboots. Use it to install
+            updates, for example. The path is relative to the working directory.
           - If a task fails, the member is started again, and the run ends for its cluster.
         type: str
         default: ""

@@ -7,9 +7,12 @@
     tests/bench/rollout.py [--rounds N] [--keep]
 
 On three test hosts, the benchmark measures a first rollout, a run without changes, and rolling changes of a setting and
-of the patch version while a client writes. The baselines are tests/bench/floor.sh and a play with one module that does
-nothing. Wall-clock times depend on the machine and its load, so the measurements alternate, and ratios are computed
-within each round. The report shows medians.
+of the patch version while a client writes. These runs turn TLS off, so that they do the same as tests/bench/floor.sh.
+The first rollout and the run without changes are also measured with the default, which is TLS, and with the inventory
+of examples/production. A run without changes is compared with a play with one module that does nothing.
+
+Wall-clock times depend on the machine and its load, so the measurements alternate, and ratios are computed within each
+round. The report shows medians.
 
 The benchmark fails if a write is lost, or if there are more remote tasks than expected. Ratios are only reported.
 """
@@ -20,6 +23,7 @@ import argparse
 import dataclasses
 import json
 import os
+import shutil
 import statistics
 import subprocess
 import sys
@@ -28,8 +32,12 @@ import time
 import typing as t
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+import yaml
 
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / ".cache"))
+
+from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 from tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -42,6 +50,9 @@ SSH = (
     "-o LogLevel=ERROR"
 )
 SETTINGS = [{"etcd_settings": {"snapshot-count": count}} for count in (20000, 20001)]
+SITE = "quorum.etcd.site"
+REPOSITORIES = "/srv/restic"
+RUNS_WITHOUT_CHANGES = 3  # for each cluster, because these runs are short
 URLS = [f"http://{address}:2379" for address in HOSTS.values()]
 
 
@@ -85,6 +96,25 @@ def control(directory: Path) -> str:
     return f"{SSH} -o ControlPath={directory}/%C -i {CACHE}/lab/id"
 
 
+def build_inventory(**variables: t.Any) -> dict[str, t.Any]:
+    """Return an inventory of the test hosts, with only the variables that the lab needs and the given variables."""
+    checksums = {
+        version: {"amd64": (CACHE / f"mirror/v{version}/SHA256SUMS").read_text().split()[0]}
+        for version in (BEFORE, AFTER)
+    }
+    needed = {"etcd_version": BEFORE, "etcd_release_sources": [MIRROR], "etcd_release_checksums": checksums}
+    hosts = {host: {"ansible_host": address} for host, address in HOSTS.items()}
+    return {"etcd": {"hosts": hosts, "vars": {**needed, **variables}}}
+
+
+def build_production_inventory(repository: str) -> dict[str, t.Any]:
+    """Return the inventory of examples/production for the test hosts, with its secrets in plain text."""
+    example = yaml.safe_load((ROOT / "examples/production/inventory.yml").read_text())
+    variables = {**example["etcd"]["vars"], "etcd_version": AFTER, "vault_root_password": "root-password"}
+    restic = {"RESTIC_REPOSITORY": repository, "RESTIC_PASSWORD": "restic-password"}
+    return {**example, **build_inventory(**variables, vault_restic=restic)}
+
+
 @dataclasses.dataclass
 class Figures:
     """The measurements of one operation in all rounds.
@@ -110,23 +140,11 @@ class Bench:
         self.directory = directory
         self.figures: dict[str, Figures] = {}
         self.inventory = directory / "inventory.json"
-        self.inventory.write_text(json.dumps(self._inventory()))
+        self.use_inventory(build_inventory(etcd_tls=False))
         self.control = control(directory)
 
-    @staticmethod
-    def _inventory() -> dict[str, t.Any]:
-        sums = {
-            version: {"amd64": (CACHE / f"mirror/v{version}/SHA256SUMS").read_text().split()[0]}
-            for version in (BEFORE, AFTER)
-        }
-        variables = {
-            "etcd_tls": False,
-            "etcd_version": BEFORE,
-            "etcd_release_sources": [MIRROR],
-            "etcd_release_checksums": sums,
-        }
-        hosts = {host: {"ansible_host": address} for host, address in HOSTS.items()}
-        return {"etcd": {"hosts": hosts, "vars": variables}}
+    def use_inventory(self, inventory: t.Mapping[str, t.Any]) -> None:
+        self.inventory.write_text(json.dumps(inventory))
 
     def of(self, what: str) -> Figures:
         return self.figures.setdefault(what, Figures())
@@ -166,43 +184,56 @@ class Bench:
         self.of(what).lost += verdict["lost"]
 
     def forget(self) -> None:
-        """Reset the hosts, and close all shared SSH connections."""
+        """Reset the hosts, close all shared SSH connections, and remove the CAs."""
         call(LAB / "reset", *HOSTS.values())
         for path in [*self.directory.glob("cp/*"), *self.directory.glob("?" * 40)]:
             call("ssh", f"-oControlPath={path}", "-Oexit", "host")
+        shutil.rmtree(self.directory / ".etcd", ignore_errors=True)
 
-    def round(self) -> None:
+    def create_cluster(self, kind: str, inventory: t.Mapping[str, t.Any]) -> None:
+        """Measure the first rollout of an inventory, and runs without changes beside the empty play."""
         self.forget()
-        self.play("first", "quorum.etcd.site")
+        self.use_inventory(inventory)
+        self.play(f"first {kind}", SITE)
+        for _run in range(RUNS_WITHOUT_CHANGES):
+            self.play(f"again {kind}", SITE)
+            self.play(f"trivial {kind}", str(BENCH / "trivial.yml"))
+
+    def round(self, number: int) -> None:
+        self.create_cluster("default", build_inventory())
+        self.create_cluster("production", build_production_inventory(f"{REPOSITORIES}/{number}"))
+        self.create_cluster("plain", build_inventory(etcd_tls=False))
         unit = self.directory / "unit"
         first = f"root@{HOSTS['etcd1']}"
         unit.write_text(call("ssh", *self.control.split(), first, "cat /etc/systemd/system/etcd.service"))
-        self.play("again", "quorum.etcd.site")
-        self.play("trivial", str(BENCH / "trivial.yml"))
         # The time that etcd needs to close peer connections depends on earlier restarts. To be comparable, all measured
         # rolling changes therefore use the same cluster, and each follows another rolling change.
-        self.play("first setting", "quorum.etcd.site", **SETTINGS[0])
+        self.play("first setting", SITE, **SETTINGS[0])
         self.watched("floor setting", lambda: self.floor("floor setting", "setting", "ETCD_SNAPSHOT_COUNT=30000"))
-        self.watched("setting", lambda: self.play("setting", "quorum.etcd.site", **SETTINGS[1]))
-        self.watched("patch", lambda: self.play("patch", "quorum.etcd.site", **SETTINGS[1], etcd_version=AFTER))
+        self.watched("setting", lambda: self.play("setting", SITE, **SETTINGS[1]))
+        self.watched("patch", lambda: self.play("patch", SITE, **SETTINGS[1], etcd_version=AFTER))
         self.forget()
         self.floor("floor first", "first", BEFORE, MIRROR, unit)
 
     def report(self) -> bool:
         """Print the table, and return whether no write was lost and no host ran more remote tasks than expected."""
         rows = (
-            ("first roll-out", "first", "floor first", "plain script", 4.5, 4),
-            ("nothing to do", "again", "trivial", "one module that does nothing", 2.0, 1),
+            ("first rollout, no TLS", "first plain", "floor first", "plain script", 4.5, 4),
+            ("first rollout, default", "first default", "floor first", "plain script", None, 5),
+            ("first rollout, production", "first production", "floor first", "plain script", None, 7),
+            ("nothing to do, no TLS", "again plain", "trivial plain", "empty play", 2.0, 1),
+            ("nothing to do, default", "again default", "trivial default", "empty play", 2.0, 1),
+            ("nothing to do, production", "again production", "trivial production", "empty play", 2.5, 1),
             ("setting, rolling", "setting", "floor setting", "plain script", None, 2),
             ("patch level, rolling", "patch", "setting", "a setting", None, 3),
         )
-        print(f"{'':22}{'s':>6}{'beside':>8}{'ratio':>7}{'most':>6}{'results per host':>18}  beside it")
+        print(f"{'':26}{'s':>6}{'beside':>8}{'ratio':>7}{'most':>6}{'results per host':>18}  beside it")
         well = True
         for label, name, reference, beside, most, count in rows:
             ours, theirs = self.of(name), self.of(reference)
             ratio = statistics.median(one / other for one, other in zip(ours.walls, theirs.walls))
             results = ",".join(map(str, sorted(ours.results)))
-            line = f"{label:22}{ours.wall:6.1f}{theirs.wall:8.1f}{ratio:7.2f}{most or '':>6}{results:>18}  {beside}"
+            line = f"{label:26}{ours.wall:6.1f}{theirs.wall:8.1f}{ratio:7.2f}{most or '':>6}{results:>18}  {beside}"
             print(line + ("  MISSED" if most is not None and ratio > most else ""))
             if max(ours.results) > count:
                 print(f"bench: {label}: more than {count} results per host")
@@ -225,18 +256,21 @@ def main() -> int:
     options = parser.parse_args()
     os.environ["PATH"] = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     pairs = [f"{host}={address}" for host, address in HOSTS.items()]
-    subprocess.run([LAB / "hosts", "up", "--cold", NAME, SUBNET, *pairs], check=True)
-    try:
-        with tempfile.TemporaryDirectory(prefix="qe-") as directory:
+    with tempfile.TemporaryDirectory(prefix="qe-") as directory:
+        repositories = Path(directory, "repositories")
+        repositories.mkdir()
+        volumes = [f"{repositories}:{REPOSITORIES}", f"{debian_program('restic')}:/usr/local/bin/restic:ro"]
+        call(LAB / "hosts", "up", "--cold", *(f"--volume={volume}" for volume in volumes), NAME, SUBNET, *pairs)
+        try:
             bench = Bench(Path(directory))
             for number in range(options.rounds):
                 print(f"round {number + 1} of {options.rounds}, load {os.getloadavg()[0]:.1f}", flush=True)
-                bench.round()
+                bench.round(number)
             bench.forget()
             return 0 if bench.report() else 1
-    finally:
-        if not options.keep:
-            subprocess.run([LAB / "hosts", "down", NAME], check=True)
+        finally:
+            if not options.keep:
+                subprocess.run([LAB / "hosts", "down", NAME], check=True)
 
 
 if __name__ == "__main__":

@@ -26,9 +26,8 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from tests.bench.rollout import AFTER, HOSTS, LAB, NAME, SETTINGS, SUBNET, URLS, Bench, call
+from tests.bench.rollout import AFTER, HOSTS, LAB, NAME, SETTINGS, SITE, SUBNET, URLS, Bench, call
 
-SITE = "quorum.etcd.site"
 WRITING = 5.0  # seconds
 PAUSE = 10.0  # milliseconds after each write
 

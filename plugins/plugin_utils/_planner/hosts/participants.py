@@ -31,7 +31,7 @@ def postpone_renames(
 
     :param rename: returns a member's desired state with another name.
     """
-    if find_split_clusters(view):
+    if not (view.options.remove or view.options.replace) or find_split_clusters(view):
         return view, []
     # The member that a package has started is not the host's member, so its name is not a current name.
     in_use = _without_unused_servers(view)

@@ -15,22 +15,10 @@ from ...module_utils._core.branches import Position
 from ...module_utils._core.choices import NO_PEER_CHECK
 from ...module_utils._core.identity import Identity
 from ...module_utils._core.lineage import Restore, Trace, WantedCluster
-from ...module_utils._core.model import (
-    Change,
-    Desired,
-    FenceRecord,
-    Member,
-    ObservedData,
-    ObservedFiles,
-    ObservedHost,
-    ObservedService,
-    UnsafePath,
-    is_masked,
-)
+from ...module_utils._core.model import Change, Desired, FenceRecord, Member, ObservedHost, UnsafePath, is_masked
 from ...module_utils._core.settings.environment import diff_environments as environment_changes
 from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.settings.flags import flag_changes
-from ...module_utils._core.settings.listen_addresses import listen_addresses
 from ...module_utils._core.settings.unit import unit_changes, unit_drift
 from ...module_utils._core.text import escape_unprintable
 from .._desired.member import client_tls_options
@@ -442,27 +430,6 @@ def classify_host(observed: ObservedHost) -> str:
     if observed.data.initialised:
         return "formed" if observed.files.environment is not None or observed.files.previous else "unmanaged"
     return "blank" if observed.files.environment is None else "lost"
-
-
-def as_decommissioned(observed: ObservedHost) -> ObservedHost:
-    """Return the observation that a host would give after it is decommissioned."""
-    ports = {port for _address, port in listen_addresses(observed.files.unit or "", observed.running)}
-    return dataclasses.replace(
-        observed,
-        service=ObservedService(observed.service.name, exists=False, drop_ins=observed.service.drop_ins),
-        files=ObservedFiles(unmanaged=observed.files.unmanaged),
-        data=ObservedData(
-            observed.data.path,
-            observed.data.wal_path,
-            "absent",
-            missing_mounts=observed.data.missing_mounts,
-            other_files=observed.data.other_files,
-        ),
-        process=None,
-        local=None,
-        fence=None,
-        listeners=tuple(listener for listener in observed.listeners if listener.port not in ports),
-    )
 
 
 def find_restart_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:

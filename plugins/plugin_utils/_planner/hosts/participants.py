@@ -13,11 +13,12 @@ from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.address import is_loopback, url_host
 from ....module_utils._core.model import Desired
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
-from ..plan import as_decommissioned, classify_host, find_names_to_keep
+from ..plan import classify_host, find_names_to_keep
 from ..refusals import Refusal
 from ..view import ClusterView
 from .cluster_identity import find_split_clusters
 from .data_directory import move_aside_hint
+from .decommissioned import as_decommissioned
 from .matching import find_current_names, match_members
 
 

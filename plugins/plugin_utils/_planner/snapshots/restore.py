@@ -20,9 +20,10 @@ from ..changes.removals import note_unmatched_removals
 from ..draft import Draft
 from ..hosts.damaged_data import has_recoverable_data, refuse_possible_loss
 from ..hosts.data_directory import make_space
+from ..hosts.decommissioned import as_decommissioned
 from ..hosts.participants import select_proxies
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
-from ..plan import RESTORE, Step, Turn, as_decommissioned
+from ..plan import RESTORE, Step, Turn
 from ..refusals import Refusal
 from ..startup.bootstrap import fresh_token
 from ..step_options import (

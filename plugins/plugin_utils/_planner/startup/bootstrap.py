@@ -16,8 +16,9 @@ from ....module_utils._core.model import Desired, ObservedHost
 from ..changes.removals import note_unmatched_removals
 from ..draft import Draft, make_step, warn_of_incomplete_data
 from ..hosts.data_directory import check_data_move
+from ..hosts.decommissioned import as_decommissioned
 from ..messages import Message, PlanNote, PlanWarning, make_refusal_error, raise_if_refused
-from ..plan import Step, Turn, as_decommissioned, classify_host
+from ..plan import Step, Turn, classify_host
 from ..refusals import Refusal
 from ..upgrades.version_checks import check_version_changes
 from ..upgrades.versions import restart_reason

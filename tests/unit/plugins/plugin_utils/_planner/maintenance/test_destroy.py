@@ -16,7 +16,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedProcess,
     ObservedZone,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY, as_decommissioned
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.decommissioned import as_decommissioned
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import DestroyOptions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,

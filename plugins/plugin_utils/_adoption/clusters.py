@@ -17,6 +17,7 @@ from ...module_utils._core.backup_schedule import LOGIN_PASSWORD
 from ...module_utils._core.model import ObservedEndpoint, ObservedHost
 from ...module_utils._core.settings.flags import is_proxy
 from ...module_utils._core.settings.unit import conflicting_drop_ins
+from .._desired.machines import name_machines
 from .._desired.releases.etcd_releases import MINOR_VERSIONS
 from .._planner.hosts.adoption import SHARED_NAME_REMEDY, listens_on_loopback_only, start_hint
 from .._planner.hosts.split import group_by_cluster
@@ -251,7 +252,8 @@ def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refu
     The quorum gate on the other machines needs the client port.
     """
     voters = [server for server in hosts if not server.member.is_learner]
-    if len({server.observed.system.addresses for server in voters}) < 2:
+    machines = name_machines({server.host: server.observed.system for server in voters})
+    if len(set(machines.values())) < 2:
         return
     for server in voters:
         if listens_on_loopback_only(server.observed.running) and not is_loopback(url_host(server.member.peer_urls[0])):

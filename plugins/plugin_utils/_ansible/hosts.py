@@ -19,9 +19,10 @@ from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.finding import ObservedPerformance
-from ...module_utils._core.model import ObservedHost, ObservedSystem, ValidationError, decode
+from ...module_utils._core.model import ObservedHost, ValidationError, decode
 from ...module_utils._machine.files import read_text
 from .._desired.errors import make_fatal_error
+from .._desired.machines import name_machines
 from .._desired.parse import parse_member_spec
 from .._desired.variables import MemberSpec
 from .injected_facts import read_trusted_variables
@@ -187,7 +188,7 @@ def _identify(
     observations = [record.observed for record in records.values() if record.observed] if left_out else []
     # List the members host by host, because members of different clusters may have the same ID.
     listed = {member.name for observed in observations for member in listed_members([observed])}
-    machines = _name_machines({host: record.observed.system for host, record in records.items() if record.observed})
+    machines = name_machines({host: record.observed.system for host, record in records.items() if record.observed})
     return tuple(
         _known_host(host, record, machines.get(host, ""), variables_of)
         for host, record in records.items()
@@ -203,21 +204,6 @@ def _is_left_out(record: _HostRecord, *, in_batch: bool) -> bool:
     if record.result:
         return bool(record.result.get("skipped"))
     return in_batch and not record.variables.get("ansible_failed_result")
-
-
-def _name_machines(systems: t.Mapping[str, ObservedSystem]) -> dict[str, str]:
-    """Return a name by host that is equal for the hosts on one machine: its hostname, followed by its addresses.
-
-    Machines from the same image may share a hostname and an internal address, so all addresses count. However, a
-    machine can gain or lose an address between the observations of its hosts, for example when a container starts.
-    """
-    names: dict[str, str] = {}
-    names_by_boot: dict[tuple[str, ...], str] = {}
-    for host, system in systems.items():
-        name = " ".join((system.hostname, *sorted(system.addresses)))
-        boot = (system.hostname, system.boot_id, system.default_address)
-        names[host] = names_by_boot.setdefault(boot, name) if all(boot) else name
-    return names
 
 
 def _known_host(host: str, record: _HostRecord, machine: str, variables_of: VariablesOf) -> KnownHost:

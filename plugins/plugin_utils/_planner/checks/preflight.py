@@ -11,6 +11,7 @@ import typing as t
 from ....module_utils._client.gateway_failures import needs_grpc
 from ....module_utils._core.address import url_host
 from ....module_utils._core.model import Desired, ObservedHost
+from ..._desired.machines import name_machines
 from ..hosts.adoption import start_hint
 from ..hosts.damaged_data import is_damaged, refuse_damaged_member
 from ..hosts.data_directory import move_aside_hint
@@ -40,14 +41,14 @@ def check_named_members(view: ClusterView) -> t.Iterator[Message]:
 def check_loopback_names(view: ClusterView) -> t.Iterator[Refusal]:
     """Refuse a host that resolves a name in another member's URLs to itself, and would connect to its own server.
 
-    Two hosts with the same IP addresses are on one machine, and are not refused.
+    Two hosts on one machine are not refused.
     """
+    machines = name_machines({host: observed.system for host, observed in view.observed.items()})
     for desired in view.desired:
         names = {url_host(url).lower().rstrip(".") for url in (*desired.peer_urls, *desired.client_urls)}
         for other in view.desired:
-            system = view.observed[other.host].system
-            local = sorted(names & set(system.own_names))
-            if local and system.addresses != view.observed[desired.host].system.addresses:
+            local = sorted(names & set(view.observed[other.host].system.own_names))
+            if local and machines[other.host] != machines[desired.host]:
                 yield Refusal.of("name-is-loopback", other.host, local=", ".join(local), host=desired.host)
 
 

@@ -26,7 +26,7 @@ from .._machine.pinned_paths import open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import refuse_non_root_link
 from .bolt import Database
 from .fence_record import read_record
-from .other_files import list_files_that_stay
+from .other_files import list_content, list_files_that_stay
 from .restore_note import RESTORE_NOTE_FILE, read_restore_note
 from .wal import entries, last_entry, loadable_snapshots, read_member_and_cluster_id, segments, segments_after
 from .wal_record import V2_REQUEST, Fields, as_integer, bytes_field, decode_fields, is_whole_raft_snapshot
@@ -291,7 +291,7 @@ def move_aside(path: str, *, now: float) -> str | None:
     stamp = time.strftime(_TIMESTAMP_FORMAT, time.gmtime(now))
     path = path.rstrip("/") or "/"
     with reporting_os_errors(path, "moved aside", DataError):
-        if not os.path.lexists(path) or (os.path.isdir(path) and not _list_content(path)):
+        if not os.path.lexists(path) or (os.path.isdir(path) and not list_content(path)):
             return None
         refuse_non_root_link(path)
         if os.path.isdir(path):
@@ -326,7 +326,7 @@ def _must_stay(path: str) -> bool:
 def _list_own_content(path: str) -> list[str]:
     """List what is moved aside or deleted with a member's data."""
     other_files = list_files_that_stay(path)
-    return [name for name in _list_content(path) if name not in other_files]
+    return [name for name in list_content(path) if name not in other_files]
 
 
 def _move_entries(names: t.Iterable[str], source_path: str, target_path: str) -> None:
@@ -426,11 +426,6 @@ def _classify_directory(path: str, wal: str) -> str:
     if not os.path.isdir(path):
         return "incomplete"
     return "incomplete" if _list_own_content(path) else "empty"
-
-
-def _list_content(path: str) -> list[str]:
-    """List the names in a directory, without ``lost+found``, data that was moved aside, and staged data."""
-    return [name for name in list_directory_strict(path) if name != "lost+found" and not name.startswith(ASIDE)]
 
 
 def delete(path: str) -> None:

@@ -9,13 +9,21 @@ from __future__ import annotations
 import os
 
 from .._core.settings.data_directories import ASIDE
-from .._machine.files import list_directory
+from .._machine.files import list_directory, list_directory_strict
 from .fence_record import FILE_NAME as FENCE_RECORD_FILE
 from .restore_note import RESTORE_NOTE_FILE
 
 # Debian's package keeps its data in the subdirectory "default".
-_OWN_NAMES = frozenset({"member", "proxy", "wal", "default", "lost+found", RESTORE_NOTE_FILE, FENCE_RECORD_FILE})
-_OWN_SUFFIXES = (".wal", ".tmp", ".broken")
+_DATA_NAMES = frozenset({"member", "proxy", "wal", "default"})
+_DATA_SUFFIXES = (".wal", ".tmp", ".broken")
+
+
+def list_content(directory: str) -> list[str]:
+    """Return the names in a directory, without ``lost+found``, data that was moved aside, and staged data.
+
+    :raises OSError: the directory exists, but cannot be read.
+    """
+    return [name for name in list_directory_strict(directory) if not _is_outside_content(name)]
 
 
 def list_other_files(directory: str) -> list[str]:
@@ -24,7 +32,16 @@ def list_other_files(directory: str) -> list[str]:
     A subdirectory with a WAL or a member counts as etcd's. So do hidden files, such as the shell profile of a service
     user whose home is the data directory.
     """
-    return [name for name in list_directory(directory) if not _is_own(directory, name)]
+    names = [name for name in list_directory(directory) if not _is_outside_content(name)]
+    return [name for name in names if not _is_auxiliary(directory, name) and not _is_data(directory, name)]
+
+
+def list_files_beside_member(directory: str) -> list[str]:
+    """Return the names of the other files in a data directory, and of etcd's data besides ``member``.
+
+    :raises OSError: the directory exists, but cannot be read.
+    """
+    return [name for name in list_content(directory) if name != "member" and not _is_auxiliary(directory, name)]
 
 
 def list_files_that_stay(path: str) -> list[str]:
@@ -47,11 +64,21 @@ def find_occupying_files(*directories: str) -> list[str]:
     ]
 
 
-def _is_own(directory: str, name: str) -> bool:
+def _is_outside_content(name: str) -> bool:
+    return name == "lost+found" or ASIDE in name
+
+
+def _is_auxiliary(directory: str, name: str) -> bool:
+    """Return whether an entry is one of the collection's notes, or a hidden file."""
+    is_hidden_file = name.startswith(".") and not os.path.isdir(os.path.join(directory, name))
+    return is_hidden_file or name in (RESTORE_NOTE_FILE, FENCE_RECORD_FILE)
+
+
+def _is_data(directory: str, name: str) -> bool:
     path = os.path.join(directory, name)
-    if name in _OWN_NAMES or ASIDE in name:
+    if name in _DATA_NAMES:
         return True
     if not os.path.isdir(path):
-        return name.startswith(".") or name.endswith(_OWN_SUFFIXES)
+        return name.endswith(_DATA_SUFFIXES)
     content = list_directory(path)
     return name.endswith(".tmp") or any(each == "member" or each.endswith(".wal") for each in content)

@@ -25,13 +25,13 @@ import typing as t
 
 from .._core.errors import DataError
 from .._core.model import DataMove, decode, encode, format_size
-from .._core.settings.data_directories import ASIDE, SNAP_DIRECTORY, DataDirectories
+from .._core.settings.data_directories import SNAP_DIRECTORY, DataDirectories
 from .._data_directory.datadir import move_aside
 from .._data_directory.fence_record import FILE_NAME as FENCE_RECORD
+from .._data_directory.other_files import list_content, list_files_beside_member
 from .._data_directory.restore_note import RESTORE_NOTE_FILE
 from .._data_directory.wal import last_entry, read_member_and_cluster_id
 from .._machine.files import (
-    list_directory_strict,
     nearest_existing_directory,
     open_nofollow,
     read_text,
@@ -105,11 +105,9 @@ def _describe_blocking_files(target: str, before: DataDirectories, after: DataDi
 
     Other files in the new data directory block the move too, because all of its content is given to etcd's user.
     """
-    names = [os.path.join(target, name) for name in _entry_names(target)]
+    names = [os.path.join(target, name) for name in list_content(target)]
     if target != after.log:
-        others = [name for name in _entry_names(after.data) if not any(note in name for note in _OWN_FILE_MODES)]
-        others = [name for name in others if name != "member"]
-        names += [os.path.join(after.data, name) for name in others]
+        names += [os.path.join(after.data, name) for name in list_files_beside_member(after.data)]
     return (_describe_manual_copy(before, after) or f"{names[0]} is already there") if names else ""
 
 
@@ -129,16 +127,11 @@ def _describe_manual_copy(before: DataDirectories, after: DataDirectories) -> st
     return ""
 
 
-def _entry_names(directory: str) -> list[str]:
-    """Return the names in a directory, except for ``lost+found`` and data that was moved aside."""
-    return [name for name in list_directory_strict(directory) if name != "lost+found" and ASIDE not in name]
-
-
 def _regular_files(directory: str) -> dict[str, os.stat_result]:
     """Return the status of each regular file in a directory by name, without ``.tmp`` and ``.aside-`` in the name."""
     found = {
         name: os.lstat(os.path.join(directory, name))
-        for name in _entry_names(directory)
+        for name in list_content(directory)
         if _TEMPORARY_SUFFIX not in name
     }
     return {name: status for name, status in found.items() if stat.S_ISREG(status.st_mode)}
@@ -231,7 +224,7 @@ def describe_progress(previous: str) -> str:
     copies, size = [move for move in _recorded_moves(previous) if move.copied], 0
     with contextlib.suppress(OSError):  # a file is renamed when its copy is complete
         for move in copies:
-            size += sum(os.path.getsize(os.path.join(move.target, name)) for name in _entry_names(move.target))
+            size += sum(os.path.getsize(os.path.join(move.target, name)) for name in list_content(move.target))
     return f"{format_size(size)} of {format_size(sum(move.size for move in copies))}" if copies else ""
 
 
@@ -261,7 +254,7 @@ def _mirror(source: str, target: str, keep: t.Callable[[], None]) -> None:
 def _mirror_pinned(source: str, target: str, keep: t.Callable[[], None]) -> None:
     """Make ``target`` contain exactly the ``_regular_files`` of ``source``. No other user can redirect these paths."""
     wanted, present = _regular_files(source), _regular_files(target)
-    for name in _entry_names(target):
+    for name in list_content(target):
         if name not in wanted:
             os.unlink(os.path.join(target, name))
     for name, status in wanted.items():
@@ -351,7 +344,7 @@ def _is_behind_unsafe_link(directory: str) -> bool:
 def _remove_unused_directory(directory: str) -> None:
     """Remove the files in a WAL or ``member/snap`` directory, then the member's directories that have become empty."""
     with contextlib.suppress(FileNotFoundError, NotADirectoryError), pinned_directory(directory) as pinned:
-        for name in _entry_names(pinned):
+        for name in list_content(pinned):
             remove_file(os.path.join(pinned, name))
     doomed = [directory]
     if directory.endswith(os.sep + SNAP_DIRECTORY):

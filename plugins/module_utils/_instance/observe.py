@@ -369,15 +369,15 @@ def _list_foreign_entries_beside_wal(instance: Instance, wal_dir: str, owner: Re
 
     The unit makes that parent writable for the server.
     """
-    parent, wal_name = os.path.split(os.path.normpath(wal_dir))
-    if not wal_dir or parent == "/" or instance.deployment == "procfile" or is_below(wal_dir, instance.data_dir):
+    places = DataDirectories.of(instance.data_dir, wal_dir)
+    parent = os.path.dirname(places.log)
+    if parent == "/" or instance.deployment == "procfile" or not places.is_wal_outside:
         return ()
-    own_names = (wal_name, "lost+found", os.path.relpath(instance.data_dir, parent))
     names = []
     for name in list_directory(parent):
         with contextlib.suppress(OSError):
-            is_ours = name in own_names or ".aside-" in name
-            if not is_ours and (owner is None or os.lstat(os.path.join(parent, name)).st_uid != owner.uid):
+            has_other_owner = owner is None or os.lstat(os.path.join(parent, name)).st_uid != owner.uid
+            if has_other_owner and not places.is_own_beside_wal(name):
                 names.append(name)
     return tuple(names[:_MAX_WAL_NEIGHBOURS])
 

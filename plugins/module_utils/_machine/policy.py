@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import contextlib
 import os
-import re
 import typing as t
 
 from .._core.model import ObservedPolicy
+from .._core.settings.data_directories import DataDirectories
 from .files import list_directory, nearest_existing_directory, read_text
 
 _SELINUX_ENFORCE_FILE = "sys/fs/selinux/enforce"
@@ -48,11 +48,10 @@ def _wal_neighbours(data_dir: str, log_dir: str) -> tuple[str, ...]:
     Relabeling the parent for a container would affect these entries too. If the parent is a shared system directory
     such as ``/srv``, return only its path.
     """
-    above, log = os.path.split(log_dir.rstrip("/"))
-    if above in ("", "/") or f"{log_dir}/".startswith(f"{data_dir.rstrip('/')}/"):
+    places = DataDirectories.of(data_dir, log_dir)
+    parent = os.path.dirname(places.log)
+    if parent in ("", "/") or not places.is_wal_outside:
         return ()
-    if above in _SHARED_DIRECTORIES:
-        return (above,)
-    data = os.path.relpath(data_dir, above).partition("/")[0]
-    own = re.compile(rf"lost\+found|\.aside-.*|({re.escape(data)}|{re.escape(log)})(\..*)?")
-    return tuple(name for name in list_directory(above) if not own.fullmatch(name))[:_MAX_NEIGHBOURS]
+    if parent in _SHARED_DIRECTORIES:
+        return (parent,)
+    return tuple(name for name in list_directory(parent) if not places.is_own_beside_wal(name))[:_MAX_NEIGHBOURS]

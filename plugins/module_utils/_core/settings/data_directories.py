@@ -92,6 +92,13 @@ class DataDirectories(t.NamedTuple):
         """A path next to the data directory at which a user can mount a disk for the WAL."""
         return f"{self.data}-wal"
 
+    def is_own_beside_wal(self, name: str) -> bool:
+        """Return whether an entry in the parent of the WAL directory belongs to this member, or to the file system."""
+        parent, log = posixpath.split(self.log)
+        data = posixpath.relpath(self.data, parent).partition("/")[0]
+        is_directory_or_copy = any(name == own or name.startswith(f"{own}.") for own in (data, log))
+        return is_directory_or_copy or name == "lost+found" or name.startswith(ASIDE)
+
     def suggest_wal_directory(self, service: str = "etcd", *, is_mount_point: bool = False) -> str:
         """Return a replacement for an unusable WAL directory, with which every operation works.
 

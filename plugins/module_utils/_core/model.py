@@ -800,15 +800,18 @@ def _tuples_to_lists(value: t.Any) -> t.Any:
     return [_tuples_to_lists(item) for item in value] if isinstance(value, (list, tuple)) else value
 
 
-def decode(kind: t.Type[Instance], data: t.Mapping[str, t.Any]) -> Instance:
+def decode(kind: t.Type[Instance], data: t.Mapping[str, t.Any], /, **decoded: t.Any) -> Instance:
     """Convert plain data, as from ``encode`` or JSON, to an instance of ``kind``. Unknown keys are ignored.
 
+    :param decoded: the values of fields that the caller has already decoded.
     :raises KeyError: a field without a default is missing.
     """
     hints = _hints(t.cast("t.Hashable", kind))
     values = {}
     for field in dataclasses.fields(kind):  # type: ignore[arg-type]
-        if field.name in data:
+        if field.name in decoded:
+            values[field.name] = decoded[field.name]
+        elif field.name in data:
             values[field.name] = _decode_value(hints[field.name], data[field.name])
         elif field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING:
             raise KeyError(f"{kind.__name__} needs {field.name}")

@@ -14,13 +14,16 @@ import typing as t
 
 from ...module_utils._core.model import dataclass_from_mapping, decode, encode
 from .._planner.plan import HostPlan, HostStep, Step
-from .option_data import decode_options, encode_options
+from .._planner.step_options import KeySource, PreparedSnapshot, StepOptions
 
 # A group is left out of the plain form if its first field is empty.
 _OPTIONAL_FIELD_GROUPS = (
     ("certificate_files", "certificates", "certificate_names"),
     ("operation", "local"),
 )
+# The plain form of a step's options names their class in the key ``type``. So do these fields of the options.
+_FIELDS_WITH_SEVERAL_TYPES = ("snapshot", "source")
+_TYPES = {kind.__name__: kind for union in (StepOptions, PreparedSnapshot, KeySource) for kind in t.get_args(union)}
 
 
 def encode_host_plan(plan: HostPlan) -> dict[str, t.Any]:
@@ -46,9 +49,10 @@ def encode_host_step(host_step: HostStep | None) -> dict[str, t.Any]:
     """
     if host_step is None:
         return {}
+    options = host_step.step.options
     return {
         **{name: value for name, value in encode(host_step.step).items() if name != "changes"},
-        "options": encode_options(host_step.step.options),
+        "options": _encode_with_type(options) if options is not None else {},
         "simultaneous": host_step.simultaneous,
         "two_phase": host_step.two_phase,
         "first": host_step.turn_hosts[0],
@@ -63,10 +67,23 @@ def decode_host_step(data: t.Mapping[str, t.Any]) -> HostStep | None:
     if not data:
         return None
     return HostStep(
-        dataclass_from_mapping(Step, data, options=decode_options(data["action"], data["options"])),
+        dataclass_from_mapping(Step, data, options=_decode_by_type(data["options"]) if data["options"] else None),
         turn_hosts=tuple(data["hosts"]),
         required_hosts=tuple(data["needs"]),
         simultaneous=data["simultaneous"],
         two_phase=data["two_phase"],
         enough=data["enough"],
     )
+
+
+def _encode_with_type(options: t.Any) -> dict[str, t.Any]:
+    """Return a dataclass from ``step_options`` as plain data that names its class."""
+    fields = encode(options)
+    nested = {name: _encode_with_type(getattr(options, name)) for name in _FIELDS_WITH_SEVERAL_TYPES if name in fields}
+    return {**fields, **nested, "type": type(options).__name__}
+
+
+def _decode_by_type(data: t.Mapping[str, t.Any]) -> t.Any:
+    """Reverse ``_encode_with_type``."""
+    nested = {name: _decode_by_type(data[name]) for name in _FIELDS_WITH_SEVERAL_TYPES if name in data}
+    return decode(_TYPES[data["type"]], data, **nested)

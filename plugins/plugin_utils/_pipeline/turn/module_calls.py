@@ -40,7 +40,7 @@ from ..._planner.step_options import (
     UsageOptions,
     VerifyOptions,
 )
-from ..option_data import encode_options
+from .module_options import to_module_options
 
 Result = t.Mapping[str, t.Any]
 # Takes public keys by name, and returns signed certificates by file name.
@@ -215,11 +215,11 @@ def _generate_operation_calls(plan: HostPlan, options: OperationOptions) -> Call
     elif isinstance(options, VerifyOptions):
         yield _make_restore_call(plan, "verified", options)
     elif isinstance(options, DefragmentOptions):
-        yield Call("defragment", {**plan.operation, **encode_options(options)})
+        yield Call("defragment", {**plan.operation, **to_module_options(options)})
     elif isinstance(options, UsageOptions):
-        yield Call("usage_info", {**_connection_options(plan), **encode_options(options)})
+        yield Call("usage_info", {**_connection_options(plan), **to_module_options(options)})
     elif isinstance(options, SwitchoverOptions):
-        yield Call("switchover", {**_connection_options(plan), **encode_options(options)})
+        yield Call("switchover", {**_connection_options(plan), **to_module_options(options)})
     else:
         yield _make_stop_call(plan, options)
 
@@ -230,7 +230,7 @@ def _back_up(plan: HostPlan, options: BackupOptions) -> Calls:
     :raises Refused: the snapshot could not be verified, and an upgrade over several minor versions relies on it.
     """
     fetch = {"fetch": plan.local} if plan.local else {}
-    result = yield Call("snapshot", {**plan.operation, **encode_options(options)}, fetch=fetch)
+    result = yield Call("snapshot", {**plan.operation, **to_module_options(options)}, fetch=fetch)
     problem = (result.get("snapshot") or {}).get("problem")
     if plan.upgrade and problem:
         raise make_fatal_error("upgrade", Refused, version=plan.upgrade[1], problem=problem)
@@ -249,7 +249,7 @@ def _restore_keys(plan: HostPlan, options: RestoreKeysOptions) -> Calls:
     elif isinstance(source, ArchivedMoment):
         common.update(config_dir=plan.operation["config_dir"], service=plan.operation["service"])
     upload = {"snapshot": plan.local} if isinstance(source, SnapshotOnController) else {}
-    yield Call("restore_keys", {**common, **encode_options(options)}, upload=upload)
+    yield Call("restore_keys", {**common, **to_module_options(options)}, upload=upload)
 
 
 def _make_provide_call(plan: HostPlan, options: ProvideOptions) -> Call:
@@ -275,12 +275,12 @@ def _make_restore_call(
     plan: HostPlan, state: str, options: ProvideOptions | PrepareOptions | RestoreOptions | VerifyOptions
 ) -> Call:
     """Return a call of the module ``restore``, without file transfers."""
-    return Call("restore", {**plan.operation, "state": state, **encode_options(options)})
+    return Call("restore", {**plan.operation, "state": state, **to_module_options(options)})
 
 
 def _make_stop_call(plan: HostPlan, options: StopOptions) -> Call:
     """Return the call that only stops the server."""
-    return Call("server", {**plan.server, "state": "stopped", **encode_options(options)})
+    return Call("server", {**plan.server, "state": "stopped", **to_module_options(options)})
 
 
 def _connection_options(plan: HostPlan) -> dict[str, t.Any]:
@@ -302,7 +302,7 @@ def _make_reconnect_call(plan: HostPlan, options: StartAfterReconnecting) -> Cal
     common = {name: value for name, value in {**plan.member, **plan.server}.items() if name in _RECONNECT_OPTIONS}
     desired = plan.desired
     server = {"release": desired.release, "environment": desired.environment, "unit": desired.unit}
-    return Call("reconnect", {**common, **server, "endpoints": list(plan.peers), **encode_options(options)})
+    return Call("reconnect", {**common, **server, "endpoints": list(plan.peers), **to_module_options(options)})
 
 
 def _generate_removal_calls(plan: HostPlan, step: Step, *, check_mode: bool) -> Calls:
@@ -315,7 +315,7 @@ def _generate_removal_calls(plan: HostPlan, step: Step, *, check_mode: bool) -> 
         yield _make_member_call(plan, id=step.remove, state="absent", **options)
     if step.decommission:
         only_if = {"last_index": step.last_index, "member_id": step.data_id, "unused": step.unused}
-        options = encode_options(step.options) if isinstance(step.options, DestroyOptions) else {}
+        options = to_module_options(step.options) if isinstance(step.options, DestroyOptions) else {}
         yield Call("server", {**plan.server, "state": "absent", **only_if, **options})
 
 

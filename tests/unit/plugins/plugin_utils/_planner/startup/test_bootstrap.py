@@ -54,6 +54,16 @@ def test_a_host_that_resolves_another_member_to_loopback_is_refused() -> None:
     scene.plan()
 
 
+def test_a_loopback_name_is_accepted_on_one_machine_whose_addresses_have_changed() -> None:
+    scene = Scene(2, formed=False).set_desired(1, peer_urls=("http://debian:2380",))
+    machine = {"hostname": "debian", "boot_id": "boot", "default_address": "10.0.0.1", "own_names": ("debian",)}
+    scene.change(1, "system", addresses=("10.0.0.1", "10.0.0.2"), **machine)
+    scene.change(2, "system", addresses=("10.0.0.1", "10.0.0.2", "172.17.0.1"), **machine)
+    assert scene.plan().turns
+    scene.change(2, "system", boot_id="another boot")
+    assert scene.refusal() == {"name-is-loopback": ["etcd2"]}
+
+
 def at(scene: Scene, number: int, address: str, **system: t.Any) -> Scene:
     """Let a host's member serve at this address, which the machine has."""
     url = f"http://{address if ':' not in address else f'[{address}]'}"

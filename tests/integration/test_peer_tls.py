@@ -14,7 +14,8 @@ import pytest
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import check_peer_tls, probe_peers
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.tls_check import check_peer_tls
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import probe_peers
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7

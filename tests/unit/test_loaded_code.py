@@ -47,6 +47,7 @@ NOT_FOR_UPDATE = (
     "_discovery",
     "_host_tool",
     "_instance.observe",
+    "_instance.performance",
     "_rollout.drain",
     "_rollout.removal",
     "_rollout.unadopt",

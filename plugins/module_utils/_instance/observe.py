@@ -85,6 +85,7 @@ from .instance import (
     process_observer,
 )
 from .peers.probe import probe_as_server
+from .peers.tls_check import check_peer_tls
 from .tls.certificates import Reader, observed_certificates
 from .tls.gateway_wait import check_after_reconnect
 
@@ -771,7 +772,5 @@ def _find_peer_tls_failures(
     renamed = any(environment[name] != process.environment.get(name, "") for name in environment)
     if not (renamed or process.outdated) or not local.members or local.status is None:
         return {}
-    from .performance import check_peer_tls
-
     peers = [member for member in local.members if member.id != local.status.member_id]
     return check_peer_tls(peers, environment, on_host)

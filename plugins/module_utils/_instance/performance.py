@@ -7,24 +7,23 @@
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import os
 import re
 import time
 import typing as t
 
-from .._client.client import Client, connect
+from .._client.client import Client
 from .._client.gateway import GatewayTransport
 from .._client.transport import Connection
 from .._core.duration import HOUR_SECONDS, find_json_time
-from .._core.errors import ClientError, InvalidInput, QuorumError, Unauthenticated
+from .._core.errors import ClientError, InvalidInput, QuorumError
 from .._core.finding import LEADER_CHANGES_PER_HOUR, Metrics, ObservedPeer, ObservedPerformance
 from .._core.model import Member, ObservedHost
 from .._deployment.service import Service
 from .._machine.files import read_text
 from .._machine.progress import cpu_times
 from .._machine.waiting import map_in_parallel
-from .tls.peer_connection import peer_connection
+from .peers.tls_check import PEER_TIMEOUT_SECONDS, find_peer_tls_connection
 
 # --- Memory usage ---
 
@@ -113,49 +112,10 @@ def _read(directory: str, name: str) -> str:
     return read_text(os.path.join(directory, name))
 
 
-# --- Connections to a server's peers: certificate checks and latency ---
+# --- The latency of connections to a server's peers ---
 
-PEER_TIMEOUT_SECONDS = 1.5
 _PROBE_PATH = "/raft/probing"
 _PROBE_REQUESTS = 3
-
-
-def check_peer_tls(
-    peers: t.Iterable[Member], environment: t.Mapping[str, str], on_host: t.Callable[[str], str]
-) -> dict[str, str]:
-    """Return why a server with this environment could not establish TLS connections to its peers, by member name.
-
-    Members that accept the connection or do not answer are left out.
-
-    :param on_host: converts a path of the server to a path on this host.
-    """
-    urls = {url: peer.label for peer in peers for url in peer.peer_urls if url.startswith("https:")}
-    connection = _peer_tls_connection(environment, on_host)
-    if not urls or connection is None:
-        return {}
-    answers = map_in_parallel(lambda url: _tls_error(url, connection), urls)
-    return {name: answer for name, answer in zip(urls.values(), answers) if answer}
-
-
-def _tls_error(url: str, connection: Connection) -> str:
-    """Connect to a peer URL, and return the message of a certificate or authentication error, or an empty string."""
-    try:
-        with contextlib.closing(connect(url, connection, transport="gateway")) as client:
-            client.versions()
-    except (InvalidInput, Unauthenticated) as error:
-        return error.message
-    except ClientError:
-        pass
-    return ""
-
-
-def _peer_tls_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection | None:
-    """Return the server's TLS settings for peers, or ``None`` unless its CA, certificate and key exist on this host."""
-    connection = peer_connection(environment, on_host)
-    paths = (connection.ca_path, connection.client_cert, connection.client_key)
-    if not all(path and os.path.exists(path) for path in paths):
-        return None
-    return dataclasses.replace(connection, timeout=PEER_TIMEOUT_SECONDS)
 
 
 def probe_peers(
@@ -166,7 +126,7 @@ def probe_peers(
     Members that do not answer are left out, and so are members with an HTTPS URL if a peer TLS file is missing on this
     host.
     """
-    secure = _peer_tls_connection(environment, on_host)
+    secure = find_peer_tls_connection(environment, on_host)
     answers = map_in_parallel(lambda peer: _probe_peer(peer, secure), peers)
     return tuple(answer for answer in answers if answer is not None)
 

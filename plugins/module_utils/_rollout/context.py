@@ -32,7 +32,7 @@ from .._deployment.dependents import Dependents
 from .._deployment.files import Files
 from .._deployment.service import Service
 from .._deployment.startup_files import OnHost
-from .._instance.performance import check_peer_tls
+from .._instance.peers.tls_check import check_peer_tls
 from .._instance.start_check.obstacles import NextStart, StartObstacle
 from .._machine.service_user import Owner
 

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import textwrap
 import typing as t
 
@@ -21,6 +22,7 @@ _MAX_CAUSE_LINES = 7
 _MAX_REMEDY_LINES = 5
 _MAX_REPORT_LINES = 8
 _MAX_DISTINCT_FAILURES = 2
+_NAMES_A_RUN = re.compile(r"\bagain\b|quorum\.etcd\.")
 _STATE_ORDER = (HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN)
 _SERVICE = {True: "serves clients", False: "does NOT serve clients", None: "it is unknown whether the cluster serves"}
 _RUN_NAMES = {CONVERGE: "the run", DEFRAGMENT: "the defragmentation", DESTROY: "the removal", "unadopt": "the return"}
@@ -144,7 +146,7 @@ def _list_remedies(failures: t.Sequence[Failure]) -> list[str]:
     """Return the distinct remedies of the first failures, ending with the request to run again if they name no run."""
     groups = _group_failures(failures)[:_MAX_DISTINCT_FAILURES]
     remedies = list(dict.fromkeys(remedy for failure, _hosts in groups for remedy in failure.remedies))
-    if not failures or any("again" in remedy or "quorum.etcd." in remedy for remedy in remedies):
+    if not failures or any(map(_NAMES_A_RUN.search, remedies)):
         return remedies
     if not remedies:
         return ["Correct what the cause names, and run the same command again."]

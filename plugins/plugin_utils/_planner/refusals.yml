@@ -659,7 +659,7 @@ Adopting a cluster:
 
   version-unsupported:
     page: |
-      The cluster runs an [unsupported version](tested.md) of etcd.
+      The cluster runs a version of etcd outside the supported range, 3.4 to 3.7.
     reason: "{subject} runs etcd {version}"
     remedy: >-
       The collection supports releases of {lines}. Upgrade an older etcd first. For a newer etcd, upgrade the

@@ -199,7 +199,7 @@ def test_a_move_that_is_killed_at_any_step_can_be_repeated(
         ("old", "ssd/wal", "ssd/wal/mine.txt", "ssd/wal/mine.txt is already there"),
         ("new", "", "new/mine.txt", "new/mine.txt is already there"),
         ("new", "", "new/.profile", ""),
-        ("new", "", "new/default/member/snap/db", "new/default is already there"),
+        ("new", "", "new/0.wal", "new/0.wal is already there"),
         ("new", "", "new/member/snap/db", "new/member/snap/db is already there"),
         ("old", "old/member/wal/new", "", "old/member/wal/new is inside"),
         ("old", "ssd/wal", "ssd/wal/lost+found/file", ""),

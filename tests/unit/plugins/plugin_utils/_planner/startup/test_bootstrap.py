@@ -276,7 +276,8 @@ def test_a_formatted_initial_cluster_is_parsed_to_the_same_members() -> None:
 
 def test_members_on_one_machine_may_use_its_name() -> None:
     scene = Scene(formed=False).set_desired(1, peer_urls=("http://debian:2380",))
-    assert scene.change_all("system", addresses=("10.0.0.1",), own_names=("debian",)).plan().kind == "bootstrap"
+    scene.change_all("system", hostname="debian", addresses=("10.0.0.1",), own_names=("debian",))
+    assert scene.plan().kind == "bootstrap"
 
 
 def test_only_a_new_member_is_warned_of_a_public_address() -> None:

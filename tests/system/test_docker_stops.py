@@ -74,6 +74,11 @@ def assert_stays_down(host: Host) -> None:
     host.run("systemctl reset-failed docker")  # Docker allows only three starts a minute
 
 
+def test_etcdctl_prints_no_warning_without_tls(host: Host) -> None:
+    """The container has empty variables for the certificate files, which etcdctl would report."""
+    assert host.run("etcdctl get missing 2>&1") == ""
+
+
 def test_an_existing_member_learns_to_return_without_a_restart(cluster: Cluster, host: Host) -> None:
     host.run(f"sed --in-place '/^# .*-resume /,/done\"/d' {UNIT}; systemctl daemon-reload")
     before = cluster.servers()

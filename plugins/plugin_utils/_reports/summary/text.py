@@ -166,6 +166,8 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
     status = summary.command.replace("{}", "status")
     if summary.failures:
         return "status", status
+    if not summary.progress.done and _is_left_stopped(summary):
+        return "to start", summary.command.replace("{}", "site")
     if not summary.progress.done:
         return "next", f"nothing. To see the details: {status}"
     if summary.check_mode:
@@ -177,6 +179,13 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
     if summary.operation == "unadopt":
         return "next", "Manage the servers with their previous tool."
     return "to check", status
+
+
+def _is_left_stopped(summary: Summary) -> bool:
+    """Return whether stopped members keep the cluster from serving, as after ``--tags install`` or a second stop."""
+    state = summary.state
+    has_stopped_members = state is not None and state.serves is False and STOPPED in state.members.values()
+    return has_stopped_members and summary.operation in (CONVERGE, "stop")
 
 
 def _paragraphs(label: str, texts: t.Iterable[str], max_lines: int | None = None) -> list[str]:

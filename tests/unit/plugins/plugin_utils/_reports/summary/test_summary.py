@@ -136,6 +136,16 @@ def test_a_failure_counts_although_a_rescue_section_around_the_role_will_handle_
     assert run.text().count("[port-taken]") == 1
 
 
+@pytest.mark.parametrize(("down", "playbook"), [((1,), "status"), ((1, 2), "site")])
+def test_a_run_without_work_says_how_to_start_a_stopped_cluster(down: tuple[int, ...], playbook: str) -> None:
+    assert Run(scene=Scene().down(*down)).text().endswith(f"quorum.etcd.{playbook}")
+
+
+def test_a_remedy_without_a_run_is_followed_by_the_request_to_run_again() -> None:
+    failure = {"failed": True, "msg": "It broke.", "remedy": "Check the file against its source."}
+    assert "same command" in Run().register("__etcd_task", failure, "etcd1").text()
+
+
 def test_an_invalid_variable_is_named() -> None:
     refusal = {"code": "variable-invalid", "subject": "etcd_tls", "reason": "is wrong.", "remedy": ""}
     assert "etcd_tls: is wrong. [" in Run().register("__etcd_plan", {**REFUSED, "refusals": [refusal]}, *HOSTS).text()

@@ -1056,8 +1056,10 @@ TLS:
 
   authority-missing:
     page: |
-      The controller lacks the cluster's [CA directory](tls.md#the-ca-directory). Usually, the cluster was created from
-      another controller, or [another tool issued its certificates](tls.md#replace-certificates-of-another-tool).
+      The controller lacks the cluster's [CA directory](tls.md#the-ca-directory), so it cannot issue certificates that
+      the members trust. Usually, the cluster was created from another controller, or
+      [another tool issued its certificates](tls.md#replace-certificates-of-another-tool). If the directory is lost,
+      [rotate the CA](tls.md#rotate-the-ca).
     directory:
       reason: "{location} a certificate authority that {state} {subject}"
       remedy: >-

@@ -104,8 +104,7 @@ def test_an_unreadable_entry_keeps_the_proof_from_being_renewed(cluster: Cluster
         host.run("systemctl stop etcd-backup-log")
     proofs = [host.run(f"cat {BACKUPS}/.*.proof", check=False) for host in hosts]
     cluster.hosts["etcd1"].write(entry, 100 * "x")
-    # restic 0.14 also fails the upload, because it reads all entries to find a parent.
-    upload_until(cluster, "journalctl --unit=etcd-backup-log | grep -qE 'could not read all entries|backup failed'")
+    upload_until(cluster, f"journalctl --unit=etcd-backup-log | grep -q {8 * 'a'}")
     assert [host.run(f"cat {BACKUPS}/.*.proof", check=False) for host in hosts] == proofs
     cluster.hosts["etcd1"].run(f"rm {entry}")
 

@@ -209,6 +209,7 @@ def _with_restore_source(cluster: Cluster, run: Run, *, fails_over: bool) -> Clu
         spec.backup_log_every,
         declared=spec.restore_as,
         recorded_ids=list_recorded_ids(cluster),
+        backup_dirs={each.host: each.backup_dir for each in cluster.specs},
     )
     return cluster._replace(source=source)
 

@@ -59,6 +59,7 @@ class _Search:
     :ivar passing: the temporary file on the controller through which a host's snapshot is copied.
     :ivar now: the current time, in seconds since the epoch.
     :ivar log_every: how often hosts write to their WAL archives, as a duration such as ``1m``.
+    :ivar backup_dirs: the directory with the snapshots and the WAL archive, by host.
     """
 
     name: str
@@ -66,6 +67,7 @@ class _Search:
     passing: str
     now: float
     log_every: str
+    backup_dirs: t.Mapping[str, str]
 
 
 def find_source(
@@ -78,6 +80,7 @@ def find_source(
     *,
     declared: str = "",
     recorded_ids: t.Sequence[str] = (),
+    backup_dirs: t.Mapping[str, str] | None = None,
 ) -> Source:
     """Return the source that a value of ``etcd_restore`` selects. Its ``kind`` is empty if no source is found.
 
@@ -89,6 +92,7 @@ def find_source(
     :param identity: the identity of the inventory's cluster.
     :param declared: the value of ``etcd_restore_as``.
     :param recorded_ids: the IDs that the controller has recorded for the cluster.
+    :param backup_dirs: the value of ``etcd_backup_dir`` by host, which a restore from a WAL archive needs.
     :raises InvalidInput: the value is empty or invalid, its file cannot be read, ``directory`` cannot be read for
         ``latest``, no WAL archive covers the point in time, or the survivors have data of several clusters.
     """
@@ -100,7 +104,8 @@ def find_source(
     selected = parse_restore_setting(setting)
     named = selected.cluster_id
     observed = with_recoverable_data(observed) if selected.kind == SURVIVORS else observed
-    search = _Search(cluster, observed, passing, max(host.clock for host in observed.values()), log_every)
+    now = max(host.clock for host in observed.values())
+    search = _Search(cluster, observed, passing, now, log_every, backup_dirs or {})
     history = build_history(observed, name=cluster)
     current_id = find_current_id(observed, history, identity.ids[0]) if identity.ids else ""
     wanted = build_wanted_cluster(identity, history, current_id, seeks_original=declared == COPY)
@@ -334,7 +339,8 @@ def _make_archive_source(search: _Search, moment: float, host: str, backup: Obse
     revision = f"revision {lowest:,}" + ("" if lowest == highest else f" to {highest:,}" if highest else " or later")
     parts = (time_text(moment), f"{duration_text(max(search.now - moment, 0))} ago", revision if lowest else "")
     text = ", ".join([*filter(None, parts), f"from the WAL archive on {host}"])
-    directory = os.path.dirname(backup.path)
+    # ``backup.path`` may be empty: an archive that begins with the cluster's first entry needs no snapshot.
+    directory = search.backup_dirs.get(host, "")
     origin = Position(backup_trace(backup).cluster_id, lowest, backup.term, backup.reached)
     source = Source("moment", text, search.passing, host, directory, moment, lowest, backup.version, moment=moment)
     return dataclasses.replace(source, size=backup.size, origin=origin)

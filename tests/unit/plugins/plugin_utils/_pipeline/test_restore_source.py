@@ -15,6 +15,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source as find
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import ProvideOptions
@@ -29,7 +30,7 @@ from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
 
 def find_source(setting: str, cluster: str, observed: t.Any, directory: str, **known: tuple[str, ...]) -> Source:
     """Call ``find`` with a cluster identity that has only the ``known`` fields."""
-    return find(setting, cluster, observed, directory, Identity(**known))
+    return find(setting, cluster, observed, directory, Identity(**known), backup_dirs=dict.fromkeys(observed, "/srv"))
 
 
 def test_a_snapshot_file_is_described_by_its_metadata_file(tmp_path: Path) -> None:
@@ -62,6 +63,15 @@ def test_the_latest_snapshot_is_not_guessed(tmp_path: Path) -> None:
     (tmp_path / "copies").touch()
     with pytest.raises(InvalidInput, match=f"etcd_restore: {tmp_path}/copies "):
         find_source("latest", "etcd", hosts, str(tmp_path / "copies"))
+
+
+@pytest.mark.parametrize("setting", ["latest", "1970-01-01 01:10 UTC"])
+def test_a_wal_archive_is_found_on_a_host_without_a_snapshot(setting: str) -> None:
+    """In a young cluster, only one member has taken a snapshot, and the other archives begin with the first entry."""
+    host = observed_with(etcd1=((1000.0, 6000.0),))["etcd1"]
+    hosts = {"etcd1": dataclasses.replace(host, backup=ObservedBackup(moments=((1000.0, 6000.0),)))}
+    source = find_source(setting, "etcd", hosts, "")
+    assert (source.kind, source.place) == ("moment", "/srv")
 
 
 def test_a_moment_comes_from_the_host_with_the_least_log_to_read() -> None:

@@ -10,6 +10,7 @@ minor_changes:
   - etcd role, restore module - add ``etcd_restore_skip_entries`` and the option ``skip_entries``, to restore although
     restic cannot read the named entries.
 bugfixes:
+  - etcd role - new restic variables are no longer reported as unable to write because several hosts test them at once.
   - restore playbook - a restore stops if restic cannot read an entry of the repository. Before, it could return older
     data without a notice. Nothing is pruned meanwhile, and the finding ``repository-unreadable`` reports it.
   - backups - with restic 0.11, uploads wait for a lock, and remove a stale lock. With restic before 0.14, a repository

@@ -69,6 +69,7 @@ class ResticProgram:
     OTHER_KEY = re.compile("config or key ([0-9a-f]+) is damaged|config cannot be loaded: ciphertext verification")
     _NEWER_FORMAT = "unsupported repository version"
     _INIT_WAIT_SECONDS = 5.0  # on idle machines, concurrent runs of restic init have ended after this time
+    _WRITE_TEST_ATTEMPTS = 3
     _SECRET = re.compile("(PASSWORD|SECRET|KEY|TOKEN|SAS)$")
     _IN_URL = re.compile("(//[^/:]*:)[^/]+@")  # a user name may contain "@", and a password "@" and ":"
 
@@ -151,7 +152,11 @@ class ResticProgram:
 
     def verify_writable(self) -> None:
         """Check that the credentials allow writing, by letting restic create and remove a lock."""
-        code, _out, problem = self._run("cat", "config")
+        for _attempt in range(self._WRITE_TEST_ATTEMPTS):
+            code, _out, problem = self._run("cat", "config")
+            # All hosts run this test at once, and restic can stall on a lock that another host has just removed.
+            if not code or not self._NOT_FOUND.search(problem):
+                break
         if code and self._LOCKED not in problem:
             raise self._failure("The restic repository cannot be written to", problem, code)
 

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import shutil
@@ -313,3 +314,20 @@ def test_an_error_in_json_is_unwrapped(tmp_path: Path) -> None:
     write_script(tmp_path / "restic", f"cat {tmp_path}/said >&2; exit 12")
     with pytest.raises(SnapshotError, match=r"failed: wrong password\.$"):
         Restic("etcd", {}, str(tmp_path / "restic")).list_entries()
+
+
+@pytest.mark.parametrize(
+    ("answer", "failure_count", "is_writable"),
+    [
+        ("The specified key does not exist.", 1, True),
+        ("The specified key does not exist.", 9, False),
+        ("Access Denied.", 1, False),
+    ],
+)
+def test_the_lock_of_another_host_that_disappears_does_not_fail_the_write_test(
+    monkeypatch: pytest.MonkeyPatch, answer: str, failure_count: int, is_writable: bool
+) -> None:
+    results = iter([*[(1, "", f"Fatal: s3:host has not answered for 20 s: {answer}")] * failure_count, (0, "", "")])
+    monkeypatch.setattr(ResticProgram, "_run", lambda *_arguments: next(results))
+    with contextlib.nullcontext() if is_writable else pytest.raises(SnapshotError, match=answer):
+        Restic("etcd", {"RESTIC_REPOSITORY": "s3:host"}, "/bin/false").verify_writable()

@@ -122,7 +122,7 @@ def _encode_prepare(options: PrepareOptions) -> dict[str, t.Any]:
 
 
 def _encode_restore_keys(options: RestoreKeysOptions) -> dict[str, t.Any]:
-    """Return the options for the module ``restore_keys``. ``provide`` is for an earlier call of ``restore``."""
+    """Return the options for the module ``restore_keys``."""
     data: dict[str, t.Any] = {
         "prefixes": list(options.prefixes),
         "overwrite": options.overwrite,
@@ -133,6 +133,4 @@ def _encode_restore_keys(options: RestoreKeysOptions) -> dict[str, t.Any]:
         data["snapshot"] = source.path
     elif isinstance(source, ArchivedMoment):
         data.update(moment=str(source.moment), path=source.directory, cluster=source.cluster)
-    elif isinstance(source, ProvideOptions):
-        data["provide"] = _encode_provide(source)
     return data

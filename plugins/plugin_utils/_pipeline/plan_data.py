@@ -21,7 +21,7 @@ _OPTIONAL_FIELD_GROUPS = (
     ("certificate_files", "certificates", "certificate_names"),
     ("operation", "local"),
 )
-# The plain form of a step's options names their class in the key ``type``. So do these fields of the options.
+# These fields of a step's options can hold one of several dataclasses, so their values need the key ``type`` too.
 _FIELDS_WITH_SEVERAL_TYPES = ("snapshot", "source")
 _TYPES = {kind.__name__: kind for union in (StepOptions, PreparedSnapshot, KeySource) for kind in t.get_args(union)}
 
@@ -77,7 +77,7 @@ def decode_host_step(data: t.Mapping[str, t.Any]) -> HostStep | None:
 
 
 def _encode_with_type(options: t.Any) -> dict[str, t.Any]:
-    """Return a dataclass from ``step_options`` as plain data that names its class."""
+    """Return a dataclass from ``step_options`` as plain data, with the name of its class in the key ``type``."""
     fields = encode(options)
     nested = {name: _encode_with_type(getattr(options, name)) for name in _FIELDS_WITH_SEVERAL_TYPES if name in fields}
     return {**fields, **nested, "type": type(options).__name__}

@@ -339,7 +339,7 @@ def _make_archive_source(search: _Search, moment: float, host: str, backup: Obse
     revision = f"revision {lowest:,}" + ("" if lowest == highest else f" to {highest:,}" if highest else " or later")
     parts = (time_text(moment), f"{duration_text(max(search.now - moment, 0))} ago", revision if lowest else "")
     text = ", ".join([*filter(None, parts), f"from the WAL archive on {host}"])
-    # ``backup.path`` may be empty: an archive that begins with the cluster's first entry needs no snapshot.
+    # The directory cannot be derived from ``backup.path``, which is empty if the host has no snapshot yet.
     directory = search.backup_dirs.get(host, "")
     origin = Position(backup_trace(backup).cluster_id, lowest, backup.term, backup.reached)
     source = Source("moment", text, search.passing, host, directory, moment, lowest, backup.version, moment=moment)

@@ -1,7 +1,0 @@
-# Copyright (c) 2026, the quorum.etcd authors
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
-# SPDX-License-Identifier: GPL-3.0-or-later
----
-bugfixes:
-  - server - refuse to enable a downgrade while a voter runs a version two minor versions above the target. The role
-    missed such a voter if its host was unreachable or excluded by ``--limit``.

@@ -1,7 +1,0 @@
-# Copyright (c) 2026, the quorum.etcd authors
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
-# SPDX-License-Identifier: GPL-3.0-or-later
----
-bugfixes:
-  - etcd role - after an outage, do not refuse with ``quorum-lost`` because of members that were removed while the
-    bootstrap or join of a remaining member was unfinished.

@@ -49,6 +49,7 @@ security_fixes:
     that were created with such settings.
 
 bugfixes:
+  - adopt and reboot playbooks - do not mistake the temporary server that verifies a backup for another etcd server.
   - adopt playbook - keep the backups, directories and deployment of a cluster that the collection already manages.
   - backups - handle the locks and errors of old and new versions of restic, and schedule backups on replaced members.
   - dnsmasq role - keep the names, and refuse to remove the DNS hosts, that members still use.

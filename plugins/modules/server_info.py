@@ -306,7 +306,7 @@ server:
           version_added: 1.1.0
           sample: [a newer kernel is installed]
         servers:
-          description: All etcd processes on the machine, as a mapping of process IDs to their systemd services, if any.
+          description: All etcd servers on the machine, as a mapping of process IDs to their systemd services, if any.
           type: dict
           version_added: 1.1.0
           sample: {"1234": etcd.service}

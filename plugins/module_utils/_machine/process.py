@@ -35,6 +35,8 @@ DELETED_SUFFIX = " (deleted)"
 _SECRET_FLAG = re.compile("-+discovery-(?:password|proxy)")
 _CONFIG_FILE = "ETCD_CONFIG_FILE"
 ETCD_BINARY_NAME = re.compile(r"etcd(?:[-_.]?v?\d[\d.]*(?:-(?:alpha|beta|linux|rc).*)?)?\Z")
+# The Unix socket on which the collection's temporary servers listen for peers. Earlier releases use the same name.
+TEMPORARY_PEER_SOCKET = "peer:0"
 _PROXY_COMMANDS = {"gateway", "grpc-proxy"}
 _PROXY_VARIABLES = ("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy")
 
@@ -164,15 +166,25 @@ def is_etcd(pid: int, *, root: str = "/proc") -> bool:
 def find_etcd_servers(*, root: str = "/proc") -> dict[int, str]:
     """Return the etcd servers on this machine, as a mapping from PID to systemd service, such as ``etcd.service``.
 
-    The service is an empty string for a server that runs in a container or outside any service. Proxies are left out.
+    The service is an empty string for a server that runs in a container or outside any service. Proxies and
+    temporary processes, such as the server that verifies a backup, are left out.
 
     :raises DataError: the configuration file of a process without an open WAL needs PyYAML.
     """
     return {
         pid: "" if in_container(pid, root=root) else systemd_unit(pid, root=root)
         for pid in all_pids(root=root)
-        if is_etcd(pid, root=root) and not _is_proxy(pid, root)
+        if is_etcd(pid, root=root) and not _is_proxy(pid, root) and not _is_temporary(pid, root)
     }
+
+
+def _is_temporary(pid: int, root: str) -> bool:
+    """Return whether an etcd process is our temporary server, only prints its version, or has exited."""
+    if environment(pid, root=root).get("ETCD_LISTEN_PEER_URLS") == f"unix://{TEMPORARY_PEER_SOCKET}":
+        return True
+    # The arguments are read last, because the environment is also empty if the process has just exited.
+    words = arguments(pid, root=root)
+    return not words or "--version" in words
 
 
 def _is_proxy(pid: int, root: str) -> bool:

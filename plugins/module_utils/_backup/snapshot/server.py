@@ -24,6 +24,7 @@ import time
 import typing as t
 
 from ..._deployment.server_log import fatal_error
+from ..._machine.process import TEMPORARY_PEER_SOCKET
 from ..._machine.progress import (
     IDLE_SERVER_WORK_PER_SECOND,
     STALL_TIMEOUT_SECONDS,
@@ -39,7 +40,7 @@ from .unprivileged import Shared, lend_directory, set_user_and_parent_death_sign
 _START_POLL_SECONDS = 0.05
 
 # The names of the Unix sockets. etcd 3.4 only accepts names that look like HOST:PORT.
-_CLIENT, _PEER = "client:0", "peer:0"
+_CLIENT, _PEER = "client:0", TEMPORARY_PEER_SOCKET
 _ANSWER_POLL_SECONDS = 1.0  # how often the server is checked while a request waits for its answer
 _LOG, _SOCKETS = "log", "sockets"
 _CREDENTIALS = struct.Struct("iII")  # process, user and group at the other end of a socket

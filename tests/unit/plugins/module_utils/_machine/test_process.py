@@ -328,6 +328,20 @@ def test_all_servers_are_found_with_their_units(proc: Proc) -> None:
     assert _process.find_etcd_servers(root=proc.root) == {7: "etcd-main.service", 9: "", 10: ""}
 
 
+@pytest.mark.parametrize(
+    ("arguments", "peer_urls", "is_server"),
+    [
+        pytest.param(["etcd"], "unix://peer:0", False, id="verifies-a-backup"),
+        pytest.param(["etcd", "--version"], "", False, id="prints-its-version"),
+        pytest.param([], "", False, id="has-just-exited"),
+        pytest.param(["etcd"], "unix://etcd1:2380", True, id="member-on-a-unix-socket"),
+    ],
+)
+def test_a_temporary_process_is_no_server(proc: Proc, arguments: list[str], peer_urls: str, is_server: bool) -> None:
+    proc.add(7, arguments=arguments, environment={"ETCD_LISTEN_PEER_URLS": peer_urls} if peer_urls else {})
+    assert (7 in _process.find_etcd_servers(root=proc.root)) == is_server
+
+
 def test_the_configuration_file_is_read_inside_a_container(proc: Proc, tmp_path: Path) -> None:
     """The host may have another file of this name."""
     path = tmp_path / "etcd.yml"

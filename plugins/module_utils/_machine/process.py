@@ -35,7 +35,8 @@ DELETED_SUFFIX = " (deleted)"
 _SECRET_FLAG = re.compile("-+discovery-(?:password|proxy)")
 _CONFIG_FILE = "ETCD_CONFIG_FILE"
 ETCD_BINARY_NAME = re.compile(r"etcd(?:[-_.]?v?\d[\d.]*(?:-(?:alpha|beta|linux|rc).*)?)?\Z")
-# The Unix socket on which the collection's temporary servers listen for peers. Earlier releases use the same name.
+# The Unix socket on which the collection's temporary servers listen for peers. Do not change the name, because
+# the backup units of earlier releases use it too.
 TEMPORARY_PEER_SOCKET = "peer:0"
 _PROXY_COMMANDS = {"gateway", "grpc-proxy"}
 _PROXY_VARIABLES = ("HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy")
@@ -179,10 +180,10 @@ def find_etcd_servers(*, root: str = "/proc") -> dict[int, str]:
 
 
 def _is_temporary(pid: int, root: str) -> bool:
-    """Return whether an etcd process is our temporary server, only prints its version, or has exited."""
+    """Return whether an etcd process belongs to ``run_temporary_server``, prints its version, or has exited."""
     if environment(pid, root=root).get("ETCD_LISTEN_PEER_URLS") == f"unix://{TEMPORARY_PEER_SOCKET}":
         return True
-    # The arguments are read last, because the environment is also empty if the process has just exited.
+    # A temporary server that has just exited has no environment. Reading its arguments afterwards reveals the exit.
     words = arguments(pid, root=root)
     return not words or "--version" in words
 

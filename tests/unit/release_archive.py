@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import gzip
 import io
 import tarfile
 import typing as t
@@ -28,12 +29,13 @@ def archive(
 
 
 def packed(members: t.Iterable[tuple[tarfile.TarInfo, bytes]]) -> bytes:
+    """Return a compressed archive without a timestamp, so that the same members always have the same checksum."""
     raw = io.BytesIO()
-    with tarfile.open(fileobj=raw, mode="w:gz") as tar:
+    with tarfile.open(fileobj=raw, mode="w") as tar:
         for member, content in members:
             member.size = len(content)
             tar.addfile(member, io.BytesIO(content))
-    return raw.getvalue()
+    return gzip.compress(raw.getvalue(), mtime=0)
 
 
 WHOLE = {name: program(name, "3.6.16") for name in PROGRAMS}

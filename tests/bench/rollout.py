@@ -20,6 +20,7 @@ The benchmark fails if a write is lost, or if there are more remote tasks than e
 from __future__ import annotations
 
 import argparse
+import contextlib
 import dataclasses
 import json
 import os
@@ -256,24 +257,23 @@ def main() -> int:
     options = parser.parse_args()
     os.environ["PATH"] = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     pairs = [f"{host}={address}" for host, address in HOSTS.items()]
-    directory = Path(tempfile.mkdtemp(prefix="qe-"))
-    repositories = directory / "repositories"
-    repositories.mkdir()
-    volumes = [f"{repositories}:{REPOSITORIES}", f"{debian_program('restic')}:/usr/local/bin/restic:ro"]
-    call(LAB / "hosts", "up", "--cold", *(f"--volume={volume}" for volume in volumes), NAME, SUBNET, *pairs)
-    try:
+    with contextlib.ExitStack() as cleanup:
+        directory = Path(tempfile.mkdtemp(prefix="qe-"))
+        cleanup.callback(shutil.rmtree, directory)
+        repositories = directory / "repositories"
+        repositories.mkdir()
+        volumes = [f"{repositories}:{REPOSITORIES}", f"{debian_program('restic')}:/usr/local/bin/restic:ro"]
+        call(LAB / "hosts", "up", "--cold", *(f"--volume={volume}" for volume in volumes), NAME, SUBNET, *pairs)
+        cleanup.callback(subprocess.run, [LAB / "hosts", "down", NAME], check=True)
+        if options.keep:
+            cleanup.pop_all()
+            print(f"The test hosts will stay up. Their restic repositories are in {repositories}.")
         bench = Bench(directory)
         for number in range(options.rounds):
             print(f"round {number + 1} of {options.rounds}, load {os.getloadavg()[0]:.1f}", flush=True)
             bench.round(number)
         bench.forget()
         return 0 if bench.report() else 1
-    finally:
-        if options.keep:
-            print(f"The test hosts are still up. Their restic repositories are in {repositories}.")
-        else:
-            subprocess.run([LAB / "hosts", "down", NAME], check=True)
-            shutil.rmtree(directory)
 
 
 if __name__ == "__main__":

@@ -134,7 +134,8 @@ def test_backups_reach_the_hosts_the_repository_and_the_controller(cluster: Clus
     assert path not in host.run("ls /srv/backups/*")
     moment = second.result["snapshot"]["time"]
     labels = f'cluster="B\u00fcro",service="etcd",cluster_id="{second.result["snapshot"]["cluster_id"]}"'
-    assert f"etcd_backup_last_success_timestamp_seconds{{{labels}}} {moment:.0f}\n" in host.run("cat /srv/metrics/*")
+    published = host.run("cat /srv/metrics/*.prom")
+    assert f"etcd_backup_last_success_timestamp_seconds{{{labels}}} {moment:.0f}\n" in published
 
     repository = dict(cluster.variables["etcd_backup_restic"])
     for change, warning in (
@@ -146,7 +147,7 @@ def test_backups_reach_the_hosts_the_repository_and_the_controller(cluster: Clus
     cluster.variables["etcd_backup_restic"] = repository
 
     assert run_timer(cluster) == []
-    metrics = "".join(cluster.host(name).run("cat /srv/metrics/* 2>/dev/null || true") for name in cluster.members)
+    metrics = "".join(cluster.host(name).run("cat /srv/metrics/*.prom 2>/dev/null || true") for name in cluster.members)
     assert f"etcd_backup_interval_seconds{{{labels}}} 86400\n" in metrics
     rehearsed = cluster.play("quorum.etcd.restore", "--check", etcd_restore="restic")
     assert any("revision" in step.result for step in rehearsed.changes), "a test restore has started etcd"

@@ -55,7 +55,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 
 def wait_for_archives(cluster: Cluster) -> None:
-    metric = f"grep -h '^etcd_log_archive_since.* [1-9]' {METRICS}/* || true"
+    metric = f"grep -h '^etcd_log_archive_since.* [1-9]' {METRICS}/*.prom || true"
     eventually(
         lambda: all(cluster.host(host).run(metric) for host in cluster.members),
         "each member has a snapshot",

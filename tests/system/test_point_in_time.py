@@ -38,7 +38,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 def archived(cluster: Cluster) -> list[str]:
     """Return the hosts whose WAL archives can restore a point in time."""
-    metric = "grep -h '^etcd_log_archive_since.* [1-9]' /srv/metrics/* || true"
+    metric = "grep -h '^etcd_log_archive_since.* [1-9]' /srv/metrics/*.prom || true"
     return [host for host in cluster.members if cluster.host(host).run(metric)]
 
 
@@ -109,4 +109,4 @@ def test_a_full_archive_disk_stops_the_archive_but_not_the_cluster(cluster: Clus
 
 
 def archived_until(host: Host) -> float:
-    return float(host.run("grep -h '^etcd_log_archive_until' /srv/metrics/*").split()[-1])
+    return float(host.run("grep -h '^etcd_log_archive_until' /srv/metrics/*.prom").split()[-1])

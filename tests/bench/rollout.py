@@ -264,7 +264,7 @@ def main() -> int:
         repositories.mkdir()
         volumes = [f"{repositories}:{REPOSITORIES}", f"{debian_program('restic')}:/usr/local/bin/restic:ro"]
         call(LAB / "hosts", "up", "--cold", *(f"--volume={volume}" for volume in volumes), NAME, SUBNET, *pairs)
-        cleanup.callback(subprocess.run, [LAB / "hosts", "down", NAME], check=True)
+        cleanup.callback(call, LAB / "hosts", "down", NAME)
         if options.keep:
             cleanup.pop_all()
             print(f"The test hosts will stay up. Their restic repositories are in {repositories}.")

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import errno
 import hashlib
-import io
 import json
 import os
 import tarfile
@@ -20,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.doc_fragments._background import Mo
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import upstream_arch
 from ansible_collections.quorum.etcd.plugins.modules import release
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.release_archive import packed
 
 ARCH = upstream_arch(os.uname().machine)
 TOP = f"etcd-v3.6.16-linux-{ARCH}"
@@ -36,17 +36,13 @@ def run_module(capfd: pytest.CaptureFixture[str], **params: t.Any) -> dict[str, 
 @pytest.fixture
 def mirror(tmp_path: Path) -> Path:
     """Create a mirror with the upstream layout, whose binaries are scripts that print their version."""
-    raw = io.BytesIO()
-    with tarfile.open(fileobj=raw, mode="w:gz") as tar:
-        for name in NAMES:
-            content = f"#!/bin/sh\necho '{name} version: 3.6.16'\n".encode()
-            member = tarfile.TarInfo(f"{TOP}/{name}")
-            member.size = len(content)
-            tar.addfile(member, io.BytesIO(content))
+    archive = packed(
+        (tarfile.TarInfo(f"{TOP}/{name}"), f"#!/bin/sh\necho '{name} version: 3.6.16'\n".encode()) for name in NAMES
+    )
     folder = tmp_path / "mirror" / "v3.6.16"
     folder.mkdir(parents=True)
-    (folder / f"{TOP}.tar.gz").write_bytes(raw.getvalue())
-    (folder / "SHA256SUMS").write_text(f"{hashlib.sha256(raw.getvalue()).hexdigest()}  {TOP}.tar.gz\n")
+    (folder / f"{TOP}.tar.gz").write_bytes(archive)
+    (folder / "SHA256SUMS").write_text(f"{hashlib.sha256(archive).hexdigest()}  {TOP}.tar.gz\n")
     return folder.parent
 
 
@@ -152,11 +148,7 @@ def test_a_program_of_another_kind_fails_the_source_not_the_module(
     """``run_command`` ends a module when a program cannot be executed, unless it is reported not to."""
     archive = tmp_path / "bad" / "v3.6.16" / f"{TOP}.tar.gz"
     archive.parent.mkdir(parents=True)
-    with tarfile.open(archive, "w:gz") as tar:
-        for name in NAMES:
-            member = tarfile.TarInfo(f"{TOP}/{name}")
-            member.size = 4
-            tar.addfile(member, io.BytesIO(b"\x7fELF"))
+    archive.write_bytes(packed((tarfile.TarInfo(f"{TOP}/{name}"), b"\x7fELF") for name in NAMES))
     checksum = hashlib.sha256(archive.read_bytes()).hexdigest()
     (archive.parent / "SHA256SUMS").write_text(f"{checksum}  {TOP}.tar.gz\n")
     sources = [f"file://{tmp_path}/bad", f"file://{mirror}"]

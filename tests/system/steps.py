@@ -82,3 +82,13 @@ def mark_point_in_time() -> str:
     second = math.ceil(time.time())
     eventually(lambda: time.time() > second + 1, "that second is over")
     return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(second))
+
+
+def wait_for_wal_archives(cluster: Cluster) -> None:
+    """Wait until the metrics of each member say that its WAL archive can restore a point in time."""
+    command = f"grep -h '^etcd_log_archive_since.* [1-9]' {cluster.variables['etcd_backup_metrics_dir']}/*.prom || true"
+    eventually(
+        lambda: all(cluster.host(member).run(command) for member in cluster.members),
+        "each member's WAL archive has a snapshot",
+        within=600,
+    )

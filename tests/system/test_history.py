@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.keys import op
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.steps import wait_for_wal_archives
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
 
 pytestmark = soak
@@ -50,17 +51,8 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
         etcd_backup_restic={"RESTIC_REPOSITORY": "sftp:root@etcd4:/srv/restic", "RESTIC_PASSWORD": "secret"},
     )
     cluster.site()
-    wait_for_archives(cluster)
+    wait_for_wal_archives(cluster)
     return cluster
-
-
-def wait_for_archives(cluster: Cluster) -> None:
-    metric = f"grep -h '^etcd_log_archive_since.* [1-9]' {METRICS}/*.prom || true"
-    eventually(
-        lambda: all(cluster.host(host).run(metric) for host in cluster.members),
-        "each member has a snapshot",
-        within=600,
-    )
 
 
 def wait_for_upload(cluster: Cluster) -> None:

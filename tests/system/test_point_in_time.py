@@ -14,7 +14,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Host, MakeCluster, eventually
-from ansible_collections.quorum.etcd.tests.system.steps import mark_point_in_time
+from ansible_collections.quorum.etcd.tests.system.steps import mark_point_in_time, wait_for_wal_archives
 
 RESTORE = "quorum.etcd.restore"
 BACKUPS = "/var/backups/etcd"
@@ -36,19 +36,13 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     return cluster
 
 
-def archived(cluster: Cluster) -> list[str]:
-    """Return the hosts whose WAL archives can restore a point in time."""
-    metric = "grep -h '^etcd_log_archive_since.* [1-9]' /srv/metrics/*.prom || true"
-    return [host for host in cluster.members if cluster.host(host).run(metric)]
-
-
 def values(cluster: Cluster) -> dict[str, str]:
     pairs = cluster.etcdctl("get /app/ --prefix")[0].get("kvs", [])
     return {base64.b64decode(pair["key"]).decode(): base64.b64decode(pair["value"]).decode() for pair in pairs}
 
 
 def test_deleted_keys_and_the_whole_cluster_are_restored_to_a_point_in_time(cluster: Cluster) -> None:
-    eventually(lambda: len(archived(cluster)) == 3, "each member has moments", within=600)
+    wait_for_wal_archives(cluster)
     assert not cluster.site().changes
     cluster.etcdctl("put /app/color green", "put /app/size 7", "put /app/color blue")
     moment = mark_point_in_time()
@@ -77,7 +71,7 @@ def test_deleted_keys_and_the_whole_cluster_are_restored_to_a_point_in_time(clus
 
 def test_the_repository_restores_the_cluster_without_any_disk(cluster: Cluster) -> None:
     """No more than a minute of writes is lost with all disks."""
-    eventually(lambda: len(archived(cluster)) == 3, "the new cluster has snapshots, too", within=600)
+    wait_for_wal_archives(cluster)
     cluster.etcdctl("put /app/stored 1")
     stored = f"find {BACKUPS} -name 'stored-*' -newermt @{time.time() + 60}"  # the next minute's upload has the write
     hosts = [cluster.host(host) for host in cluster.members]

@@ -57,6 +57,7 @@ bugfixes:
   - documentation - warn that kubespray's ``reset.yml`` and ``remove-node.yml`` destroy adopted members.
   - etcd role - after an outage, do not form a quorum that could lose the writes of a missing member.
   - etcd role - change ``etcd_user`` and ``etcd_data_dir`` in one run, and refuse a changed ``etcd_config_dir``.
+  - etcd role - do not roll back the slow restart of a healthy member after the host's clock was set back.
   - etcd role - do not start a member with a damaged WAL, and do not mistake intact data for damaged data.
   - etcd role - repair expired certificates in one run, and start members again after Docker was stopped and started.
   - etcd role - test a new peer URL or client URL first. An unreachable peer URL could take the cluster down.

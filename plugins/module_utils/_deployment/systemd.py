@@ -6,11 +6,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import os
 import re
 import shutil
 import string
+import time
 import typing as t
 
 from .._core.choices import CONTAINER_ENGINES
@@ -227,6 +229,7 @@ class SystemdService(Service):
         reload.
         """
         if unit == self.unit():
+            self._reset_future_modification_time()
             if self._manager_runs and self._show().get("NeedDaemonReload") == "yes":
                 self._systemctl("daemon-reload")
             return False
@@ -234,6 +237,15 @@ class SystemdService(Service):
         if self._manager_runs:
             self._systemctl("daemon-reload")
         return True
+
+    def _reset_future_modification_time(self) -> None:
+        """Set the time of the unit file to the present if the clock was set back after the file was written.
+
+        Otherwise, each new server would seem to have started with an earlier unit, see ``unit_drift``.
+        """
+        if modification_time(self.path) > time.time():
+            with contextlib.suppress(OSError):
+                os.utime(self.path)
 
     def enable(self) -> bool:
         """Enable the unit at boot, and return whether anything changed."""

@@ -9,6 +9,7 @@ import os
 import re
 import stat
 import subprocess
+import time
 import typing as t
 from pathlib import Path
 
@@ -120,6 +121,19 @@ def test_start_time_does_not_follow_the_clock(root: Path, monkeypatch: pytest.Mo
         process = service.observe(712)
         assert process is not None
         assert not unit_drift(desired, written, service.observed(), process, interrupted=written == desired)
+
+
+@pytest.mark.parametrize("step_seconds", [-86400, 86400])
+def test_a_server_that_starts_after_a_clock_change_needs_no_further_restart(root: Path, step_seconds: float) -> None:
+    """Otherwise, a call that continues to wait for the new server would wait for the server to exit."""
+    service = unit(root, Systemctl())
+    service.write_unit(_UNIT)
+    written_at = int(time.time() - step_seconds)
+    os.utime(service.path, (written_at, written_at))
+    assert not service.write_unit(_UNIT)
+    process = ObservedProcess(pid=712, executable="/opt/etcd/3.6.16/etcd", environment={}, started=time.time())
+    assert not unit_drift(_UNIT, _UNIT, service.observed(), process, interrupted=True)
+    assert service.observed().defined <= written_at
 
 
 def test_drop_ins_with_overrides_are_observed(root: Path) -> None:

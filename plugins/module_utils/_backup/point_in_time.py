@@ -281,8 +281,8 @@ def _compare_with_members(content: Hash, members: t.Callable[[], Cluster] | None
         return "not compared with the members"
     try:
         seen = members()
-    except SnapshotError:
-        return "not compared with the members, which have no quorum"
+    except SnapshotError as error:
+        return f"not compared with the members: {error.message.rstrip('.')}"
     return compare_with_cluster(seen, content)
 
 

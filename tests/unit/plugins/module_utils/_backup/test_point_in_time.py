@@ -264,6 +264,15 @@ def test_a_point_in_time_is_verified_if_the_members_answer(
     assert (restored.proven, bool(restored.problem)) == (has_quorum, not has_quorum)
 
 
+def test_a_point_in_time_that_was_not_compared_has_the_actual_cause(etcd: FakeEtcd, busy: ArchivedMember) -> None:
+    def refuse_login() -> Cluster:
+        raise SnapshotError("etcdctl endpoint status failed: authentication failed.")
+
+    restored = restore(etcd, busy, 250, members=refuse_login)
+    assert not restored.proven
+    assert "authentication failed" in restored.problem
+
+
 def test_a_point_in_time_that_the_members_contradict_is_an_error(etcd: FakeEtcd, busy: ArchivedMember) -> None:
     with pytest.raises(SnapshotError, match="u1, u2, u3"):
         restore(etcd, busy, 250, members=lambda: Cluster(etcd.binaries))

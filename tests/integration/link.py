@@ -2,15 +2,19 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Simulate a network link between two groups of members on one machine, which tests can cut."""
+"""Simulate network links between programs on one machine, which tests can cut or slow down."""
 
 from __future__ import annotations
 
 import contextlib
 import socket
 import threading
+import time
+import typing as t
 
 from ansible_collections.quorum.etcd.tests.integration.support import Server
+
+Change = t.Callable[[bytes], bytes]
 
 
 class Relay:
@@ -33,6 +37,26 @@ class Relay:
 
     def _carry(self, client: socket.socket) -> None:
         raise NotImplementedError
+
+
+class SlowRelay(Relay):
+    """A proxy for a member that delays data in both directions, and can modify the member's responses."""
+
+    def __init__(self, url: str, delay: float = 0.0, change: Change = bytes) -> None:
+        self._target = int(url.rpartition(":")[2])
+        self._delay, self._change = delay, change
+        super().__init__()
+
+    def _carry(self, client: socket.socket) -> None:
+        member = socket.create_connection(("127.0.0.1", self._target))
+        threading.Thread(target=self._pass, args=(client, member, bytes), daemon=True).start()
+        self._pass(member, client, self._change)
+
+    def _pass(self, source: socket.socket, target: socket.socket, change: Change) -> None:
+        with contextlib.suppress(OSError), source, target:
+            while data := source.recv(65536):
+                time.sleep(self._delay)
+                target.sendall(change(data))
 
 
 class Side(Relay):

@@ -10,10 +10,8 @@ import contextlib
 import os
 import re
 import resource
-import socket
 import subprocess
 import threading
-import time
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -35,7 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.service im
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import measure
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings import findings as _findings
-from ansible_collections.quorum.etcd.tests.integration.link import Relay
+from ansible_collections.quorum.etcd.tests.integration.link import SlowRelay
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually
 from ansible_collections.quorum.etcd.tests.integration.support import Server as Process
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
@@ -47,27 +45,6 @@ from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
 )
 
 SYSTEM = ObservedSystem("h", "127.0.0.1", ("127.0.0.1",), "amd64", "Debian", "debian", "12", "systemd")
-Change = t.Callable[[bytes], bytes]
-
-
-class SlowRelay(Relay):
-    """A proxy for a member that delays data in both directions, and can modify the member's responses."""
-
-    def __init__(self, url: str, delay: float = 0.0, change: Change = bytes) -> None:
-        self._target = int(url.rpartition(":")[2])
-        self._delay, self._change = delay, change
-        super().__init__()
-
-    def _carry(self, client: socket.socket) -> None:
-        member = socket.create_connection(("127.0.0.1", self._target))
-        threading.Thread(target=self._pass, args=(client, member, bytes), daemon=True).start()
-        self._pass(member, client, self._change)
-
-    def _pass(self, source: socket.socket, target: socket.socket, change: Change) -> None:
-        with contextlib.suppress(OSError), source, target:
-            while data := source.recv(65536):
-                time.sleep(self._delay)
-                target.sendall(change(data))
 
 
 @contextlib.contextmanager

@@ -51,6 +51,7 @@ security_fixes:
 bugfixes:
   - adopt and reboot playbooks - do not mistake the temporary server that verifies a backup for another etcd server.
   - adopt playbook - keep the backups, directories and deployment of a cluster that the collection already manages.
+  - backups - wait 15 seconds instead of 2 for the login, so that a busy member does not make a snapshot fail.
   - backups - handle the locks and errors of old and new versions of restic, and schedule backups on replaced members.
   - dnsmasq role - keep the names, and refuse to remove the DNS hosts, that members still use.
   - dnsmasq role - support full names, NAT addresses and other subnets, and route only served names to dnsmasq.

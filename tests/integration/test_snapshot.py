@@ -10,6 +10,8 @@ import contextlib
 import itertools
 import os
 import re
+import socket
+import subprocess
 import threading
 import time
 import typing as t
@@ -30,6 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     SnapshotError,
     list_local_snapshots,
+    verify,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import verify_and_record_store
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
@@ -45,6 +48,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Cl
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
+from ansible_collections.quorum.etcd.tests.integration.link import SlowRelay
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import make_password_cheap
 from ansible_collections.quorum.etcd.tests.integration.support import (
     Cluster,
@@ -145,6 +149,28 @@ def test_a_member_without_quorum_gives_no_snapshot(clusters: t.Callable[..., Clu
     with pytest.raises(SnapshotError):
         take_verified_snapshot(programs(cluster, ETCD_3_6), str(tmp_path / "backups"), "etcd")
     assert not list_local_snapshots(str(tmp_path / "backups"))
+
+
+class LateRelay(SlowRelay):
+    """A proxy that needs longer for a new connection than etcdctl allows by default."""
+
+    def _carry(self, client: socket.socket) -> None:
+        time.sleep(3)
+        super()._carry(client)
+
+
+def test_a_slow_login_does_not_fail_a_snapshot(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
+    cluster = clusters(ETCD_3_6).bootstrap(1)
+    url = cluster.servers["n1"].client_url
+    etcdctl = (release(ETCD_3_6) / "etcdctl", f"--endpoints={url}", "--command-timeout=60s")
+    for command in ("user add root:secret", "role add root", "user grant-role root root", "auth enable"):
+        subprocess.run([*etcdctl, *command.split()], check=True)
+
+    with contextlib.closing(LateRelay(url)) as relay:
+        binaries = Binaries(str(release(ETCD_3_6)), {"ETCDCTL_ENDPOINTS": relay.url, "ETCDCTL_USER": "root:secret"})
+        assert [member["name"] for member in binaries.run_etcdctl("member", "list")["members"]] == ["n1"]
+        binaries.save(str(tmp_path / "snapshot.db"))
+    verify(str(tmp_path / "snapshot.db"))
 
 
 def test_restic_stores_snapshots_and_gives_them_back(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:

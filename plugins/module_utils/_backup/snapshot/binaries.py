@@ -43,6 +43,7 @@ _TRACE = re.compile(r"^(?:goroutine \d.*|\S.*\n\t\S+:\d+.*)$", re.MULTILINE)  # 
 _REVISION_OPTIONS = ("--bump-revision", "--mark-compacted")
 _LOGIN = ("ETCDCTL_USER", "ETCDCTL_PASSWORD")
 _COMMAND_TIMEOUT_OPTION = "--command-timeout=15s"  # a busy host must not make a backup fail; etcdctl's default is 5 s
+_DIAL_TIMEOUT = "15s"  # also limits the login, which the command timeout does not cover; the default is 2 s
 _ENGINE_STALL_SECONDS = 60.0  # a container engine answers much sooner, unless it hangs
 _MAX_UNUSED_SECONDS = DAY_SECONDS  # copied binaries that were not used for this long are removed
 _VERSION_LINE = re.compile(r"etcd Version: (\S+)")
@@ -92,7 +93,7 @@ class Binaries:
         self.directory, self.data_dir, self.image = directory, data_dir, image
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("ETCD")}
         self.connection = dict(environment or {})
-        variables = {**inherited, **self.connection}
+        variables = {**inherited, "ETCDCTL_DIAL_TIMEOUT": _DIAL_TIMEOUT, **self.connection}
         # A snapshot must be requested from a single endpoint.
         self.endpoint = variables.get("ETCDCTL_ENDPOINTS", "").split(",")[0] or "http://127.0.0.1:2379"
         # Connect to members directly, as all modules do, even if the host needs a proxy for downloads.

@@ -77,3 +77,9 @@ bugfixes:
     site and reboot playbooks - do not stop a member that could not start again or reconnect to its peers. Continue with
     the next member only after the members have connected to each other.
   - status playbook - call a backup stored only if the repository can restore it.
+
+known_issues:
+  - >-
+    etcd role - the collection includes no checksums for the etcd releases that it selects by default. Unless you set
+    ``etcd_release_checksums``, the role verifies these archives against the ``SHA256SUMS`` file from the same server,
+    and prints a warning.

@@ -41,6 +41,12 @@ options:
     description: The number of seconds after which the listener ends by itself.
     type: float
     default: 120
+  take_over:
+    description:
+      - Whether to listen at an address that is in use as soon as its server exits.
+      - That server cannot restart while the listener runs, so use this option only for a server that is being replaced.
+    type: bool
+    default: false
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
@@ -96,7 +102,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     stop_listeners(listeners(), {port for _host, port in places})
     if params["state"] == "stopped":
         return {"pid": 0}
-    return {"pid": start_listener(places, usable_addresses("/"), params["lifetime"])}
+    return {"pid": start_listener(places, usable_addresses("/"), params["lifetime"], take_over=params["take_over"])}
 
 
 def main() -> None:
@@ -105,6 +111,7 @@ def main() -> None:
         "addresses": {"type": "list", "elements": "str", "required": True},
         "state": {"type": "str", "choices": ["started", "stopped"], "default": "started"},
         "lifetime": {"type": "float", "default": 120.0},
+        "take_over": {"type": "bool", "default": False},
     }
     run_module(act, ArgumentSpec(own))
 

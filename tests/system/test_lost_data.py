@@ -11,7 +11,15 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, Writer, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import (
+    SITE,
+    Cluster,
+    Host,
+    MakeCluster,
+    Writer,
+    eventually,
+    soak,
+)
 
 LOSE = "systemctl stop etcd; mv /var/lib/etcd /var/lib/kept; install -d -o etcd -g etcd -m 0700 /var/lib/etcd"
 FIND = "systemctl stop etcd; rm -r /var/lib/etcd; mv /var/lib/kept /var/lib/etcd"
@@ -71,6 +79,19 @@ def test_a_wiped_member_is_replaced_without_its_name_unless_a_mount_is_missing(
     cluster.site(etcd_replace_lost=True)
     after = cluster.state()
     assert [name for name in after if after[name].id != before[name].id] == [victim.name]
+
+
+@soak
+def test_a_wiped_member_is_replaced_if_its_server_exits_while_its_port_is_tested(cluster: Cluster) -> None:
+    victim = cluster.hosts[cluster.followers[0]]
+    old_id = cluster.state()[victim.name].id
+    # etcd notices the loss when it purges old files, which it does every 30 seconds from its start.
+    victim.run("systemctl restart etcd; rm -r /var/lib/etcd/member")
+    with cluster.start(SITE, etcd_replace_lost=True) as playbook:
+        eventually(lambda: "Verify that the members reach" in playbook.output, "the run tests the port")
+        victim.run("systemctl kill --signal=KILL etcd || true")
+        assert playbook.wait().code == 0
+    assert cluster.state()[victim.name].id != old_id
 
 
 def test_files_that_belong_to_root_are_given_back(cluster: Cluster) -> None:

@@ -61,7 +61,7 @@ def verify_ports(check: PortCheck, run: RunCommand) -> None:
             )
     probe = Probe(Viewpoint(run, check.server_pid), timeout_seconds=check.timeout)
     names = sorted(check.peers)
-    attempts = map_in_parallel(lambda name: _try_until_resolved(check, probe, check.peers[name]), names)
+    attempts = map_in_parallel(lambda name: _try_url(check, probe, name, check.peers[name]), names)
     failed = {name: link for name, link in zip(names, attempts) if link is not None and check.is_proof(name, link)}
     changed = [name for name in sorted(check.client_urls) if name not in failed]
     losses = map_in_parallel(lambda name: _find_lost_client_url(check, probe, name), changed)
@@ -80,11 +80,21 @@ def verify_ports(check: PortCheck, run: RunCommand) -> None:
 def _find_lost_client_url(check: PortCheck, probe: Probe, name: str) -> ObservedLink | None:
     """Return a failed attempt if this host reaches a member at a current client URL, but at none of the new URLs."""
     urls = check.client_urls[name]
-    attempts = [_try_until_resolved(check, probe, url) for url in urls.get("after", ())]
+    attempts = [_try_url(check, probe, name, url) for url in urls.get("after", ())]
     if not attempts or not all(link is not None and check.is_proof(name, link) for link in attempts):
         return None
     is_reached = any(link is not None and not link.fault for link in map(probe.url, urls.get("before", ())))
     return attempts[0] if is_reached else None
+
+
+def _try_url(check: PortCheck, probe: Probe, name: str, url: str) -> ObservedLink | None:
+    """Connect to a URL of the host ``name``, and give its listener time to take over from a server that has exited."""
+    return poll_until(
+        lambda: _try_until_resolved(check, probe, url),
+        lambda link: link is None or link.fault != CLOSED,
+        check.timeout if name in check.listening else 0.0,
+        _PAUSE_SECONDS,
+    )
 
 
 def _try_until_resolved(check: PortCheck, probe: Probe, url: str) -> ObservedLink | None:

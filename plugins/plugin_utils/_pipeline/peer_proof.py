@@ -91,6 +91,13 @@ class PeerProof:
         places = listen_addresses(desired.unit, setting)
         return tuple(f"{bracketed(host)}:{port}" for host, port in places if port in ports and spec.verify_ports)
 
+    def takes_over_ports(self, spec: MemberSpec) -> bool:
+        """Return whether the listener takes over the ports of the host's server if that server exits.
+
+        A server with lost or damaged data can exit at any time. A server that the plan keeps must be able to restart.
+        """
+        return any(step.host == spec.host and step.decommission for turn in self.plan.turns for step in turn.steps)
+
     def _find_client_url_change(self, spec: MemberSpec) -> dict[str, list[str]]:
         """Return a voter's client URLs ``before`` and ``after`` the plan, or nothing if the URLs stay.
 

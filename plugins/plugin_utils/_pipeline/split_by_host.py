@@ -167,6 +167,7 @@ def build_host_plan(
         new_peers=proof.urls_to_test(spec),
         peer_proof=proof.module_options(spec),
         listen_at=proof.listen_at(spec),
+        takes_over_ports=proof.takes_over_ports(spec),
         new_log_dir=find_new_wal_dir(spec, desired, cluster_plan),
         desired=desired,
         etcdctl=etcdctl_environment(desired, login, others),

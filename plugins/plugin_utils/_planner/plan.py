@@ -362,6 +362,7 @@ class HostPlan:
     :ivar new_peers: the peer URLs, by host, whose reachability must be verified.
     :ivar peer_proof: the further options of the module ``peer_ports`` for these URLs.
     :ivar listen_at: the addresses and ports, as ``HOST:PORT``, at which the other hosts test this member's peer URL.
+    :ivar takes_over_ports: whether a listener takes over these ports if the host's server exits.
     :ivar new_log_dir: the directory that will hold the WAL of a new member.
     :ivar proxy: whether the host's proxy must be started or changed.
     :ivar has_proxy: whether the host runs a proxy now, which must stop before a member starts there.
@@ -397,6 +398,7 @@ class HostPlan:
     new_peers: dict[str, str] = dataclasses.field(default_factory=dict)
     peer_proof: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     listen_at: tuple[str, ...] = ()
+    takes_over_ports: bool = False
     new_log_dir: str = ""
     proxy: bool = False
     has_proxy: bool = False

@@ -11,6 +11,7 @@
       quorum.etcd.peer_listener:
         addresses: "{{ __etcd_plan.listen_at }}"
         lifetime: "{{ 120 + __etcd_plan.spec.dns_timeout }}"
+        take_over: "{{ __etcd_plan.takes_over_ports }}"
       register: __etcd_listener
       when: __etcd_listens | bool
 

@@ -552,6 +552,16 @@ def test_the_healthy_members_prove_a_new_peer_url_against_a_listener() -> None:
     assert moving(observed, etcd3={"verify_ports": False})["etcd3"]["listen_at"] == []
 
 
+def test_the_listener_only_takes_over_the_ports_of_a_server_that_is_replaced() -> None:
+    observed = observe(world(formed=True))
+    assert not moving(observed)["etcd3"]["takes_over_ports"]
+    cluster, _parts = planned(observed)
+    step = Step("etcd3", "join", "has lost its data", decommission=True, add="learner")
+    replacement = Plan("etcd", "converge", (Turn((step,), "one at a time"),))
+    parts = [host_part(desired_member(spec), replacement, cluster, at_once=True) for spec in cluster.specs]
+    assert [part["takes_over_ports"] for part in parts] == [False, False, True]
+
+
 def test_a_new_client_url_is_proven_too() -> None:
     parts = moving(observe(world(formed=True)), etcd3={"client_port": 2479})
     urls = {"before": ["http://10.0.0.3:2379"], "after": ["http://10.0.0.3:2479"]}

@@ -104,7 +104,7 @@ def test_remedies_for_invalid_urls_and_closed_ports(
         (UNREACHABLE, {}, True),
         (UNREACHABLE, {"names_only": ["etcd2"]}, False),
         (CLOSED, {}, False),
-        (CLOSED, {"listening": ["etcd2"]}, True),
+        (CLOSED, {"listening": ["etcd2"], "timeout": 0.01}, True),
         (CLOSED, {"listening": ["etcd3"]}, False),
         (UNRESOLVED, {}, False),
         (UNRESOLVED, {"resolves": True}, True),
@@ -128,11 +128,16 @@ def test_only_a_proven_fault_fails_the_check(
     assert not fails or mentions(answer["msg"], "etcd1", url)
 
 
-def test_the_check_waits_for_a_new_name(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
-    faults = [UNRESOLVED, UNRESOLVED, ""]
+@pytest.mark.parametrize(
+    ("fault", "options"), [(UNRESOLVED, {"resolves": True, "resolve_timeout": 30}), (CLOSED, {"listening": ["etcd2"]})]
+)
+def test_the_check_waits_for_a_new_name_and_for_a_listener(
+    capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, fault: str, options: dict[str, t.Any]
+) -> None:
+    faults = [fault, fault, ""]
     monkeypatch.setattr(Probe, "url", lambda _probe, url: ObservedLink("", url, faults.pop(0)))
     monkeypatch.setattr("time.sleep", lambda _seconds: None)
-    options = {"host": "etcd1", "peers": {"etcd2": "http://etcd2:2380"}, "resolves": True, "resolve_timeout": 30}
+    options = {"host": "etcd1", "peers": {"etcd2": "http://etcd2:2380"}, **options}
     with patch_module_args(options), pytest.raises(SystemExit):
         peer_ports.main()
     assert not json.loads(capfd.readouterr().out).get("failed")

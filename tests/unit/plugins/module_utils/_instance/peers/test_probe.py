@@ -11,6 +11,7 @@ import importlib
 import os
 import socket
 import ssl
+import subprocess
 import threading
 import typing as t
 from pathlib import Path
@@ -30,7 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.probe 
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.survey import leads_elsewhere, survey_peers
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.viewpoint import Viewpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.process import listeners
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import start_in_thread
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until, start_in_thread
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
@@ -204,6 +205,29 @@ def test_a_temporary_listener_leaves_addresses_to_a_running_server_and_ends_by_i
         pid = start_listener([("0.0.0.0", port)], ("127.0.0.1", "127.0.0.2"), 0.0)
         assert pid
         assert os.waitpid(pid, 0)[1] == 0
+
+
+@pytest.mark.parametrize("address", ["127.0.0.1", "0.0.0.0"])
+@pytest.mark.parametrize("server_exits", [True, False])
+def test_a_temporary_listener_takes_over_a_port_and_can_be_stopped_while_it_waits(
+    address: str, server_exits: bool
+) -> None:
+    # The listener is forked from this process, so the server's socket must be open only in another process.
+    with socket.create_server(("127.0.0.1", 0)) as listening:
+        port = listening.getsockname()[1]
+        server = subprocess.Popen(["cat"], stdin=subprocess.PIPE, pass_fds=[listening.fileno()])
+    with server:
+        pid = start_listener([(address, port)], ("127.0.0.1",), 60, take_over=True)
+        try:
+            if server_exits:
+                server.kill()
+                server.wait()
+                assert poll_until(lambda: fault_at(port), lambda fault: not fault, 30, 0.01) == ""
+        finally:
+            stop_listeners(listeners(), {port})
+            server.kill()
+    assert poll_until(lambda: os.waitpid(pid, os.WNOHANG)[0], bool, 30, 0.01) == pid
+    assert fault_at(port) == CLOSED
 
 
 def test_no_listener_starts_at_an_address_of_another_host() -> None:

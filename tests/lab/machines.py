@@ -245,7 +245,7 @@ class MachineCluster(Cluster):
         with self.start(playbook, *options, **variables) as started:
             run = finish(started)
         if fails is not None:
-            assert (run.code != 0) == fails, f"the playbook {'succeeded' if fails else 'failed'}, see its output"
+            assert (run.code != 0) == fails, f"the playbook {'succeeded' if fails else 'failed'}: {run.messages}"
         return run
 
 

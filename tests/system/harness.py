@@ -552,7 +552,7 @@ class Cluster:
             run = started.wait()
         assert "Ignored undocumented keys" not in run.output or self.has_hostile_host, "add the key to RETURN"
         if fails is not None:
-            assert (run.code != 0) == fails, f"the playbook {'succeeded' if fails else 'failed'}, see its output"
+            assert (run.code != 0) == fails, f"the playbook {'succeeded' if fails else 'failed'}: {run.messages}"
         return run
 
     def site(self, *options: str, fails: bool | None = False, **variables: t.Any) -> Run:

@@ -274,7 +274,7 @@ def test_clocks_jump_by_a_day(cluster: MachineCluster) -> None:
     set_clock(behind, 0)
     assert not cluster.site().changes
     cluster.play(BACKUP)
-    assert re.search(r"backup: \d+ (s|min) ago on \w+, revision \d+, verified", cluster.play(STATUS).output)
+    assert re.search(r"backup: \d+ (s|min) ago on \w+, revision [\d,]+, verified", cluster.play(STATUS).output)
 
 
 def set_clock(machine: Machine, offset_seconds: int) -> None:

@@ -83,8 +83,8 @@ def test_a_lost_data_center_comes_back_and_stands_by(make_cluster: MakeCluster, 
     routes(cluster, "del", "fra")
     eventually(lambda: not serves(cluster, "fra"), "who was cut off stops")
     assert serves(cluster, "ams")
-    told = r"(\d+) raft entries .*/var/lib/etcd\.aside-"
-    counted = [int(number) for number in re.findall(told, cluster.site().output)]
+    told = r"([\d,]+) raft entries .*/var/lib/etcd\.aside-"
+    counted = [int(number.replace(",", "")) for number in re.findall(told, cluster.site().output)]
     assert len(counted) == 3
     assert min(counted) >= 3, "the cluster may also have written something of its own"
     assert voters(cluster, "ams") == set(SIDES["ams"])

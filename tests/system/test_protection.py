@@ -25,7 +25,7 @@ pytestmark = soak
 STATUS = "quorum.etcd.status"
 BACKUPS, REPOSITORY = "/var/backups/etcd", "/srv/restic"
 HEALTHY = r": 2 of 2 healthy\n"
-VERIFIED = r"backup: \d+ \w+ ago on \w+, revision \d+, verified"
+VERIFIED = r"backup: \d+ \w+ ago on \w+, revision [\d,]+, verified"
 STORED = r"outside the hosts: the state of \d+ \w+ ago, in sftp:root@\S+, checked \d+ \w+ ago"
 RECOVERABLE = "point-in-time recovery is possible"
 

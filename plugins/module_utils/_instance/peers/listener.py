@@ -35,7 +35,7 @@ def start_listener(
 ) -> int:
     """Accept and close connections in a background process for ``seconds``, and return its PID.
 
-    An address that is in use is left to its server. Return 0 if no process is needed.
+    An address that is in use is left to its server. Return 0 if there is no address to listen at or to wait for.
 
     :param own_addresses: the host's addresses, which replace a wildcard if a server has the port at one address.
     :param take_over: listen at an address as soon as its server exits, which keeps that server from restarting.
@@ -72,14 +72,14 @@ def stop_listeners(listeners: t.Iterable[Listener], ports: t.Collection[int]) ->
 
 
 def _stop_socket_name(port: int) -> str:
-    """Return a name in the abstract namespace, which leaves no file behind."""
+    """Return the name of a Unix socket in Linux's abstract namespace, which leaves no file behind."""
     return f"\0{TEMPORARY_LISTENER}-{port}"
 
 
 def _open_stop_sockets(ports: t.Iterable[int]) -> dict[int, socket.socket]:
     """Return the Unix sockets, by port, at which a connection ends the listener.
 
-    A listener that still waits for a port is not among the port's listeners, so a later call could not find it there.
+    While the listener waits for a port, it has no TCP socket there by which ``stop_listeners`` could find its process.
     """
     sockets = {}
     for port in ports:
@@ -125,7 +125,7 @@ def _serve(
     take_over: t.Callable[[], list[socket.socket]],
     seconds: float,
 ) -> None:
-    """Detach from the module, and close each incoming connection for at most ``seconds``.
+    """Detach from the module, and close incoming connections until ``seconds`` have passed or a stop is requested.
 
     :param take_over: returns the sockets for the addresses that have become free.
     """

@@ -34,6 +34,8 @@ ARCH = upstream_arch(os.uname().machine)
 VERSION = ETCD_3_6
 # Without an installed Go and its caches, a build takes many minutes on a busy machine.
 BUILD_TIMEOUT_SECONDS = 1800.0
+# The Go module proxy is a real server, which may have to fetch a file before it responds.
+PROXY_TIMEOUT_SECONDS = 120.0
 
 
 def install(**options: t.Any) -> dict[str, t.Any]:
@@ -157,11 +159,12 @@ def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) 
     assert found.version == VERSION
 
 
-def test_a_release_that_was_built_with_go_is_cached(tmp_path: Path, silent: str) -> None:
+def test_a_release_that_was_built_with_go_is_cached(tmp_path: Path) -> None:
     cache = tmp_path / "cache"
-    params = {"version": VERSION, "sources": [silent, "go"], "cache": str(cache), "timeout": 2}
+    sources = [f"file://{tmp_path}/missing", "go"]
+    params = {"version": VERSION, "sources": sources, "cache": str(cache), "timeout": PROXY_TIMEOUT_SECONDS}
     built = ModuleProcess("release", {**params, "dest": str(tmp_path / "one")}).wait(BUILD_TIMEOUT_SECONDS).result
-    assert built.get("source") == "go", built
+    assert built.get("source") == "go", built.get("msg")
     kept = install(**params, dest=str(tmp_path / "two"))
     assert (kept["source"], kept["checksum"]) == (str(cache), built["checksum"])
     assert [attempt["source"] for attempt in kept["attempts"]] == [str(cache)]

@@ -63,6 +63,7 @@ bugfixes:
   - etcd role - repair expired certificates in one run, and start members again after Docker was stopped and started.
   - etcd role - test a new peer URL or client URL first. An unreachable peer URL could take the cluster down.
   - etcd role - wait for the right cluster version after an interrupted downgrade.
+  - modules - wait longer than 0.1 seconds for a gRPC connection. A busy or distant server was reported as unreachable.
   - >-
     restore playbook - do not skip entries after a damaged length field in a WAL, or replay entries that a later leader
     has discarded. Reject a copied database whose revisions have gaps.

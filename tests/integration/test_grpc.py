@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+import signal
 import subprocess
 import sys
+import threading
 import typing as t
 from pathlib import Path
 
@@ -178,6 +180,26 @@ def test_the_first_request_after_an_outage_succeeds(clusters: Clusters, to: Conn
     server.start()
     cluster.wait_healthy()
     assert client.status(timeout=1.0).leader_id
+
+
+@pytest.mark.parametrize("transport", ["gateway", "grpc"])
+@pytest.mark.parametrize("scheme", ["http", "https"])
+def test_a_slow_handshake_succeeds_within_the_timeout(
+    clusters: Clusters, authority: Authority, to: Connect, scheme: str, transport: str
+) -> None:
+    """A paused server stands in for a server that is busy or far away."""
+    certificate, key = authority.issue("server")
+    connection = Connection(authority.path)
+    cluster = clusters(ETCD_3_6, connection=connection)
+    server = cluster.bootstrap(1, scheme=scheme, ETCD_CERT_FILE=certificate, ETCD_KEY_FILE=key).servers["n1"]
+    client = to(server.client_url, connection, transport)
+    server.pause()
+    resume = threading.Timer(1.0, server.signal, [signal.SIGCONT])
+    resume.start()
+    try:
+        assert client.status(timeout=60.0).leader_id
+    finally:
+        resume.join()
 
 
 def test_every_call_of_the_gateway_has_grpc_messages() -> None:

@@ -9,7 +9,6 @@ The ansible-test targets cover the basic cases.
 
 from __future__ import annotations
 
-import functools
 import itertools
 import json
 import re
@@ -193,7 +192,7 @@ def test_a_certificate_with_a_common_name_neither_locks_out_root_nor_loses_its_r
         (user, {"name": "operator", "password": "s", "roles": ["root"]}),
         (auth, {"users": [{**APP, "name": "operator"}]}),
     ):
-        eventually(functools.partial(keeps_login, module, **options))
+        assert keeps_login(module, **options)
     assert ask(user, transport="grpc", name="root", password="new-secret")["changed"]
     assert eventually(lambda: not ask(auth, password="new-secret", **nameless).get("failed"))
     assert ask(auth, password="secret", **nameless)["failed"]

@@ -116,6 +116,14 @@ def test_connection_option_tells_its_environment_variables(name: str) -> None:
     assert set(documented) == environment_variables(SPEC[name])
 
 
+@pytest.mark.parametrize("core", ["2.16", "2.17"])
+def test_old_sanity_tests_ignore_the_actions_that_are_documented_in_yaml(core: str) -> None:
+    """Find a missing entry early, because ``make test`` does not run the sanity tests of these versions."""
+    entries = (ROOT / f"tests/sanity/ignore-{core}.txt").read_text()
+    ignored = re.findall(r"(?m)^plugins/action/(\w+)\.py action-plugin-docs", entries)
+    assert set(ignored) == {path.stem for path in ROOT.glob("plugins/modules/*.yml")}
+
+
 def fragments(path: Path) -> set[str]:
     """Return the documentation fragments that a module extends, in lower case and without the collection's prefix."""
     named = load(documentation(path)["DOCUMENTATION"])["extends_documentation_fragment"]

@@ -187,7 +187,7 @@ def test_the_first_request_after_an_outage_succeeds(clusters: Clusters, to: Conn
 def test_a_slow_handshake_succeeds_within_the_timeout(
     clusters: Clusters, authority: Authority, to: Connect, scheme: str, transport: str
 ) -> None:
-    """A paused server stands in for a server that is busy or far away."""
+    """Pause the server to simulate a server that is busy or far away."""
     certificate, key = authority.issue("server")
     connection = Connection(authority.path)
     cluster = clusters(ETCD_3_6, connection=connection)

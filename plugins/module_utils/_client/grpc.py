@@ -36,7 +36,7 @@ _OPTIONS = (
     ("grpc.max_receive_message_length", -1),
     # Otherwise a new channel inherits the backoff of previous channels to the same address.
     ("grpc.use_local_subchannel_pool", 1),
-    # grpc.min_reconnect_backoff_ms keeps its default of 20 s: despite its name, it limits the time to connect.
+    # Do not add grpc.min_reconnect_backoff_ms: gRPC uses that option as the connection timeout (20 s by default).
     ("grpc.initial_reconnect_backoff_ms", 100),
     ("grpc.max_reconnect_backoff_ms", 1000),
 )

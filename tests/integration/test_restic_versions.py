@@ -128,8 +128,13 @@ def test_an_error_has_restics_reason_as_plain_text(lab: Lab) -> None:
 
 @soak
 def test_the_key_of_a_concurrent_creation_is_removed(lab: Lab) -> None:
-    other = create_repository(lab.directory / "other", lab.variables["RESTIC_PASSWORD"])
-    (key,) = Path(other["RESTIC_REPOSITORY"], "keys").iterdir()
+    (own_key,) = lab.list_files("keys")
+    while True:
+        other = create_repository(lab.directory / os.urandom(4).hex(), lab.variables["RESTIC_PASSWORD"], version=1)
+        (key,) = Path(other["RESTIC_REPOSITORY"], "keys").iterdir()
+        # Before restic 0.14, the search can only distinguish keys by the first two digits of their random IDs.
+        if key.name[:2] != own_key.name[:2]:
+            break
     shutil.copy(key, lab.repository / "keys")
     # restic tries the keys in the order of the directory, so one of the two configurations is blocked.
     for _configuration in range(2):

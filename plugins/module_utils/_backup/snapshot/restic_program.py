@@ -183,8 +183,13 @@ class ResticProgram:
         return set(re.findall("^[0-9a-f]+$", self._run_with_lock_retries("list", kind, "--no-lock"), re.MULTILINE))
 
     def _opens_with(self, key_hint: str) -> bool:
-        """Return whether the key with this ID prefix opens the repository."""
+        """Return whether the key with this ID prefix opens the repository.
+
+        :raises SnapshotError: the key fits, but restic is too old for the repository's format.
+        """
         code, _out, problem = self._run("cat", "config", "--no-lock", "--key-hint", key_hint)
+        if self._NEWER_FORMAT in problem:
+            raise self._failure("The restic repository cannot be opened", problem, code)
         return not code or self._LOCKED in problem
 
     def _remove_other_keys(self) -> None:

@@ -19,6 +19,7 @@ class Repository(Restic):
     """Chooses a key as restic does: the key that a hint matches uniquely, or else the first key."""
 
     names_the_key = True
+    supports_the_format = True
 
     def __init__(self, keys: list[str], fitting: str, removal_errors: tuple[str, ...] = ()) -> None:
         super().__init__("etcd", {"RESTIC_REPOSITORY": "/repository"})
@@ -30,6 +31,8 @@ class Repository(Restic):
         if words[0] != "init" and chosen != self.fitting:
             subject = f"config or key {chosen} is damaged" if self.names_the_key else "config cannot be loaded"
             return 1, "", f"Fatal: {subject}: ciphertext verification failed"
+        if words[0] != "init" and not self.supports_the_format:
+            return 1, "", "Fatal: config cannot be loaded: unsupported repository version"
         if words[:2] == ("key", "list"):
             return 0, json.dumps([{"id": key, "current": key == chosen} for key in self.keys]), ""
         if words[:2] == ("key", "remove"):
@@ -65,6 +68,15 @@ def test_other_keys_are_removed_although_restic_before_0_14_does_not_name_them(k
 def test_no_key_is_removed_if_none_fits() -> None:
     repository = Repository(["01d3", "7a00"], fitting="")
     with pytest.raises(SnapshotError, match="key"):
+        repository.create()
+    assert len(repository.keys) == 2
+
+
+@pytest.mark.parametrize("fitting", ["01d3", "7a00"])
+def test_an_old_restic_is_reported_if_a_newer_restic_has_written_the_configuration(fitting: str) -> None:
+    repository = Repository(["01d3", "7a00"], fitting)
+    repository.names_the_key = repository.supports_the_format = False
+    with pytest.raises(SnapshotError, match="too old"):
         repository.create()
     assert len(repository.keys) == 2
 

@@ -96,6 +96,7 @@ def test_a_repository_that_has_lost_its_snapshots_gets_a_snapshot_again(cluster:
     for host in cluster.hosts.values():
         host.run("systemctl start etcd-backup-log")
     eventually(lambda: list_snapshot_ids(cluster), "a snapshot is stored", 240)
+    eventually(lambda: STORED in list_positive_lines(cluster.play(STATUS)), "the status reports the snapshot", 240)
 
 
 def test_an_unreadable_entry_keeps_the_proof_from_being_renewed(cluster: Cluster) -> None:

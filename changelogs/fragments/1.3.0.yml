@@ -53,6 +53,7 @@ bugfixes:
   - adopt playbook - keep the backups, directories and deployment of a cluster that the collection already manages.
   - backups - wait 15 seconds instead of 2 for the login, so that a busy member does not make a snapshot fail.
   - backups - handle the locks and errors of old and new versions of restic, and schedule backups on replaced members.
+  - backups - complete the creation of a restic repository if several hosts were interrupted while they created it.
   - dnsmasq role - keep the names, and refuse to remove the DNS hosts, that members still use.
   - dnsmasq role - support full names, NAT addresses and other subnets, and route only served names to dnsmasq.
   - documentation - warn that kubespray's ``reset.yml`` and ``remove-node.yml`` destroy adopted members.

@@ -127,7 +127,7 @@ def test_an_error_has_restics_reason_as_plain_text(lab: Lab) -> None:
 
 
 @soak
-def test_the_key_of_a_concurrent_creation_is_removed(lab: Lab) -> None:
+def test_the_key_of_a_concurrent_creation_is_removed_unless_there_are_backups(lab: Lab) -> None:
     (own_key,) = lab.list_files("keys")
     while True:
         other = create_repository(lab.directory / os.urandom(4).hex(), lab.variables["RESTIC_PASSWORD"], version=1)
@@ -137,13 +137,18 @@ def test_the_key_of_a_concurrent_creation_is_removed(lab: Lab) -> None:
             break
     shutil.copy(key, lab.repository / "keys")
     # restic tries the keys in the order of the directory, so one of the two configurations is blocked.
-    for _configuration in range(2):
-        lab.open()._remove_other_keys()
-        assert lab.open().identify()
-        if len(lab.list_files("keys")) == 1:
-            return
+    if not lab.open()._find_blocking_key():
         (lab.repository / "config").write_bytes(Path(other["RESTIC_REPOSITORY"], "config").read_bytes())
-    pytest.fail("no key was removed")
+
+    entry = lab.repository / "snapshots" / (64 * "a")
+    entry.write_bytes(b"encrypted with either key")
+    with pytest.raises(SnapshotError, match=Restic.OTHER_KEY):
+        lab.open().resume_creation()
+    assert len(lab.list_files("keys")) == 2
+
+    entry.unlink()
+    assert lab.open().resume_creation()
+    assert len(lab.list_files("keys")) == 1
 
 
 @soak

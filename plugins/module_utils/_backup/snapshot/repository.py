@@ -164,16 +164,21 @@ def ensure_own_repository(
     key = KEYS + hashlib.sha256(repository.place.encode()).hexdigest()[:16]
     known = _read_repository_ids(programs)
     remembered = (known or {}).get(key, "")
+    may_create = new or (not begun and known == {})
     try:
         present = repository.identify()
     except RepositoryMissing as missing:
         if looks and known is None:
             return ""
-        if (begun or known != {}) and not new:
+        if not may_create:
             raise SnapshotError(_missing_text(location, str(missing), known, remembered)) from None
         if looks:
             return ""
         present = repository.create()
+    except SnapshotError as error:
+        if looks or not may_create or not Restic.OTHER_KEY.search(str(error)):
+            raise
+        present = repository.resume_creation()
     if remembered not in ("", present) and not new:
         if present == used:
             return present

@@ -178,9 +178,28 @@ class ResticProgram:
                 raise self._failure("restic init failed", created[2], created[0]) from None
             raise
 
-    def list_ids(self, kind: str) -> set[str]:
+    def resume_creation(self) -> str:
+        """Remove the keys that interrupted calls of ``create`` have left, and return the repository's ID.
+
+        A repository that has backups is not changed, because the backups may need these keys.
+
+        :raises SnapshotError: the repository cannot be opened in the end, or a key cannot be removed.
+        """
+        time.sleep(self._INIT_WAIT_SECONDS)  # other hosts may still be running restic init
+        hint = self._find_key_hint(self._find_blocking_key())
+        if hint and not self.list_ids("snapshots", "--key-hint", hint):
+            self._remove_other_keys()
+        return self.identify()
+
+    def list_ids(self, kind: str, *options: str) -> set[str]:
         """Return the IDs of the repository's files of a kind, ``snapshots`` or ``index``, without reading the files."""
-        return set(re.findall("^[0-9a-f]+$", self._run_with_lock_retries("list", kind, "--no-lock"), re.MULTILINE))
+        listing = self._run_with_lock_retries("list", kind, "--no-lock", *options)
+        return set(re.findall("^[0-9a-f]+$", listing, re.MULTILINE))
+
+    def _find_key_hint(self, blocking_key: str, first: str = "") -> str:
+        """Return an ID prefix of the key that opens the repository, or an empty string."""
+        candidates = _key_prefixes("" if blocking_key == _UNNAMED_KEY else blocking_key, first)
+        return next(filter(self._opens_with, candidates), "")
 
     def _opens_with(self, key_hint: str) -> bool:
         """Return whether the key with this ID prefix opens the repository.
@@ -202,8 +221,7 @@ class ResticProgram:
         hint = ""
         waiting = Waiting("the removal of other keys", time.monotonic(), self._patience)
         while other := self._find_blocking_key(hint):
-            candidates = _key_prefixes("" if other == _UNNAMED_KEY else other, first=hint)
-            hint = next(filter(self._opens_with, candidates), "")
+            hint = self._find_key_hint(other, first=hint)
             if not hint:
                 if self._find_blocking_key() == other:  # otherwise, another host has removed keys during the search
                     raise SnapshotError("No key opens the restic repository. Remove it, then run again.")

@@ -7,10 +7,12 @@
 from __future__ import annotations
 
 import json
+from unittest import mock
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import ensure_own_repository
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
 
@@ -20,6 +22,7 @@ class Repository(Restic):
 
     names_the_key = True
     supports_the_format = True
+    snapshot_ids = ""
 
     def __init__(self, keys: list[str], fitting: str, removal_errors: tuple[str, ...] = ()) -> None:
         super().__init__("etcd", {"RESTIC_REPOSITORY": "/repository"})
@@ -33,6 +36,8 @@ class Repository(Restic):
             return 1, "", f"Fatal: {subject}: ciphertext verification failed"
         if words[0] != "init" and not self.supports_the_format:
             return 1, "", "Fatal: config cannot be loaded: unsupported repository version"
+        if words[:2] == ("list", "snapshots"):
+            return 0, self.snapshot_ids, ""
         if words[:2] == ("key", "list"):
             return 0, json.dumps([{"id": key, "current": key == chosen} for key in self.keys]), ""
         if words[:2] == ("key", "remove"):
@@ -78,6 +83,31 @@ def test_an_old_restic_is_reported_if_a_newer_restic_has_written_the_configurati
     repository.names_the_key = repository.supports_the_format = False
     with pytest.raises(SnapshotError, match="too old"):
         repository.create()
+    assert len(repository.keys) == 2
+
+
+def ensure_for_new_cluster(repository: Repository, *, begun: bool = False, looks: bool = False) -> str:
+    programs = mock.Mock(run_etcdctl=mock.Mock(return_value={}))
+    return ensure_own_repository(repository, programs, begun=begun, looks=looks)
+
+
+@pytest.mark.parametrize("names_the_key", [True, False])
+def test_the_next_backup_completes_an_interrupted_creation(names_the_key: bool) -> None:
+    repository = Repository(["01d3", "7a00"], "7a00")
+    repository.names_the_key = names_the_key
+    assert (ensure_for_new_cluster(repository), repository.keys) == ("repository-id", ["7a00"])
+
+
+@pytest.mark.parametrize(
+    ("fitting", "snapshot_ids", "options"),
+    [("7a00", "5e1f\n", {}), ("", "", {}), ("7a00", "", {"begun": True}), ("7a00", "", {"looks": True})],
+    ids=["has backups", "damaged configuration", "not the first backup", "only a check"],
+)
+def test_other_blocked_repositories_keep_their_keys(fitting: str, snapshot_ids: str, options: dict[str, bool]) -> None:
+    repository = Repository(["01d3", "7a00"], fitting)
+    repository.snapshot_ids = snapshot_ids
+    with pytest.raises(SnapshotError, match="01d3 is damaged"):
+        ensure_for_new_cluster(repository, **options)
     assert len(repository.keys) == 2
 
 

@@ -188,7 +188,7 @@ class ResticProgram:
         time.sleep(self._INIT_WAIT_SECONDS)  # other hosts may still be running restic init
         hint = self._find_key_hint(self._find_blocking_key())
         if hint and not self.list_ids("snapshots", "--key-hint", hint):
-            self._remove_other_keys()
+            self._remove_other_keys(hint)
         return self.identify()
 
     def list_ids(self, kind: str, *options: str) -> set[str]:
@@ -204,21 +204,22 @@ class ResticProgram:
     def _opens_with(self, key_hint: str) -> bool:
         """Return whether the key with this ID prefix opens the repository.
 
-        :raises SnapshotError: the key fits, but restic is too old for the repository's format.
+        :raises SnapshotError: restic is too old for the repository's format.
         """
         code, _out, problem = self._run("cat", "config", "--no-lock", "--key-hint", key_hint)
         if self._NEWER_FORMAT in problem:
             raise self._failure("The restic repository cannot be opened", problem, code)
         return not code or self._LOCKED in problem
 
-    def _remove_other_keys(self) -> None:
+    def _remove_other_keys(self, hint: str = "") -> None:
         """Remove the keys that keep restic from opening a repository that several hosts have created at once.
 
         Each host adds a key, and only the key of the host that wrote the configuration last opens the repository.
         restic uses the first key that accepts the password, unless it is given a unique prefix of another key's ID. So,
         as long as restic chooses a wrong key, try prefixes until the repository opens, and remove the wrong key.
+
+        :param hint: an ID prefix of the key that opens the repository, if the caller has already found that key.
         """
-        hint = ""
         waiting = Waiting("the removal of other keys", time.monotonic(), self._patience)
         while other := self._find_blocking_key(hint):
             hint = self._find_key_hint(other, first=hint)

@@ -151,7 +151,8 @@ def ensure_own_repository(
 ) -> str:
     """Check that a repository is the one that the cluster remembers. Return its ID, or ``""`` if there is none yet.
 
-    For the cluster's very first backup, a missing repository is created. An accepted ID is written to the cluster.
+    For the cluster's very first backup, a missing repository is created, and an interrupted creation is completed.
+    An accepted ID is written to the cluster.
 
     :param begun: whether this host has stored backups before, even at another location.
     :param used: the ID of the repository that this host has last used. That repository is accepted whatever the

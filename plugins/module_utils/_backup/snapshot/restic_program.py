@@ -36,6 +36,7 @@ from .unprivileged import set_user_and_parent_death_signal
 _NEW_HOSTNAME = 0x04000000  # for unshare(2)
 _MACHINE_ID_FILES = ("/etc/machine-id", "/sys/class/dmi/id/product_uuid")  # cloned machines differ in the product UUID
 _UNNAMED_KEY = "unknown"
+_NEWER_RESTIC_REMEDY = "Install restic 0.14 or newer on that host, as /usr/local/bin/restic."
 
 
 def is_repository_configured(environment: t.Mapping[str, t.Any]) -> bool:
@@ -186,8 +187,16 @@ class ResticProgram:
         :raises SnapshotError: the repository cannot be opened in the end, or a key cannot be removed.
         """
         time.sleep(self._INIT_WAIT_SECONDS)  # other hosts may still be running restic init
-        hint = self._find_key_hint(self._find_blocking_key())
-        if hint and not self.list_ids("snapshots", "--key-hint", hint):
+        blocking_key = self._find_blocking_key()
+        hint = self._find_key_hint(blocking_key)
+        if blocking_key and hint and not self.list_ids("snapshots", "--key-hint", hint):
+            # A user may have added a key with another password since the interruption.
+            if blocking_key == _UNNAMED_KEY and len(self._list_other_keys(hint)) > 1:
+                raise SnapshotError(
+                    f"A key keeps the restic repository from being opened, and restic on {socket.gethostname()} is too "
+                    "old to name that key.",
+                    remedy=_NEWER_RESTIC_REMEDY,
+                )
             self._remove_other_keys(hint)
         return self.identify()
 
@@ -243,8 +252,12 @@ class ResticProgram:
             return ""
         if mismatch[1] or not hint:
             return mismatch[1] or _UNNAMED_KEY
+        return min(self._list_other_keys(hint), default="")
+
+    def _list_other_keys(self, hint: str) -> list[str]:
+        """Return the IDs of all keys except the key with the ID prefix ``hint``."""
         keys = parse_json_output(self._run_with_lock_retries("key", "list", "--json", "--key-hint", hint))
-        return min((str(key["id"]) for key in keys if not key["current"]), default="")
+        return [str(key["id"]) for key in keys if not key["current"]]
 
     def _run_with_lock_retries(self, *words: str, attempts: int | None = None) -> str:
         """Return the stdout of ``_run_until_unlocked``, or raise its failure."""
@@ -284,7 +297,7 @@ class ResticProgram:
             return SnapshotError(
                 f"{what}: restic {'.'.join(map(str, self.version))} on {socket.gethostname()} is too old for the "
                 "repository's format.",
-                remedy="Install restic 0.14 or newer on that host, as /usr/local/bin/restic.",
+                remedy=_NEWER_RESTIC_REMEDY,
             )
         kind = RepositoryLocked if self._LOCKED in problem else SnapshotError
         return kind(f"{what}: {self._extract_masked_reason(problem, code)}")

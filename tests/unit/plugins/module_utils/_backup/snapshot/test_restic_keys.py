@@ -15,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import ensure_own_repository
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 class Repository(Restic):
@@ -23,6 +24,7 @@ class Repository(Restic):
     names_the_key = True
     supports_the_format = True
     snapshot_ids = ""
+    key_with_other_password = ""
 
     def __init__(self, keys: list[str], fitting: str, removal_errors: tuple[str, ...] = ()) -> None:
         super().__init__("etcd", {"RESTIC_REPOSITORY": "/repository"})
@@ -30,7 +32,8 @@ class Repository(Restic):
 
     def _run(self, *words: str, hostname: str = "") -> tuple[int, str, str]:
         hinted = [key for key in self.keys if "--key-hint" in words and key.startswith(words[-1])]
-        chosen = hinted[0] if len(hinted) == 1 else self.keys[0]
+        candidates = [*hinted, *self.keys] if len(hinted) == 1 else self.keys
+        chosen = next(key for key in candidates if key != self.key_with_other_password)
         if words[0] != "init" and chosen != self.fitting:
             subject = f"config or key {chosen} is damaged" if self.names_the_key else "config cannot be loaded"
             return 1, "", f"Fatal: {subject}: ciphertext verification failed"
@@ -96,6 +99,20 @@ def test_the_next_backup_completes_an_interrupted_creation(names_the_key: bool) 
     repository = Repository(["01d3", "7a00"], "7a00")
     repository.names_the_key = names_the_key
     assert (ensure_for_new_cluster(repository), repository.keys) == ("repository-id", ["7a00"])
+
+
+def test_a_key_with_another_password_stays_after_an_interrupted_creation() -> None:
+    repository = Repository(["01d3", "7a00", "c4ff"], "c4ff")
+    repository.key_with_other_password = "01d3"
+    repository.names_the_key = False
+
+    def repeat_with_newer_restic() -> None:
+        assert len(repository.keys) == 3
+        repository.names_the_key = True
+        ensure_for_new_cluster(repository)
+
+    tried(lambda: ensure_for_new_cluster(repository), repeat_with_newer_restic, mentions=["0.14"])
+    assert repository.keys == ["01d3", "c4ff"]
 
 
 @pytest.mark.parametrize(

@@ -228,7 +228,9 @@ def test_the_repository_restores_any_time_without_a_disk(
     moments.note()
     moments.write(50)
     written = time.time()
-    eventually(lambda: stored.stat().st_mtime > written + 5, why="the log in the repository")
+    eventually(lambda: stored.stat().st_mtime > written + 5, why="an upload that may have begun before the last write")
+    uploaded = stored.stat().st_mtime
+    eventually(lambda: stored.stat().st_mtime > uploaded, why="the whole WAL archive in the repository")
     archiver.stop(signal.SIGKILL)
     shutil.rmtree(archiver.backups)
     for moment, values in ((None, moments.values), *moments.noted):

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import json
 import math
 import subprocess
 import sys
@@ -92,3 +93,18 @@ def wait_for_wal_archives(cluster: Cluster) -> None:
         "each member's WAL archive has a snapshot",
         within=600,
     )
+
+
+def wait_for_stored_writes(cluster: Cluster) -> None:
+    """Wait until a member's proof says that a WAL archive in the repository can restore all writes so far.
+
+    The end of an upload shows nothing, because the uploads of several members may have begun before the last write.
+    """
+    written = time.time()
+    command = r"find /var/backups/etcd -maxdepth 1 -name '*.stored.proof' -exec cat {} \;"
+
+    def has_stored_writes(member: str) -> bool:
+        proof = json.loads(cluster.host(member).run(command, check=False) or "{}")
+        return bool(proof.get("restorable_until", 0) > max(written, proof.get("snapshot_time", 0)))
+
+    eventually(lambda: any(map(has_stored_writes, cluster.members)), "the repository has all writes", within=600)

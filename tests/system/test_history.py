@@ -23,8 +23,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 from ansible_collections.quorum.etcd.plugins.module_utils._client.keys import open_clients
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError
-from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, eventually, soak
-from ansible_collections.quorum.etcd.tests.system.steps import wait_for_wal_archives
+from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, soak
+from ansible_collections.quorum.etcd.tests.system.steps import wait_for_stored_writes, wait_for_wal_archives
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
 
 pytestmark = soak
@@ -53,12 +53,6 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     cluster.site()
     wait_for_wal_archives(cluster)
     return cluster
-
-
-def wait_for_upload(cluster: Cluster) -> None:
-    """Wait until any member has finished an upload of its WAL archive to the repository."""
-    find = f"find /var/backups/etcd -name 'stored-*' -newermt @{time.time()}"
-    eventually(lambda: any(cluster.host(host).run(find, check=False) for host in cluster.members), "an upload")
 
 
 def write_as(cluster: Cluster, user: str, *commands: str) -> None:
@@ -144,8 +138,7 @@ def test_each_change_has_its_user_and_time(cluster: Cluster) -> None:
 def test_the_history_is_read_from_the_repository_without_any_disk(cluster: Cluster) -> None:
     """The hosts are reset, so they do not have etcd binaries either."""
     write_as(cluster, "eve", "put /app/last 1")
-    wait_for_upload(cluster)  # this upload may have begun before the write
-    wait_for_upload(cluster)
+    wait_for_stored_writes(cluster)
     began = time.time() - 3600
     cluster.reset()
     run = cluster.play(HISTORY, etcd_history_keys="/app/last", etcd_history_since=str(began))

@@ -11,19 +11,10 @@ from __future__ import annotations
 
 import re
 import subprocess
-import time
 
-from ansible_collections.quorum.etcd.tests.system.harness import KEY, LAB, Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import KEY, LAB, MakeCluster, soak
+from ansible_collections.quorum.etcd.tests.system.steps import wait_for_stored_writes
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7
-
-BACKUPS = "/var/backups/etcd"
-
-
-def wait_until_stored(cluster: Cluster) -> None:
-    """Wait until the repository has all writes so far, which the next minute's WAL upload guarantees."""
-    newer = f"find {BACKUPS} -name 'stored-*' -newermt @{time.time() + 60}"
-    hosts = [cluster.host(member) for member in cluster.members]
-    eventually(lambda: any(host.run(newer, check=False) for host in hosts), "the repository has it", within=600)
 
 
 @soak
@@ -39,7 +30,7 @@ def test_new_machines_restore_the_lost_cluster_by_its_id(make_cluster: MakeClust
     cluster.variables["etcd_version"] = ETCD_3_7
     cluster.site()
     cluster.etcdctl("put after 1")
-    wait_until_stored(cluster)
+    wait_for_stored_writes(cluster)
     former = [cluster.host(member).address for member in cluster.members]
     subprocess.run([LAB / "reset", *former], check=True)
     for member, name in zip(cluster.members, ("etcd5", "etcd6", "etcd7")):

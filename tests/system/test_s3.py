@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.tests.system.s3_server import (
     install_seaweedfs,
     secret_key,
 )
+from ansible_collections.quorum.etcd.tests.system.steps import wait_for_stored_writes
 
 pytestmark = soak
 
@@ -180,8 +181,7 @@ def test_new_machines_get_the_snapshot_and_the_later_writes(cluster: Cluster, s3
     has_snapshot = "find /var/backups/etcd -name '*.db'"  # a member without a snapshot takes one for its WAL archive
     eventually(lambda: all(host.run(has_snapshot, check=False) for host in old_hosts), "all members have a snapshot")
     cluster.etcdctl("put only-in-the-wal 1")
-    # The first upload that ends from now on may have begun before the write.
-    wait_for_upload(cluster, after=wait_for_upload(cluster, after=time.time()))
+    wait_for_stored_writes(cluster)
     (before,) = cluster.etcdctl("get '' --prefix --keys-only")
 
     subprocess.run([LAB / "reset", *(host.address for host in old_hosts)], check=True)
@@ -194,11 +194,3 @@ def test_new_machines_get_the_snapshot_and_the_later_writes(cluster: Cluster, s3
         (after,) = cluster.etcdctl("get '' --prefix --keys-only", host=member)
         assert after["kvs"] == before["kvs"]
     assert snapshot_name(cluster.play(BACKUP)) in s3.snapshot_names()
-
-
-def wait_for_upload(cluster: Cluster, after: float) -> float:
-    """Wait until a member has stored something in the repository after a time, and return the current time."""
-    command = f"find /var/backups/etcd -name 'stored-*' -newermt @{after}"
-    hosts = [cluster.host(member) for member in cluster.members]
-    eventually(lambda: any(host.run(command, check=False) for host in hosts), "a WAL archive is stored")
-    return time.time()

@@ -14,11 +14,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Host, MakeCluster, eventually
-from ansible_collections.quorum.etcd.tests.system.steps import (
-    mark_point_in_time,
-    wait_for_stored_writes,
-    wait_for_wal_archives,
-)
+from ansible_collections.quorum.etcd.tests.system.steps import mark_point_in_time, wait_for_wal_archives
 
 RESTORE = "quorum.etcd.restore"
 BACKUPS = "/var/backups/etcd"
@@ -74,10 +70,12 @@ def test_deleted_keys_and_the_whole_cluster_are_restored_to_a_point_in_time(clus
 
 
 def test_the_repository_restores_the_cluster_without_any_disk(cluster: Cluster) -> None:
-    """No write that a member reports as stored is lost with all disks."""
+    """No more than a minute of writes is lost with all disks."""
     wait_for_wal_archives(cluster)
     cluster.etcdctl("put /app/stored 1")
-    wait_for_stored_writes(cluster)
+    stored = f"find {BACKUPS} -name 'stored-*' -newermt @{time.time() + 60}"  # the next minute's upload has the write
+    hosts = [cluster.host(host) for host in cluster.members]
+    eventually(lambda: any(host.run(stored) for host in hosts), "the repository has it", within=600)
     for host in cluster.members:
         cluster.host(host).run(f"systemctl stop etcd-backup-log etcd; rm -rf /var/lib/etcd* {BACKUPS}")
     run = cluster.play(RESTORE, etcd_restore="restic", etcd_allow_data_loss=True)

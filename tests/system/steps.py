@@ -18,6 +18,7 @@ from pathlib import Path
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import RepositoryProof
 from ansible_collections.quorum.etcd.tests.system.harness import (
     LAB,
     Cluster,
@@ -96,15 +97,15 @@ def wait_for_wal_archives(cluster: Cluster) -> None:
 
 
 def wait_for_stored_writes(cluster: Cluster) -> None:
-    """Wait until a member's proof says that a WAL archive in the repository can restore all writes so far.
+    """Wait until a member has recorded that a WAL archive in the repository can restore all writes so far.
 
-    The end of an upload shows nothing, because the uploads of several members may have begun before the last write.
+    A finished upload is not enough, because the uploads of several members may have begun before the last write.
     """
     written = time.time()
-    command = r"find /var/backups/etcd -maxdepth 1 -name '*.stored.proof' -exec cat {} \;"
 
     def has_stored_writes(member: str) -> bool:
-        proof = json.loads(cluster.host(member).run(command, check=False) or "{}")
-        return bool(proof.get("restorable_until", 0) > max(written, proof.get("snapshot_time", 0)))
+        content = cluster.host(member).run("cat /var/backups/etcd/.*.proof 2>/dev/null", check=False)
+        proof = RepositoryProof(**json.loads(content or "{}"))
+        return proof.restorable_until > max(written, proof.snapshot_time)
 
     eventually(lambda: any(map(has_stored_writes, cluster.members)), "the repository has all writes", within=600)

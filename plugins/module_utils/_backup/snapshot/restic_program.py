@@ -188,8 +188,8 @@ class ResticProgram:
         """
         time.sleep(self._INIT_WAIT_SECONDS)  # other hosts may still be running restic init
         blocking_key = self._find_blocking_key()
-        hint = self._find_key_hint(blocking_key)
-        if blocking_key and hint and not self.list_ids("snapshots", "--key-hint", hint):
+        hint = self._find_key_hint(blocking_key) if blocking_key else ""
+        if hint and not self.list_ids("snapshots", "--key-hint", hint):
             # A user may have added a key with another password since the interruption.
             if blocking_key == _UNNAMED_KEY and len(self._list_other_keys(hint)) > 1:
                 raise SnapshotError(

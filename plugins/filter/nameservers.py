@@ -81,7 +81,7 @@ def nameservers(
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
     from ..module_utils._core.address import is_loopback, parse_ip
     from ..module_utils._core.errors import QuorumError
-    from ..module_utils._discovery.dns.changes.nameserver_addresses import keep_nameservers
+    from ..module_utils._dns.resolver.nameserver_addresses import keep_nameservers
     from ..plugin_utils._ansible.compat import FilterFailed
     from ..plugin_utils._ansible.injected_facts import read_trusted_hosts
     from ..plugin_utils._desired.host_addresses import connection_address, nameserver_address

@@ -244,10 +244,10 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.model import dataclass_from_mapping
-from ..module_utils._discovery.dns.changes.content_changes import describe_changes
-from ..module_utils._discovery.dns.dns_host import DnsRequest, Host
-from ..module_utils._discovery.dns.resolver import respawn_for_dnspython
-from ..module_utils._discovery.dns.resolver_guard import ResolverRequest
+from ..module_utils._dns.content_changes import describe_changes
+from ..module_utils._dns.dns_host import DnsRequest, Host
+from ..module_utils._dns.guards.resolver_guard import ResolverRequest
+from ..module_utils._dns.queries.resolver import respawn_for_dnspython
 from ..module_utils._machine import firewall
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 

@@ -172,13 +172,13 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.model import dataclass_from_mapping
-from ..module_utils._discovery.dns.changes.content_changes import RESOLVER, ContentChange, describe_changes
-from ..module_utils._discovery.dns.host_resolver import host_resolver
-from ..module_utils._discovery.dns.local_usage import read_usage
-from ..module_utils._discovery.dns.resolv_conf import PATH
-from ..module_utils._discovery.dns.resolv_conf_text import parse
-from ..module_utils._discovery.dns.resolver import respawn_for_dnspython
-from ..module_utils._discovery.dns.resolver_guard import ResolverGuard, ResolverRequest
+from ..module_utils._dns.content_changes import RESOLVER, ContentChange, describe_changes
+from ..module_utils._dns.guards.resolver_guard import ResolverGuard, ResolverRequest
+from ..module_utils._dns.names.local_usage import read_usage
+from ..module_utils._dns.queries.resolver import respawn_for_dnspython
+from ..module_utils._dns.resolver.host_resolver import host_resolver
+from ..module_utils._dns.resolver.resolv_conf import PATH
+from ..module_utils._dns.resolver.resolv_conf_text import parse
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 
 

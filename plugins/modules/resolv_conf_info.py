@@ -101,7 +101,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._discovery.dns.host_resolver import host_resolver
+from ..module_utils._dns.resolver.host_resolver import host_resolver
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 

@@ -310,8 +310,8 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.model import dataclass_from_mapping
-from ..module_utils._discovery.dns.records import Expected
-from ..module_utils._discovery.dns.srv_query import SrvRequest, query_records
+from ..module_utils._dns.queries.records import Expected
+from ..module_utils._dns.queries.srv_query import SrvRequest, query_records
 from ..module_utils._module_support.argspec import ArgumentSpec, check_timeout, run_module, validate_durations
 
 

@@ -19,10 +19,10 @@ from pathlib import Path
 import dns.query
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.changes import query_relay
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.records import Expected
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import DnsProblem, Resolver, observe
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.srv import DomainCheck
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.records import Expected
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.resolver import DnsProblem, Resolver, observe
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.srv import DomainCheck
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.server import query_relay
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port
 from ansible_collections.quorum.etcd.tests.unit.roles import rendered
 

@@ -29,6 +29,7 @@ PACKAGES = (
     "module_utils/_deployment",
     "module_utils/_unmanaged",
     "module_utils/_backup",
+    "module_utils/_dns",
     "module_utils/_instance",
     "module_utils/_discovery",
     "module_utils/_rollout",

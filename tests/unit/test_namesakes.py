@@ -36,8 +36,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.record_guard import Served, choose_retained
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage import Usage
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards.record_guard import Served, choose_retained
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import Usage
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.dns_group import marker_path
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     claim,

@@ -14,7 +14,7 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.address import is_host_name, parse_ip
 from ...module_utils._core.model import ObservedHost, decode
-from ...module_utils._discovery.dns.usage import HostAddress, advertised_urls, is_record_address, names_in_urls
+from ...module_utils._dns.names.usage import HostAddress, advertised_urls, is_record_address, names_in_urls
 from .tls import server_environment
 from .variables import MemberSpec, normalize_host_name
 

@@ -16,7 +16,7 @@ from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.identity import Identity, known_ids, peer_addresses
 from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.version import Version
-from ...module_utils._discovery.dns.usage import is_record_address
+from ...module_utils._dns.names.usage import is_record_address
 from .settings import settings
 
 READS_NEWER_DATA = "next-cluster-version-compatible"

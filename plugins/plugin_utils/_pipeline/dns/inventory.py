@@ -14,7 +14,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ....module_utils._core.address import is_loopback, parse_ip
 from ....module_utils._core.model import ObservedHost, decode
-from ....module_utils._discovery.dns.usage import DerivedRecord, HostAddress, Usage, is_record_address
+from ....module_utils._dns.names.usage import DerivedRecord, HostAddress, Usage, is_record_address
 from ..._ansible.dns_group import asks_for_dns, choose_group
 from ..._ansible.hosts import OBSERVED
 from ..._ansible.injected_facts import read_trusted_variables

@@ -12,7 +12,7 @@ import typing as t
 
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.model import ObservedHost
-from ....module_utils._discovery.dns.usage import ClusterHost, ClusterUsage, advertised_urls, names_in_urls
+from ....module_utils._dns.names.usage import ClusterHost, ClusterUsage, advertised_urls, names_in_urls
 from ..._desired.tls import server_environment
 
 

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     decode,
     encode,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.usage import ClusterUsage, Usage
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import ClusterUsage, Usage
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import injected_facts
 from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.blank_host import BLANK, SYSTEM

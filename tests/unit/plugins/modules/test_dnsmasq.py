@@ -4,7 +4,7 @@
 
 """Test the dnsmasq module on a host without systemd.
 
-The tests for services are ``test_dnsmasq.py`` and ``test_dedicated.py`` in ``module_utils/_discovery/dns``.
+The tests for services are ``test_dnsmasq.py`` and ``test_dedicated.py`` in ``module_utils/_dns/server``.
 """
 
 from __future__ import annotations
@@ -17,9 +17,9 @@ from pathlib import Path
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import dedicated as _dedicated
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.dns_host import Host
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.hosts_file import with_block
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.dns_host import Host
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.hosts_file import with_block
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.server import dedicated as _dedicated
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import firewall
 from ansible_collections.quorum.etcd.plugins.modules import dnsmasq
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args

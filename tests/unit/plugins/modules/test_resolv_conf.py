@@ -16,9 +16,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import resolv_conf as _resolv_conf
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.local_usage import read_usage
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import Answer
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.local_usage import read_usage
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.resolver import Answer
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.resolver import resolv_conf as _resolv_conf
 from ansible_collections.quorum.etcd.plugins.modules import resolv_conf, resolv_conf_info
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions

@@ -10,8 +10,8 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns import srv_query
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.dns.resolver import Answer, DnsProblem
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries import srv_query
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.resolver import Answer, DnsProblem
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.modules import srv_info
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeTime

@@ -36,8 +36,8 @@ DOCUMENTATION:
       description:
         - Whether the result is only for M(quorum.etcd.status).
         - If V(true), only the variables that a status needs are validated and evaluated, and RV(spec) only contains the
-          cluster, the version and the name. The module then also verifies the last backup and measures the performance
-          of the server.
+          fields that a status reads. The module then also verifies the last backup and measures the performance of the
+          server.
       type: bool
       default: false
     earlier:

@@ -388,6 +388,12 @@ member_id:
   returned: success
   type: str
   sample: 8e9e05c52164694d
+cluster_id:
+  description: The ID of the server's cluster once O(action=bootstrap) has made the server healthy, otherwise empty.
+  returned: success
+  type: str
+  version_added: 1.4.0
+  sample: 3f1c6a9e5b7d2048
 pid:
   description: The ID of the running process, 0 if there is none yet.
   returned: success
@@ -588,6 +594,7 @@ def build_result(update_result: UpdateResult) -> dict[str, t.Any]:
     before, after = update_result.before, update_result.after
     return {
         **{name: getattr(update_result, name) for name in shared},
+        "cluster_id": update_result.cluster_id,
         "changes": [dataclasses.asdict(change) for change in update_result.changes],
         "diff": [diff_entry(key, _diff_text(before[key]), _diff_text(after[key])) for key in before],
     }

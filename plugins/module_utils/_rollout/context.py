@@ -209,6 +209,7 @@ class UpdateResult:
     warnings: list[str] = dataclasses.field(default_factory=list)
     downtime: bool = False
     member_id: str = ""
+    cluster_id: str = ""
     pid: int = 0
     waiting: bool = False
     progress: str = ""

@@ -645,6 +645,8 @@ class ServerUpdate:
             raise self._rollback.recover_from_unhealthy(NotHealthy(error.message, alive=True)) from error
         self._result.pid = process.pid
         self._result.member_id = member_id or self._result.member_id
+        if self._request.action == "bootstrap":
+            self._result.cluster_id = self._context.data(*self._request.places).cluster_id
         self._clean_up()
 
     def _verify_connections(self, process: ObservedProcess, member_id: str) -> None:

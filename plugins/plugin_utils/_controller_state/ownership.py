@@ -234,6 +234,16 @@ def record_ids(path: str, cluster: NamedCluster) -> None:
             write_atomically(os.path.join(directory, OWNER_FILE), render_owner(record), 0o644)
 
 
+def record_new_cluster_id(path: str, name: str, cluster_id: str) -> None:
+    """Complete the record that the plan of a bootstrap has written before the cluster had an ID.
+
+    :raises QuorumError: the record is damaged, or has changed since the plan.
+    """
+    owner, ids = read_owner(path), known_ids([cluster_id])
+    if ids and owner is not None and owner.cluster == name:  # the user may have chosen another cluster's directory
+        claim(path, dataclasses.replace(owner, ids=ids))
+
+
 def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
     """Record the cluster as the owner of a default directory in ``cluster.json``, and create the directory if needed.
 

@@ -15,7 +15,15 @@ from ...module_utils._core.settings import certificate_names as _certificate_nam
 from .errors import make_validation_error
 from .parse import is_off
 from .tls_settings import check_agreement_with_managed_tls, turns_managed_tls_off
-from .variables import Connections, MemberSpec, ObservedHosts, Specs, accepts_any_source, connect_options
+from .variables import (
+    Connections,
+    MemberLocation,
+    MemberSpec,
+    ObservedHosts,
+    Specs,
+    accepts_any_source,
+    connect_options,
+)
 
 TLS, OPTIONAL, NONE = "true", "optional", "false"
 
@@ -143,7 +151,7 @@ def is_managed(spec: MemberSpec, environment: t.Mapping[str, str]) -> bool:
     return _certificate_names.is_managed(environment, spec.config_dir.rstrip("/"))
 
 
-def inventory_address(spec: MemberSpec) -> str:
+def inventory_address(spec: MemberSpec | MemberLocation) -> str:
     """Return the address that Ansible connects to, or ``etcd_address`` if that address is loopback or invalid.
 
     ``etcd_address`` is only the fallback because, by default, the host itself reports it.

@@ -64,6 +64,16 @@ class Connections:
     any_source: bool = False
 
 
+class MemberLocation(t.NamedTuple):
+    """The fields of ``MemberSpec`` that identify a member, for a status, which does not evaluate a whole spec."""
+
+    host: str
+    name: str
+    address: str
+    reached_at: str
+    peer_port: int
+
+
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class MemberSpec:
     """The variables of one host, templated and parsed.
@@ -415,7 +425,7 @@ def cluster_id_history(observed: t.Collection[ObservedHost]) -> tuple[str, ...]:
     return tuple(filter(None, dict.fromkeys([present, *remembered])))
 
 
-def cluster_identity(specs: Specs, observed: ObservedHosts) -> Identity:
+def cluster_identity(specs: t.Sequence[MemberSpec | MemberLocation], observed: ObservedHosts) -> Identity:
     """Build the ``Identity`` of a cluster: its IDs, peer addresses and member names.
 
     The IDs come from ``cluster_id_history``, without the ID that all unconfigured servers share. The addresses have the

@@ -25,7 +25,7 @@ _ACTION_OPTIONS = (
 )
 # What a status also needs: the fields that identify a member, whose name may depend on the version, the accepted
 # findings, and the variables that the status tasks use in their options.
-_STATUS_FIELDS = ("cluster", "version", "name", "accepted_findings")
+_STATUS_FIELDS = ("cluster", "version", "name", "reached_at", "peer_port", "accepted_findings")
 _STATUS_VARIABLES = (
     "__etcd_hosts",
     "__etcd_restic",

@@ -13,12 +13,10 @@ import dataclasses
 import datetime as dt
 import typing as t
 
-from ...module_utils._core.address import bracketed, is_host
 from ...module_utils._core.branches import COPY
-from ...module_utils._core.identity import peer_addresses
 from ...module_utils._core.model import Desired, dataclass_from_mapping
+from .._controller_state.identification import identify_cluster
 from .._controller_state.ownership import claim, find_cluster_directory, snapshot_copy_directory, with_recorded_ids
-from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import trusted_by_members
 from .._controller_state.tls.directory import CLIENTS, Directory
 from .._controller_state.tls.evidence import is_certified
@@ -28,10 +26,10 @@ from .._controller_state.tls.secure import Secured, plan_cluster_tls, with_conne
 from .._controller_state.tls.shared import find_ca_directory
 from .._desired.backup import check_foreign_units
 from .._desired.member import desired_member
-from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, inventory_address, next_change, server_environment
+from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, next_change, server_environment
 from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_upgrade_steps
-from .._desired.variables import MemberSpec, cluster_identity
+from .._desired.variables import MemberSpec
 from .._planner.datacenters.lost_members import find_lost_members
 from .._planner.plan import BACKUP, CONVERGE, RESTORE, Plan, PlanOptions, with_certificates
 from .._planner.refusals import Refusals
@@ -207,19 +205,11 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
 
     The directory is only determined for a backup or a restore, and becomes ``backup_fetch_dir`` of all specs.
 
-    :param inventories: the names of the inventory files that contain the cluster's hosts.
+    :param inventories: the inventory files that contain the cluster's hosts.
     :raises InvalidInput: in a backup, it is not certain which cluster owns the directory for snapshot copies.
     """
     spec = cluster.specs[0]
-    identity = dataclasses.asdict(cluster_identity(cluster.specs, cluster.observed))
-    configured = peer_addresses(
-        f"http://{bracketed(inventory_address(member))}:{member.peer_port}"
-        for member in cluster.specs
-        if is_host(inventory_address(member))
-    )
-    owner = NamedCluster(
-        **identity, cluster=cluster.name, inventories=tuple(sorted(inventories)), configured=configured
-    )
+    owner = identify_cluster(cluster.name, cluster.specs, cluster.observed, inventories)
     is_new_copy = cluster.operation == RESTORE and spec.restore_as == COPY and not owner.ids
     if cluster.operation not in (BACKUP, RESTORE) or is_new_copy:  # a copy must not inherit its original's record
         return cluster._replace(owner=owner)

@@ -10,8 +10,10 @@ import dataclasses
 import datetime as dt
 import typing as t
 
+from ....module_utils._core.errors import QuorumError
 from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import OBSERVED
+from ..._controller_state.ownership import record_new_cluster_id
 from ..._controller_state.tls.directory import CLIENTS, PEERS, Directory
 from ..._controller_state.tls.secure import make_signer
 from ..._planner.plan import CERTIFY, HostPlan, HostStep
@@ -82,6 +84,8 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
     result = with_remedy(result, step.action)
 
     warnings = warn_of_missing_release(result) if request.check_mode else []
+    if step.action == "bootstrap" and result.get("cluster_id") and not request.check_mode:
+        warnings += _record_cluster_id(plan, str(result["cluster_id"]), io)
     if warnings:
         result["warnings"] = [*result.get("warnings", ()), *warnings]
     outcome = "\n".join(
@@ -119,6 +123,19 @@ def _read_discovery_environment(
         return {}
     token = raw_variables(variables["hostvars"], host_step.turn_hosts[0]).get(token_variable) or {}
     return token.get("environment") or {}
+
+
+def _record_cluster_id(plan: HostPlan, cluster_id: str, io: TurnIo) -> list[str]:
+    """Record a new cluster's ID next to its CAs. Return errors as warnings, because the member is already healthy."""
+    if not plan.certificate_files:  # without managed TLS, tls_dir may belong to a cluster of the same name
+        return []
+    path = plan.spec["tls_dir"]
+    try:
+        if io.open_ca_directory(path).is_kept:
+            record_new_cluster_id(path, plan.cluster, cluster_id)
+    except QuorumError as error:
+        return [f"The ID of the cluster {plan.cluster} was not recorded: {error}"]
+    return []
 
 
 def _make_signer(plan: HostPlan, directory: Directory) -> Sign:

@@ -11,13 +11,13 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
-from ....module_utils._core.identity import known_ids
 from ..._ansible.hosts import PlayHost, VariablesOf, play_hosts
 from ..._ansible.inventory_addresses import find_hosts_by_address
+from ..._controller_state.identification import identify_cluster
 from ..._controller_state.ownership_evidence import NamedCluster
 from ..._controller_state.tls.directory import Directory
 from ..._controller_state.tls.inspection import CaState, has_managed_certificates, inspect_cas
-from ..._desired.variables import cluster_id_history
+from ..._desired.variables import MemberLocation, MemberSpec
 from .status import ClusterStatus, ControllerFacts, cluster_status
 
 
@@ -67,12 +67,31 @@ def build_status(
     )
 
 
+def _identify(name: str, members: t.Sequence[PlayHost]) -> NamedCluster:
+    """Identify a cluster by its observed hosts."""
+    observed = {host.known.host: host.observed for host in members if host.observed is not None}
+    present = [host for host in members if host.known.host in observed]
+    return identify_cluster(name, list(map(_locate, present)), observed, [host.inventory_file for host in present])
+
+
+def _locate(host: PlayHost) -> MemberLocation:
+    spec = host.spec or {}
+    return MemberLocation(
+        host.known.host,
+        host.known.name,
+        # A status does not evaluate etcd_address, which may need facts.
+        address=spec.get("address") or host.address,
+        reached_at=spec.get("reached_at") or "",
+        peer_port=spec.get("peer_port") or MemberSpec.peer_port,
+    )
+
+
 def _inspect_cluster_cas(name: str, members: t.Sequence[PlayHost], cas: CaAccess) -> CaState | None:
     """Return the state of the cluster's CA directory, or ``None`` if no member has the collection's certificates."""
     managed = {
         host.known.host: host.observed for host in members if host.observed and has_managed_certificates(host.observed)
     }
-    cluster = NamedCluster(known_ids(cluster_id_history(managed.values())), cluster=name)
+    cluster = _identify(name, members)
     state, tried = None, set()
     for host in managed:  # hosts of several inventories have different default directories
         try:

@@ -17,6 +17,8 @@ from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import output
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure_digest
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import claim, read_owner
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import make_key
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
     CLIENTS,
@@ -158,6 +160,44 @@ def test_certificates_are_signed_by_the_cas_that_the_plan_was_made_with(
             assert turn.called[1][1]["files"].keys() == expected
         else:
             assert "[authority-changed]" in result["msg"]
+
+
+def bootstrap(tls_dir: Path, *, check_mode: bool = False, **plan: t.Any) -> dict[str, t.Any]:
+    """Run the turn that starts a cluster with managed TLS and the ID ``c1``."""
+    known = variables(Step("etcd1", "bootstrap", "x", bootstrap={}))
+    known["planned"].update({"certificate_files": {"path": "/etc/etcd/tls"}, **plan})
+    known["planned"]["spec"]["tls_dir"] = str(tls_dir)
+    turn = Turn([{"cluster_id": "c1"}])
+    turn._loader = turn._templar = t.cast("t.Any", None)
+    turn._task.check_mode = check_mode
+    with mock.patch(f"{ActionModule.__module__}.open_ca_directory", return_value=Directory(str(tls_dir))):
+        return turn.run(task_vars=known)
+
+
+@pytest.mark.parametrize(
+    ("recorded_ids", "options", "expected_ids"),
+    [
+        pytest.param((), {}, ("c1",), id="new cluster"),
+        pytest.param(("c0",), {}, ("c1",), id="destroyed predecessor"),
+        pytest.param((), {"check_mode": True}, (), id="check mode"),
+        pytest.param(("c0",), {"certificate_files": {}}, ("c0",), id="same name without TLS"),
+        pytest.param(("c0",), {"cluster": "events"}, ("c0",), id="shared directory"),
+    ],
+)
+def test_a_bootstrap_records_the_id_only_in_its_own_directory(
+    tmp_path: Path, recorded_ids: tuple[str, ...], options: dict[str, t.Any], expected_ids: tuple[str, ...]
+) -> None:
+    tls_dir = tmp_path / ".etcd/pki/etcd"
+    claim(str(tls_dir), NamedCluster(recorded_ids, ("10.0.0.1:2380",), cluster="etcd"))
+    assert not bootstrap(tls_dir, **options).get("failed")
+    assert read_owner(str(tls_dir)) == NamedCluster(expected_ids, ("10.0.0.1:2380",), cluster="etcd")
+
+
+def test_a_damaged_record_does_not_fail_a_member_that_has_started(tmp_path: Path) -> None:
+    (tmp_path / "cluster.json").write_text("<<<<<<<")
+    result = bootstrap(tmp_path)
+    assert not result.get("failed")
+    assert "cluster.json" in result["warnings"][0]
 
 
 def test_a_first_start_gets_the_token_of_the_host_that_has_created_it() -> None:

@@ -21,6 +21,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedProcess,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import claim
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.evidence import TRUST_SETTINGS
@@ -50,7 +52,7 @@ class Project:
         self.member: ObservedHost = dataclasses.replace(host(1, members=None), process=process, certificates=files)
 
     def status(self, vault: VaultLib | None = OLD_VAULT) -> ClusterStatus:
-        members = [PlayHost(KnownHost("etcd1", "etcd", "etcd1"), {}, self.member)]
+        members = [PlayHost(KnownHost("etcd1", "etcd", "etcd1"), {}, self.member, inventory_file="/project/hosts.yml")]
         cas = CaAccess(lambda _host: str(self.path), lambda _host, path: Directory(path, vault))
         return build_status("etcd", members, {}, cas)
 
@@ -65,6 +67,13 @@ class Project:
 @pytest.fixture
 def project(tmp_path: Path) -> Project:
     return Project(tmp_path / ".etcd/pki/etcd")
+
+
+def test_a_directory_without_a_recorded_id_is_recognized(project: Project, tmp_path: Path) -> None:
+    (tmp_path / "hosts.yml").touch()
+    claim(str(project.path), NamedCluster(members=("etcd1",), cluster="etcd", inventories=("hosts.yml",)))
+    assert project.status().not_checked == ()
+    assert project.codes(NEW_VAULT) == ["ca-key-locked"]
 
 
 def test_further_accepted_cas_are_no_rotation(project: Project) -> None:

@@ -258,7 +258,7 @@ groups:
           summary: >-
             A certificate of {{ $labels.instance }} in the etcd cluster {{ $labels.cluster }} expires in
             {{ $value | humanizeDuration }}.
-          description: Run quorum.etcd.site, which renews it.
+          description: Run quorum.etcd.site, which renews it. If the certificate is your own, replace the file.
       - alert: etcdLogNotArchived
         expr: |
           time() - etcd_log_archive_until_timestamp_seconds > 3 * etcd_log_archive_interval_seconds + 60

@@ -6,12 +6,15 @@
 
 from __future__ import annotations
 
+import codecs
 import dataclasses
-import ssl
 import typing as t
 
 from .._core.address import is_loopback, parse_url, split_http_url
 from .._core.errors import InvalidInput
+from .._core.formats.certificate import parse_certificate
+from .._core.formats.pem import first_certificate
+from .._core.settings.server_settings import CLIENT_SIDE, ServerSettings
 
 
 class LibraryMissing(InvalidInput):
@@ -76,8 +79,8 @@ def local_url(environment: t.Mapping[str, str]) -> str:
     If ``listen-client-http-urls`` are set, only those URLs serve the gateway. Loopback with TLS is the last choice,
     because certificates seldom include loopback. The result is empty if the server only listens on Unix sockets.
     """
-    listened = environment.get("ETCD_LISTEN_CLIENT_HTTP_URLS") or environment.get("ETCD_LISTEN_CLIENT_URLS")
-    urls = [_connectable_url(url.strip()) for url in (listened or "http://127.0.0.1:2379").split(",")]
+    settings = ServerSettings(environment)
+    urls = map(_connectable_url, settings.urls("listen-client-http-urls") or settings.listen_urls(CLIENT_SIDE))
     return min((url for url in urls if url), key=_url_preference, default="")
 
 
@@ -98,39 +101,14 @@ def _connectable_url(url: str) -> str:
     return f"{parts.scheme}://{host}:{parts.port or 2379}" if host else url
 
 
-# --- Read the common name of a client certificate, with Python's standard library only ---
-
-_BEGIN, _END = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
-_VERSION = 0xA0
-_COMMON_NAME = b"\x55\x04\x03"  # the object identifier 2.5.4.3
-
-
 def common_name(path: str) -> str:
     """Return the subject's common name in the first certificate of a PEM file, or an empty string if it has none.
 
     :raises InvalidInput: the file has no readable certificate.
     """
     try:
-        with open(path, encoding="latin-1") as file:
-            text = file.read()
-        certificate = text[text.index(_BEGIN) : text.index(_END) + len(_END)]
-        ((_tag, signed),) = _der_elements(ssl.PEM_cert_to_DER_cert(certificate))
-        fields = list(_der_elements(next(_der_elements(signed))[1]))
-        # serial number, algorithm, issuer, validity, subject; the version comes first, and may be missing
-        subject = fields[5 if fields[0][0] == _VERSION else 4][1]
-        attributes = [attribute for _tag, group in _der_elements(subject) for _tag, attribute in _der_elements(group)]
-        names = [value for (_tag, kind), (_tag, value) in map(_der_elements, attributes) if kind == _COMMON_NAME]
-        return names[-1].decode("utf-8", "replace") if names else ""
-    except (IndexError, OSError, StopIteration, ValueError) as error:
+        with open(path, "rb") as file:
+            content = file.read().replace(codecs.BOM_UTF8, b"")  # unlike etcd, OpenSSL accepts a byte order mark
+        return parse_certificate(first_certificate(content)).common_name
+    except (OSError, ValueError) as error:
         raise InvalidInput(f"The client certificate in {path} cannot be read: {error}.") from error
-
-
-def _der_elements(data: bytes) -> t.Iterator[tuple[int, bytes]]:
-    """Yield the tag and the content of each top-level element in DER data."""
-    while data:
-        tag, length, begin = data[0], data[1], 2
-        if length & 0x80:
-            begin += length & 0x7F
-            length = int.from_bytes(data[2:begin], "big")
-        yield tag, data[begin : begin + length]
-        data = data[begin + length :]

@@ -17,6 +17,7 @@ from .._core.choices import CONTAINER_ENGINES
 from .._core.clients import ObservedClient, ObservedClients
 from .._core.errors import ServiceError
 from .._core.model import Member, ObservedProcess, RunCommand
+from .._core.settings.server_settings import CLIENT_SIDE, ServerSettings
 from .._deployment.containers import Engine
 from .._machine import process as _process
 from .._machine.connections import Socket, SocketOwner, find_owners, read_all_sockets, read_network_namespace
@@ -26,7 +27,6 @@ MAX_LISTED = 100
 
 _ENGINE_TIMEOUT_SECONDS = 5.0
 _SHORT_ID_LENGTH = 12
-_LISTEN_DEFAULTS = {"ETCD_LISTEN_CLIENT_URLS": "http://localhost:2379", "ETCD_LISTEN_CLIENT_HTTP_URLS": ""}
 _PORT_FORWARDER = "docker-proxy"
 _OWN_UNIT_SUFFIXES = ("-backup.service", "-backup-log.service", "-fence.service")
 
@@ -212,8 +212,8 @@ def _name_containers(ids: t.AbstractSet[str], run: RunCommand) -> dict[str, str]
 
 def _list_client_ports(settings: t.Mapping[str, str]) -> set[int]:
     """Return the ports of the client listen URLs in a server's settings."""
-    urls = ",".join(settings.get(name) or default for name, default in _LISTEN_DEFAULTS.items())
-    return _list_ports(urls.split(","))
+    server = ServerSettings(settings)
+    return _list_ports([*server.listen_urls(CLIENT_SIDE), *server.urls("listen-client-http-urls")])
 
 
 def _list_ports(urls: t.Iterable[str]) -> set[int]:

@@ -18,6 +18,7 @@ from .._core.errors import DataError, InvalidInput, ServiceError
 from .._core.model import ObservedProcess, RunCommand, Supervisor, dataclass_from_mapping
 from .._core.settings.data_directories import DataDirectories
 from .._core.settings.etcdctl_wrapper import Command
+from .._core.settings.server_settings import CLIENT_SIDE, ServerSettings
 from .._core.settings.unit import parse_managed_unit, path_on_host
 from .._deployment import containers as _containers
 from .._deployment.files import ENVIRONMENT, RELEASE, Files
@@ -238,17 +239,18 @@ def _with_credentials(connection: Connection, instance: Instance, sources: t.Ite
 
     def file(server: DesiredServer, name: str) -> str | None:
         """Return the host path of the file in the setting ``name``, or ``None`` if it is unset or unreadable."""
-        path = host_path_mapper(instance, server.unit)(server.environment.get(name, ""))
-        return path if server.environment.get(name) and os.access(path, os.R_OK) else None
+        value = ServerSettings(server.environment).value(name)
+        path = host_path_mapper(instance, server.unit)(value)
+        return path if value and os.access(path, os.R_OK) else None
 
     own = connection
     for server in sources:
-        if own.ca_path is None and server.environment.get("ETCD_AUTO_TLS", "").lower() in ("1", "t", "true"):
+        if own.ca_path is None and ServerSettings(server.environment).is_enabled(CLIENT_SIDE.auto_tls):
             own = dataclasses.replace(own, validate_certs=False)  # each server signs its own certificate
         if own.ca_path is None:
-            own = dataclasses.replace(own, ca_path=file(server, "ETCD_TRUSTED_CA_FILE"))
-        for kind in ("ETCD_CLIENT_", "ETCD_"):
-            certificate, key = file(server, f"{kind}CERT_FILE"), file(server, f"{kind}KEY_FILE")
+            own = dataclasses.replace(own, ca_path=file(server, CLIENT_SIDE.trusted_ca))
+        for pair in (CLIENT_SIDE.client_pair, CLIENT_SIDE.server_pair):
+            certificate, key = file(server, pair.certificate), file(server, pair.key)
             if own.client_cert is None and certificate and key:
                 own = dataclasses.replace(own, client_cert=certificate, client_key=key)
     return own

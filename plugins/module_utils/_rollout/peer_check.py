@@ -16,6 +16,7 @@ from .._core.errors import ClientError, InvalidInput, Refused
 from .._core.links import TLS, UNREACHABLE, link_remedy
 from .._core.model import Member, ObservedProcess
 from .._core.settings.environment import STANDS_BY
+from .._core.settings.server_settings import ServerSettings
 from .._data_directory.catching_up import rejects_peer_certificate
 from .._deployment.server_log import summarize_failure
 from .._instance.start_check.obstacles import StartObstacle
@@ -82,8 +83,8 @@ class PeerCheck:
 
         The member's open connections would hide that until its next restart.
         """
-        urls = self.request.environment.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(",")
-        for url in filter(None, urls if self.request.verify_ports else ()):
+        urls = ServerSettings(self.request.environment).peer_urls
+        for url in urls if self.request.verify_ports else ():
             if self.context.leads_elsewhere(process, url):
                 raise Refused(
                     f"{url} leads to another server than {self.request.gate.name}. The member list was not changed.",
@@ -131,7 +132,7 @@ class PeerCheck:
         # A standby member does not serve at the URLs that it advertises.
         if not (self.request.verify_ports and is_changed and advertised) or STANDS_BY in settings:
             return None
-        if not all(map(self.context.is_closed_here, advertised.split(","))):
+        if not all(map(self.context.is_closed_here, ServerSettings(settings).client_urls)):
             return None
         return StartObstacle(
             f"clients and other members cannot reach it at {advertised} (its server listens at {listened})",

@@ -16,6 +16,7 @@ from .._cluster.health import cluster_version
 from .._core.errors import QuorumError, ServerFailed
 from .._core.model import ObservedProcess
 from .._core.settings.data_directories import DataDirectories
+from .._core.settings.server_settings import ServerSettings
 from .._core.text import format_extra_vars_option
 from .._core.version import Version
 from .._data_directory.datadir import find_damage_message
@@ -233,11 +234,10 @@ class Rollback:
 
     def _configured_peer_urls(self) -> list[str]:
         """Return the peer URLs in the collection's configuration as it is now, or nothing if there is none."""
-        urls = ""
         with contextlib.suppress(QuorumError):
             files = self.context.files
-            urls = files.parse(files.environment() or "").get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "")
-        return list(filter(None, urls.split(",")))
+            return list(ServerSettings(files.parse(files.environment() or "")).peer_urls)
+        return []
 
     def _remedy(self, failure: NotHealthy, log: t.Sequence[str], *, rolled_back: bool) -> str:
         """Choose the remedy for a failed update, based on the kind of failure and the server's log."""

@@ -16,6 +16,7 @@ from ...module_utils._core.address import is_loopback, url_host
 from ...module_utils._core.backup_schedule import LOGIN_PASSWORD
 from ...module_utils._core.model import ObservedEndpoint, ObservedHost
 from ...module_utils._core.settings.flags import is_proxy
+from ...module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
 from ...module_utils._core.settings.unit import conflicting_drop_ins
 from .._desired.machines import name_machines
 from .._desired.releases.etcd_releases import MINOR_VERSIONS
@@ -270,8 +271,7 @@ def _refuse_local_client_ports(hosts: t.Sequence[ObservedServer], refusals: Refu
 
 def _listens_only_on_unix_sockets(settings: t.Mapping[str, str]) -> bool:
     """Return whether a server with this environment listens for clients only on Unix sockets."""
-    urls = settings.get("ETCD_LISTEN_CLIENT_URLS") or "http:"
-    return all(url.strip().startswith("unix") for url in urls.split(","))
+    return all(url.startswith("unix") for url in ServerSettings(settings).listen_urls(CLIENT_SIDE))
 
 
 def _refuse_members_without_host(

@@ -11,6 +11,7 @@ import typing as t
 from ...module_utils._core.address import bracketed, parse_url, url_host
 from ...module_utils._core.model import Member, ObservedHost
 from ...module_utils._core.settings.environment import STANDS_BY
+from ...module_utils._core.settings.server_settings import ServerSettings
 from .._desired.variables import MAX_LEARNERS
 
 _LISTEN_CLIENTS, _QUOTA = "ETCD_LISTEN_CLIENT_URLS", "ETCD_QUOTA_BACKEND_BYTES"
@@ -51,7 +52,7 @@ def environment_after_switchover(
         url_host(voter_member.peer_urls[0]): url_host(standby_member.peer_urls[0]),
     }
     ports = {_client_port(voter): _client_port(standby)}
-    urls = [_translate_url(url.strip(), hosts, ports) for url in voter.running.get(_LISTEN_CLIENTS, "").split(",")]
+    urls = [_translate_url(url, hosts, ports) for url in ServerSettings(voter.running).urls("listen-client-urls")]
     return {**standby.running, _LISTEN_CLIENTS: ",".join(urls), _QUOTA: voter.running.get(_QUOTA, "")}
 
 

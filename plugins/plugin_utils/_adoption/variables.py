@@ -18,6 +18,7 @@ import typing as t
 from ...module_utils._core.address import bracketed, is_loopback, parse_ip, parse_url, unreachable_reason
 from ...module_utils._core.model import Member, ObservedHost, ObservedPath
 from ...module_utils._core.settings.container_mappings import containing_volume
+from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
 from ...module_utils._core.version import Version
 from .._desired.member import default_member_address
 from .._desired.settings.setting_checks import INTEGER, RESERVED_SETTINGS
@@ -186,7 +187,7 @@ def _with_published_ports(urls: str, observed: ObservedHost) -> str:
 
 def _find_client_address(environment: t.Mapping[str, str], member_address: str) -> str:
     """Return the member's address if the server accepts clients there, or else the first address at which it does."""
-    urls = (environment.get("ETCD_LISTEN_CLIENT_URLS") or _DEFAULT_CLIENT_URL).split(",")
+    urls = ServerSettings(environment).listen_urls(CLIENT_SIDE)
     hosts = [host for host, _port in (_first_host_and_port(url, CLIENT_PORT) for url in urls) if host]
     is_served = not hosts or any(host in (member_address, "0.0.0.0", "::") for host in hosts)
     return member_address if is_served else hosts[0]
@@ -286,7 +287,7 @@ def _derive_spec_and_settings(spec: MemberSpec, environment: t.Mapping[str, str]
 def _connections(environment: t.Mapping[str, str]) -> Connections:
     """Derive the ``Connections`` of a server that uses the collection's certificates from its environment."""
     clients = environment.get("ETCD_ADVERTISE_CLIENT_URLS", "")
-    peers = "https" if "https:" in environment.get("ETCD_LISTEN_PEER_URLS", "") else "http"
+    peers = "https" if ServerSettings(environment).listens_with_https(PEER_SIDE) else "http"
     return Connections(tuple(scheme for scheme in ("http", "https") if f"{scheme}:" in clients), peers, files=True)
 
 

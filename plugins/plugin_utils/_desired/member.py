@@ -14,11 +14,11 @@ from ...module_utils._core.address import is_loopback, parse_ip, parse_url
 from ...module_utils._core.image_name import ImageName
 from ...module_utils._core.model import Desired, ObservedHost, dataclass_from_mapping
 from ...module_utils._core.settings.environment import STANDS_BY
+from ...module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
 from ...module_utils._core.settings.unit import DIGEST, digest, path_on_host
 from ...module_utils._core.version import Version
 from .releases.etcd_releases import DEFAULT_VERSION, MINOR_VERSIONS
 from .settings import settings
-from .settings.settings import environment_variable
 from .tls import server_environment
 from .unit import render_unit
 from .variables import READS_NEWER_DATA, MemberSpec, connect_options, member_settings, peer_url, str_list
@@ -45,7 +45,7 @@ def _current_member_address(observed: ObservedHost) -> str:
     """Return the first IP address in the member's peer URLs that the host still has, or else an empty string."""
     process, files = observed.process, observed.files
     environment = (process.environment if process is not None else None) or files.environment or {}
-    for url in environment.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(","):
+    for url in ServerSettings(environment).peer_urls:
         with contextlib.suppress(ValueError):  # an unmanaged file may have invalid URLs
             address = str(parse_ip(parse_url(url).host))
             if address in observed.system.addresses:
@@ -118,7 +118,7 @@ def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
         or not observed.data.initialised
     ):
         return spec
-    has_setting = server_environment(observed).get(environment_variable(READS_NEWER_DATA)) == "true"
+    has_setting = ServerSettings(server_environment(observed)).is_enabled(READS_NEWER_DATA)
     comes_from_newer = observed.version is not None and observed.version >= DOWNGRADE_SOURCE_VERSION
     return dataclasses.replace(spec, newer_data=has_setting or comes_from_newer)
 
@@ -165,12 +165,11 @@ def client_tls_options(desired: Desired) -> dict[str, str]:
     The result is empty if the server has no trusted CA file or no HTTPS client URL. A server without a client
     certificate uses its server certificate, which usually works as a client certificate.
     """
-    settings = desired.environment
-    authority = settings.get("ETCD_TRUSTED_CA_FILE", "")
+    settings = ServerSettings(desired.environment)
+    authority = settings.value(CLIENT_SIDE.trusted_ca)
     if not authority or not any(url.startswith("https:") for url in desired.client_urls):
         return {}
-    kind = "ETCD_CLIENT_" if settings.get("ETCD_CLIENT_CERT_FILE") else "ETCD_"
-    files = (authority, settings.get(f"{kind}CERT_FILE", ""), settings.get(f"{kind}KEY_FILE", ""))
+    files = (authority, *map(settings.value, settings.outgoing_pair(CLIENT_SIDE)))
     paths = [path_on_host(desired.unit, path) for path in files]
     return dict(zip(("ca_path", "client_cert", "client_key"), paths))
 

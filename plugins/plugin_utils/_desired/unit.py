@@ -15,6 +15,7 @@ import typing as t
 from ...module_utils._core.address import bracketed, is_loopback
 from ...module_utils._core.settings.container_mappings import containing_volume
 from ...module_utils._core.settings.data_directories import DataDirectories
+from ...module_utils._core.settings.server_settings import ServerSettings
 from .settings import settings
 from .variables import MemberSpec, listen_address, parse_listeners, str_list
 
@@ -63,7 +64,7 @@ def required_privileges(spec: MemberSpec) -> Privileges:
     files = [path for value in values.values() for path in _PATH.findall(value)]
     programs = [] if spec.runs_in_container else [spec.config_dir, spec.release]
     return Privileges(
-        locked_memory=any(values.get(settings.environment_variable(name)) == "true" for name in _MLOCK_SETTINGS),
+        locked_memory=any(map(ServerSettings(values).is_enabled, _MLOCK_SETTINGS)),
         low_ports=bool(_low_ports(spec)),
         all_files=spec.user == "root" and bool(files),
         homes=any(map(_HOME.match, files + programs)),

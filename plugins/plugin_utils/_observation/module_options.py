@@ -11,6 +11,7 @@ import typing as t
 from ...module_utils._core.backup_schedule import compute_digests, describe_schedule
 from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.settings.data_directories import DataDirectories
+from ...module_utils._core.settings.server_settings import SIDES
 from .._desired.backup import render_schedule_files, timer_environment, timer_options
 from .._desired.restore_setting import asks_for_survivors, moment_to_observe
 from .._desired.variables import connect_options
@@ -38,7 +39,7 @@ OBSERVATION_FIELDS = (
     *("connect_ca_path", "connect_client_cert", "connect_client_key"),
     *("backup_every", "backup_log_every", "backup_keep", "backup_metrics_dir"),
 )
-_TLS_FILES = tuple(f"{port}{file}" for port in ("", "peer-") for file in ("cert-file", "key-file", "trusted-ca-file"))
+_TLS_FILES = tuple(name for side in SIDES for name in (*side.server_pair, *side.client_pair, side.trusted_ca))
 
 
 def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -> dict[str, t.Any]:

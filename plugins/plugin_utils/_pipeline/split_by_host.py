@@ -15,6 +15,7 @@ from ...module_utils._core.address import parse_url, unreachable_reason, url_hos
 from ...module_utils._core.model import Desired, Member, ObservedHost, ValidationError, encode
 from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
+from ...module_utils._core.settings.server_settings import ServerSettings
 from ...module_utils._core.version import Version
 from .._ansible.inventory_dir import existing_path
 from .._controller_state.ownership_evidence import NamedCluster
@@ -527,7 +528,7 @@ def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.
     own = desired.environment["ETCD_LISTEN_CLIENT_URLS"] if stands_by else ",".join(desired.client_urls)
     hosts = {parse_url(url).host for url in (*desired.client_urls, *others)}
     variables = {"ETCDCTL_ENDPOINTS": own, "NO_PROXY": ",".join(sorted(hosts))}
-    if desired.environment.get("ETCD_AUTO_TLS") == "true" and "ca_path" not in login:
+    if ServerSettings(desired.environment).is_enabled("auto-tls") and "ca_path" not in login:
         # The server's certificate is self-signed.
         variables.update(ETCDCTL_INSECURE_TRANSPORT="false", ETCDCTL_INSECURE_SKIP_TLS_VERIFY="true")
     return {**variables, **{FILE_VARIABLES[option]: path for option, path in login.items()}}

@@ -10,31 +10,15 @@ import typing as t
 
 from ...module_utils._core.address import is_loopback, url_host
 from ...module_utils._core.model import Desired, ObservedHost
-from ...module_utils._core.settings.environment import is_enabled
-from ...module_utils._core.settings.flags import variable_for_flag
+from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, SIDES, ServerSettings, Side
 from ...module_utils._core.settings.unit import has_fencing
 from .planned_changes import PlannedChange
 
-Environment = t.Mapping[str, str]
-
-
-class _Side(t.NamedTuple):
-    """The connections of clients or of peers.
-
-    :ivar prefix: the prefix of the side's TLS variables.
-    :ivar exposure: what anyone who reaches the side's port can do without a certificate.
-    """
-
-    name: str
-    listen_variable: str
-    prefix: str
-    exposure: str
-
-
-_SIDES = (
-    _Side("clients", "ETCD_LISTEN_CLIENT_URLS", "ETCD_", "anyone who reaches the client port can connect"),
-    _Side("peers", "ETCD_LISTEN_PEER_URLS", "ETCD_PEER_", "anyone who reaches the peer port can pose as a member"),
-)
+# The consequence if connections need no certificate.
+_EXPOSURES = {
+    CLIENT_SIDE: "anyone who reaches the client port can connect",
+    PEER_SIDE: "anyone who reaches the peer port can pose as a member",
+}
 # The consequence if a setting is removed.
 _PROTECTIVE_SETTINGS = {
     "client-crl-file": "revoked client certificates are accepted again",
@@ -50,59 +34,50 @@ _UNSAFE_SETTINGS = {"unsafe-no-fsync": "a power failure can lose acknowledged wr
 
 def list_protection_changes(desired: Desired, observed: ObservedHost) -> t.Iterator[PlannedChange]:
     """Yield the changes in protection when an existing server starts with the desired settings."""
-    before = None if observed.unused else observed.environment
-    if not before:
+    if observed.unused or not observed.environment:
         return
-    for side in _SIDES:
+    before = ServerSettings(observed.environment)
+    for side in SIDES:
         yield from _compare_tls(side, before, desired)
     yield from _compare_settings(before, desired)
     yield from _compare_fencing(desired, observed)
 
 
-def _compare_tls(side: _Side, before: Environment, desired: Desired) -> t.Iterator[PlannedChange]:
+def _compare_tls(side: Side, before: ServerSettings, desired: Desired) -> t.Iterator[PlannedChange]:
     subject, hosts = f"TLS for {side.name}", (desired.host,)
-    old, new = _find_schemes(side, before), _find_schemes(side, desired.environment)
+    after = ServerSettings(desired.environment)
+    old, new = _find_schemes(side, before), _find_schemes(side, after)
     if "https" in old and ("https" not in new or "http" in new - old):
         state = "becomes optional" if "https" in new else "goes off"
-        warning = f"TLS for {side.name} {state}: data crosses the network unencrypted, and {side.exposure}."
+        warning = f"TLS for {side.name} {state}: data crosses the network unencrypted, and {_EXPOSURES[side]}."
         yield PlannedChange("tls-off", subject, hosts, state, warning=warning)
     elif "http" in old and "https" in new and new != old:
         yield PlannedChange("tls-on", subject, hosts, "becomes available" if "http" in new else "becomes required")
-    if (
-        "https" in old & new
-        and _checks_certificates(side, before)
-        and not _checks_certificates(side, desired.environment)
-    ):
-        warning = f"The certificates of {side.name} are no longer checked: {side.exposure}."
+    if "https" in old & new and before.requires_certificates(side) and not after.requires_certificates(side):
+        warning = f"The certificates of {side.name} are no longer checked: {_EXPOSURES[side]}."
         yield PlannedChange("protection-off", subject, hosts, "no longer requires a certificate", warning=warning)
 
 
-def _find_schemes(side: _Side, environment: Environment) -> set[str]:
+def _find_schemes(side: Side, settings: ServerSettings) -> set[str]:
     """Return the schemes at which a server listens, without loopback unless the server listens nowhere else."""
-    urls = [url for url in environment.get(side.listen_variable, "").split(",") if url.startswith("http")]
+    urls = [url for url in settings.urls(side.listen_urls) if url.startswith("http")]
     exposed = [url for url in urls if not is_loopback(url_host(url))]
     return {url.partition(":")[0] for url in exposed or urls}
 
 
-def _checks_certificates(side: _Side, environment: Environment) -> bool:
-    """Return whether a server requires certificates, which etcd also does if it merely has a CA file."""
-    has_ca = bool(environment.get(f"{side.prefix}TRUSTED_CA_FILE"))
-    return has_ca or is_enabled(environment, f"{side.prefix}CLIENT_CERT_AUTH")
-
-
-def _compare_settings(before: Environment, desired: Desired) -> t.Iterator[PlannedChange]:
-    after = desired.environment
+def _compare_settings(before: ServerSettings, desired: Desired) -> t.Iterator[PlannedChange]:
+    after = ServerSettings(desired.environment)
     losses = [
         (name, "is removed", consequence)
         for name, consequence in _PROTECTIVE_SETTINGS.items()
-        if before.get(variable_for_flag(name)) and not after.get(variable_for_flag(name))
+        if before.value(name) and not after.value(name)
     ]
     losses += [
         (name, "is turned on", consequence)
         for name, consequence in _UNSAFE_SETTINGS.items()
-        if is_enabled(after, variable_for_flag(name)) and not is_enabled(before, variable_for_flag(name))
+        if after.is_enabled(name) and not before.is_enabled(name)
     ]
-    if before.get("ETCD_TLS_MIN_VERSION") == "TLS1.3" != after.get("ETCD_TLS_MIN_VERSION"):
+    if before.value("tls-min-version") == "TLS1.3" != after.value("tls-min-version"):
         losses.append(("tls-min-version", "is lowered", "TLS 1.2 is accepted again"))
     for name, description, consequence in losses:
         warning = f"The setting {name} {description}: {consequence}."

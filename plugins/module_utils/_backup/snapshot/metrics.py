@@ -9,17 +9,19 @@ In all functions, ``config`` is the content of an instance's ``backup.json``.
 
 from __future__ import annotations
 
-import base64
-import calendar
 import contextlib
 import errno
 import json
 import os
-import re
 import sys
-import time
 import typing as t
 
+from ..._core.formats.certificate import parse_certificate
+from ..._core.formats.pem import first_certificate
+from ..._core.settings.environment import QUOTED, RAW
+from ..._core.settings.server_settings import ServerSettings
+from ..._core.settings.unit import in_container, path_on_host
+from ..._machine.files import read_text
 from ..._machine.owner_files import UnsafePathError, open_directory, open_entry, read_file, replace_entry
 from .files import Snapshot
 
@@ -27,9 +29,7 @@ Config = t.Mapping[str, t.Any]
 
 _INTERFERENCE = (errno.EISDIR, errno.EEXIST, errno.ENOENT, errno.ENOTDIR)
 _MAX_FILE_BYTES = 1 << 20
-_PEM = re.compile(r"-----BEGIN CERTIFICATE-----([^-]+)")
-# A certificate's validity period in DER: two times as YYMMDDHHMMSSZ, or with a four-digit year.
-_VALIDITY = re.compile(rb"\x30.(?:\x17\x0d\d{12}Z|\x18\x0f\d{14}Z)(?:\x17\x0d(\d{12}Z)|\x18\x0f(\d{14}Z))", re.DOTALL)
+_UNIT_DIRECTORY = "/etc/systemd/system"
 
 
 def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -> None:
@@ -48,22 +48,26 @@ def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -
 
 
 def write_certificate_metrics(config: Config, config_dir: str) -> None:
-    """Write the earliest expiry of an instance's server and peer certificates, or remove the metric without them."""
-    ends = [certificate_expiry(os.path.join(config_dir, "tls", name)) for name in ("server.crt", "peer.crt")]
+    """Write the earliest expiry of the certificates that a server presents, or remove the metric without them."""
+    ends = [certificate_expiry(path) for path in _list_certificate_files(config.get("service", ""), config_dir)]
     if any(ends):
         write_gauges(config, "certificate", {"expiration_timestamp_seconds": min(filter(None, ends))})
     else:
         remove_metrics(config, "certificate")
 
 
+def _list_certificate_files(service: str, config_dir: str) -> list[str]:
+    """Return the paths on this host of the certificates in an instance's settings."""
+    unit = read_text(os.path.join(_UNIT_DIRECTORY, f"{service}.service"))
+    dialect = RAW if in_container(unit) else QUOTED
+    settings = ServerSettings(dialect.parse(read_text(os.path.join(config_dir, "etcd.env"))))
+    return [path_on_host(unit, os.path.join("/", path)) for path in settings.certificate_files]
+
+
 def certificate_expiry(path: str) -> float:
     """Return the Unix time at which a PEM file's first certificate expires, or 0 if no certificate can be read."""
     with contextlib.suppress(OSError, ValueError):
-        blocks = _PEM.findall(read_file(path, _MAX_FILE_BYTES).decode(errors="replace"))
-        validity = _VALIDITY.search(base64.b64decode(blocks[0])) if blocks else None
-        if validity is not None:
-            end = validity.group(2) or b"20" + validity.group(1)
-            return float(calendar.timegm(time.strptime(end.decode(), "%Y%m%d%H%M%SZ")))
+        return parse_certificate(first_certificate(read_file(path, _MAX_FILE_BYTES))).not_after.timestamp()
     return 0.0
 
 

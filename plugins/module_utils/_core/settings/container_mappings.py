@@ -13,6 +13,7 @@ import re
 import typing as t
 
 from ..address import Url, bracketed, is_loopback, parse_url
+from .server_settings import CLIENT_SIDE, ServerSettings
 
 # Maps a port in the container to the host addresses at which it is published, such as ``127.0.0.1:2379``.
 Published = t.Mapping[str, t.Sequence[str]]
@@ -85,8 +86,8 @@ def shares_network(container: t.Mapping[str, t.Any]) -> bool:
 
 def is_reachable_by_clients(environment: t.Mapping[str, str], published: Published) -> bool:
     """Return whether the container publishes the port of a client listen URL that is not on its loopback interface."""
-    urls = (environment.get(CLIENTS) or _DEFAULTS[CLIENTS]).split(",")
-    return any(_published_addresses(parse_url(url.strip()), published) for url in urls)
+    urls = ServerSettings(environment).listen_urls(CLIENT_SIDE)
+    return any(_published_addresses(parse_url(url), published) for url in urls)
 
 
 def translate_to_host(environment: t.Mapping[str, str], published: Published) -> dict[str, str]:

@@ -21,7 +21,6 @@ from ..._data_directory.datadir import find_newest_raft_snapshot
 from ..._machine.pinned_paths import open_pinned, pinned_directory
 from ..._machine.process import DELETED_SUFFIX, data_directories, open_files
 from ..._machine.waiting import poll_until
-from .input_files import setting_value
 from .launch import Launch
 from .next_start import StartObstacle
 from .paths import (
@@ -56,7 +55,7 @@ def find_data_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
         return  # the process cannot be examined, or is a proxy
     deleted = _find_deleted_file(places, wal_files)
     if deleted:
-        replace = format_extra_vars_option("etcd_replace_members", [setting_value(launch, "name") or "default"])
+        replace = format_extra_vars_option("etcd_replace_members", [launch.settings.value("name") or "default"])
         yield StartObstacle(
             f"{deleted} was deleted while the server was running",
             "If this is the only member, run quorum.etcd.backup while the server still runs, and then restore that "

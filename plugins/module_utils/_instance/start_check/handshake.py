@@ -9,27 +9,11 @@ from __future__ import annotations
 import contextlib
 import ssl
 
-from ..._machine.pinned_paths import descriptor_path, open_pinned
-
 # OpenSSL's X509_V_ERR_* codes
 EXPIRED = 10
 NAME_MISMATCHES = (62, 64)
 
 _PARTIAL_CHAIN_FLAG = 0x80000  # ssl.VERIFY_X509_PARTIAL_CHAIN, from Python 3.10
-
-
-def load_server_context(certificate: str, key: str) -> ssl.SSLContext:
-    """Return a server's context with the certificate and the key at these paths.
-
-    :raises OSError: a file cannot be read safely, or OpenSSL rejects the files.
-    """
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    with open(certificate, "rb", opener=open_pinned) as certificate_file, open(
-        key, "rb", opener=open_pinned
-    ) as key_file:
-        paths = descriptor_path(certificate_file.fileno()), descriptor_path(key_file.fileno())
-        context.load_cert_chain(*paths, password="")  # the empty password keeps OpenSSL from prompting
-    return context
 
 
 def verify_certificate(server_context: ssl.SSLContext, certificate_der: bytes, host: str) -> int:

@@ -39,15 +39,10 @@ def find_input_file(launch: Launch, setting: str, path: str = "") -> InputFile |
     :param path: the path, if it is only a part of the setting's value.
     """
     environment, config_dir = launch.start.environment, launch.instance.config_dir
-    path = path or setting_value(launch, setting)
+    path = path or launch.settings.value(setting)
     managed = is_managed(environment, config_dir) and os.path.dirname(path) == os.path.join(config_dir, TLS)
     file = locate(launch, path) if path and not (managed and launch.start.is_dry_run) else None
     return None if file is None else InputFile(setting, file, managed)
-
-
-def setting_value(launch: Launch, setting: str) -> str:
-    """Return the value of a setting, such as ``peer-key-file``, or an empty string."""
-    return launch.start.environment.get(f"ETCD_{setting.upper().replace('-', '_')}", "")
 
 
 def find_input_obstacles(

@@ -14,6 +14,7 @@ import pwd
 import typing as t
 
 from ..._core.model import RunCommand
+from ..._core.settings.server_settings import ServerSettings
 from ..._core.settings.unit import in_container, split_words
 from ..._deployment.files import Files
 from ..._machine.files import read_text
@@ -49,6 +50,11 @@ class Launch:
     directives: tuple[Directive, ...] = ()
     dependencies: t.Mapping[str, Properties] = dataclasses.field(default_factory=dict)
     user: Reader | None = None
+
+    @property
+    def settings(self) -> ServerSettings:
+        """The settings of the next process."""
+        return ServerSettings(self.start.environment)
 
     def select(self, section: str, *names: str) -> list[Directive]:
         """Return the directives with these names in a section of the unit."""

@@ -10,8 +10,6 @@ import dataclasses
 import os
 import typing as t
 
-from ..._core.settings.environment import is_enabled
-from .input_files import setting_value
 from .launch import Launch
 from .next_start import StartObstacle
 from .paths import HostFile, find_denial, has_mount_flag, is_missing, is_prepared_by_update, locate
@@ -21,9 +19,9 @@ _STREAMS = ("", "default", "stderr", "stdout", "systemd/journal")
 
 def find_log_file_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
     """Yield the log files that etcd could neither append to nor create."""
-    if is_enabled(launch.start.environment, "ETCD_ENABLE_LOG_ROTATION"):
+    if launch.settings.is_enabled("enable-log-rotation"):
         return  # etcd then opens the file later, and keeps running if that fails
-    for output in setting_value(launch, "log-outputs").split(","):
+    for output in launch.settings.value("log-outputs").split(","):
         is_file = output not in _STREAMS and "://" not in output and not output.startswith(("/dev/", "/proc/"))
         file = locate(launch, output) if is_file else None
         reason = "" if file is None else _find_reason(launch, file)

@@ -12,14 +12,15 @@ import typing as t
 
 from ..._core.address import url_host
 from ..._core.errors import DataError
+from ..._core.formats.pem import first_certificate
 from ..._data_directory.datadir import read_members
 from ..._machine.process import data_directories
-from .handshake import EXPIRED, NAME_MISMATCHES, load_server_context, verify_certificate
-from .input_files import InputFile, find_input_file, setting_value
+from ..tls.key_pair import load_server_context
+from .handshake import EXPIRED, NAME_MISMATCHES, verify_certificate
+from .input_files import InputFile, find_input_file
 from .launch import Launch
 from .next_start import StartObstacle
 from .paths import read_content
-from .pem import parse_blocks
 
 
 def find_peer_certificate_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
@@ -28,7 +29,7 @@ def find_peer_certificate_obstacles(launch: Launch) -> t.Iterator[StartObstacle]
     The only member of a cluster has no peers that could reject its certificate.
     """
     certificate, key = find_input_file(launch, "peer-cert-file"), find_input_file(launch, "peer-key-file")
-    urls = setting_value(launch, "initial-advertise-peer-urls").split(",")
+    urls = list(launch.settings.peer_urls)
     if certificate is None or key is None or not _find_fault(certificate, key, urls):
         return
     members = _read_members(launch)
@@ -36,7 +37,7 @@ def find_peer_certificate_obstacles(launch: Launch) -> t.Iterator[StartObstacle]
         return
     if not launch.is_managed:
         # etcd ignores the setting after its first start, so the setting of an unmanaged server may be outdated.
-        name = setting_value(launch, "name")
+        name = launch.settings.value("name")
         urls = [url for member in members if member.get("name") == name for url in member.get("peerURLs", ())]
     fault = _find_fault(certificate, key, urls)
     if fault:
@@ -45,14 +46,14 @@ def find_peer_certificate_obstacles(launch: Launch) -> t.Iterator[StartObstacle]
 
 def _find_fault(certificate: InputFile, key: InputFile, urls: t.Sequence[str]) -> str:
     """Return why a certificate works for none of these peer URLs, or an empty string."""
-    blocks = [block for block in parse_blocks(read_content(certificate.file) or b"") if block.label == "CERTIFICATE"]
-    if not blocks or not urls or not all(url.strip().startswith("https:") for url in urls):
+    leaf = first_certificate(read_content(certificate.file) or b"")
+    if not leaf or not urls or not all(url.startswith("https:") for url in urls):
         return ""
     try:
         context = load_server_context(certificate.file.path, key.file.path)
     except OSError:
         return ""
-    leaf, hosts = blocks[0].der, [url_host(url.strip()).rstrip(".") for url in urls]
+    hosts = [url_host(url).rstrip(".") for url in urls]
     codes = [verify_certificate(context, leaf, host) for host in hosts]
     if EXPIRED in codes:
         return "has expired"

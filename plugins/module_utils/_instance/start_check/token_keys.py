@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from . import pem
-from .input_files import find_input_file, find_input_obstacles, setting_value
+from ..._core.formats import pem
+from .input_files import find_input_file, find_input_obstacles
 from .launch import Launch
 from .next_start import StartObstacle
 from .paths import read_content
@@ -19,7 +19,7 @@ _SETTING = "auth-token"
 
 def find_token_key_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
     """Yield the files in ``auth-token`` that etcd could not load."""
-    kind, *pairs = setting_value(launch, _SETTING).split(",")
+    kind, *pairs = launch.settings.value(_SETTING).split(",")
     if kind != "jwt":
         return
     options = {name: value for name, _equals, value in (pair.partition("=") for pair in pairs)}

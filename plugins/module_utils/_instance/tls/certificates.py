@@ -9,17 +9,19 @@ from __future__ import annotations
 import dataclasses
 import os
 import pwd
-import re
 import ssl
 import stat
 import typing as t
 
+from ..._core.formats.pem import is_pem, without_private_keys
 from ..._core.model import ObservedCertificate
 from ..._core.settings.certificate_names import TLS, is_ca_file, is_managed, switch_directory
+from ..._core.settings.server_settings import KEY_PAIRS, SIDES, ServerSettings
 from ..._machine.files import list_directory
-from ..._machine.pinned_paths import descriptor_path, open_pinned
+from ..._machine.pinned_paths import open_pinned
 from ..._machine.service_user import Owner
 from ..._machine.trust import find_untrusted
+from .key_pair import is_key_mismatch, load_server_context
 
 # --- Whether the user of a server can access a file ---
 
@@ -100,18 +102,13 @@ def _has_acl(path: str) -> bool:
 
 # --- The certificates that an instance uses ---
 
-_KEY_SETTING_BY_CERTIFICATE = {"CERT_FILE": "KEY_FILE", "CLIENT_CERT_FILE": "CLIENT_KEY_FILE"}
-_SETTINGS = (
-    *(f"ETCD_{kind}{name}" for kind in ("", "PEER_") for name in _KEY_SETTING_BY_CERTIFICATE),
-    "ETCD_TRUSTED_CA_FILE",
-    "ETCD_PEER_TRUSTED_CA_FILE",
-)
+_KEY_SETTING_BY_CERTIFICATE = {pair.certificate: pair.key for pair in KEY_PAIRS}
+_SETTINGS = (*_KEY_SETTING_BY_CERTIFICATE, *(side.trusted_ca for side in SIDES))
 _NOT_PEM = "not a plain text file in PEM format, which etcd requires"
 # Longer files are bundles of public CAs, whose content the controller does not need.
 _MAX_FILE_CHARACTERS = 32768
 # The controller compares the collection's own CA files by content, and they include all accepted CAs.
 _MAX_OWN_CA_FILE_CHARACTERS = 1 << 20
-_PRIVATE_KEY = re.compile(r"-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?(?:-----END \1-----|\Z)", re.DOTALL)
 
 
 def observed_certificates(
@@ -130,13 +127,13 @@ def observed_certificates(
     others: set[str] = set()
     for environment in environments:
         managed = is_managed(environment, config_dir)
-        for name in filter(environment.get, _SETTINGS):
-            path = on_host(environment[name])
+        server = ServerSettings(environment)
+        for setting in filter(server.value, _SETTINGS):
+            path = on_host(server.value(setting))
             others |= set() if managed else {path}
-            setting = name[len("ETCD_") :].lower().replace("_", "-")
             settings[path] = list(dict.fromkeys([*settings.get(path, ()), setting]))
-            if name.endswith("CERT_FILE"):
-                keys[path] = on_host(environment.get(f"{name[: -len('CERT_FILE')]}KEY_FILE", ""))
+            if setting in _KEY_SETTING_BY_CERTIFICATE:
+                keys[path] = on_host(server.value(_KEY_SETTING_BY_CERTIFICATE[setting]))
     directory = os.path.join(config_dir, TLS)
     for name in list_directory(directory):
         path = os.path.join(directory, name)
@@ -218,7 +215,7 @@ def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> Obse
     problem = "" if is_pem(text) or not settings else f"is {_NOT_PEM} (openssl x509 converts it)"
     if key and not problem:
         problem = _key_pair_problem(path, key)
-    return ObservedCertificate(path, _without_private_keys(text) if len(text) <= longest else "", settings, problem)
+    return ObservedCertificate(path, without_private_keys(text) if len(text) <= longest else "", settings, problem)
 
 
 def _open_text(path: str) -> t.TextIO:
@@ -229,14 +226,6 @@ def _open_text(path: str) -> t.TextIO:
     return open(path, encoding="utf-8", errors="replace", opener=open_pinned)
 
 
-def _without_private_keys(text: str) -> str:
-    """Return a file's content without private keys, which some tools keep in the same file as the certificate.
-
-    A placeholder replaces each key, so that the result differs from a file that never had a key.
-    """
-    return _PRIVATE_KEY.sub("(private key)", text)
-
-
 def _key_pair_problem(certificate: str, key: str) -> str:
     """Return why etcd could not load this certificate file with this key file, or an empty string.
 
@@ -244,21 +233,13 @@ def _key_pair_problem(certificate: str, key: str) -> str:
     """
     key_text = ""
     try:
-        with _open_text(certificate) as certificate_file, _open_text(key) as key_file:
+        with _open_text(key) as key_file:
             key_text = key_file.read(_MAX_OWN_CA_FILE_CHARACTERS)
-            certificate_path, key_path = (descriptor_path(file.fileno()) for file in (certificate_file, key_file))
-            # The empty password keeps OpenSSL from prompting on the terminal.
-            ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate_path, key_path, password="")
+        load_server_context(certificate, key)
     except ssl.SSLError as error:
         if not is_pem(key_text):
             return f"has the key {key}, which is {_NOT_PEM} (openssl pkey converts it)"
-        return f"does not fit its key {key}" if "MISMATCH" in str(error).upper() else f"cannot be used: {error.reason}"
+        return f"does not fit its key {key}" if is_key_mismatch(certificate, key) else f"cannot be used: {error.reason}"
     except OSError as error:
         return f"has no readable key: {key}: {error.strerror or error}"
     return ""
-
-
-def is_pem(text: str) -> bool:
-    """Return whether content looks like PEM that etcd can read: its first ``-----BEGIN`` starts a line."""
-    before, begins, _rest = text.partition("-----BEGIN ")
-    return bool(begins) and (not before or before.endswith("\n"))

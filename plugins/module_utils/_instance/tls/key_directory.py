@@ -34,6 +34,7 @@ import typing as t
 
 from ..._backup.snapshot.binaries import find_executable
 from ..._core.errors import Refused, ServiceError
+from ..._core.formats.pem import are_different_keys
 from ..._core.model import RunCommand
 from ..._core.settings.certificate_names import is_ca_file, managed_files, switch_directory
 from ..._deployment.files import BOOTSTRAP, ENVIRONMENT
@@ -48,7 +49,6 @@ from ..._machine.files import (
 from ..._machine.pinned_paths import UnsafeLinkError, path_for_children, pinned_directory
 from ..._machine.service_user import Owner, make_public_directory
 from ..._machine.trust import find_untrusted, reclaim_directory, require_trusted
-from ..start_check.pem import are_different_keys
 from .key_switch import finish_switch, list_linked_files, switch_pair
 from .lock_file import locked_directory
 

@@ -8,15 +8,14 @@ from __future__ import annotations
 
 import dataclasses
 import os
-import re
-import ssl
 import typing as t
 
 from ..._client.transport import Connection, local_url
 from ..._core.address import bracketed, parse_ip, parse_url, url_host
+from ..._core.formats.pem import first_certificate
 from ..._core.settings.environment import STANDS_BY
+from ..._core.settings.server_settings import ServerSettings
 
-_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 _IP_ADDRESS_TAG = 0x87  # the DER tag of an IP address among the subject alternative names, RFC 5280
 _MAX_FILE_BYTES = 65536
 
@@ -43,19 +42,20 @@ def _verifiable_url(endpoint: str, settings: t.Mapping[str, str], on_host: t.Cal
     :param settings: the server's settings by variable name.
     :param on_host: converts a path of the server to a path on this host.
     """
-    certificate = settings.get("ETCD_CERT_FILE", "")
+    server = ServerSettings(settings)
+    certificate = server.value("cert-file")
     if (
         not certificate
         or endpoint != local_url(settings)
         or not _lacks_address(on_host(certificate), url_host(endpoint))
     ):
         return endpoint
-    urls = [url.strip().rstrip("/") for url in settings.get("ETCD_ADVERTISE_CLIENT_URLS", "").split(",")]
+    urls = [url.rstrip("/") for url in server.client_urls]
     advertised = [url for url in urls if url.startswith("https:") and url_host(url) not in ("0.0.0.0", "::")]
-    peer_host = url_host(settings.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").partition(",")[0])
+    peer_host = url_host(server.peer_urls[0]) if server.peer_urls else ""
     # Unlike the name of a load balancer, the host of the peer URL always leads to this member.
     own_url = min(advertised, key=lambda url: url_host(url) != peer_host, default="")
-    if own_url and not settings.get("ETCD_LISTEN_CLIENT_HTTP_URLS"):
+    if own_url and not server.urls("listen-client-http-urls"):
         return own_url
     host = url_host(own_url) if own_url else peer_host
     return f"https://{bracketed(host)}:{parse_url(endpoint).port}" if host else endpoint
@@ -69,11 +69,10 @@ def _lacks_address(path: str, address: str) -> bool:
     ip = parse_ip(address)
     try:
         with open(os.open(path, os.O_RDONLY | os.O_NONBLOCK), "rb") as file:  # never wait for a named pipe
-            found = _CERTIFICATE.search((file.read(_MAX_FILE_BYTES) or b"").decode("latin-1"))
-        if ip is None or found is None:
-            return False
-        encoded = ssl.PEM_cert_to_DER_cert(found.group())
+            encoded = first_certificate(file.read(_MAX_FILE_BYTES) or b"")
     except (OSError, ValueError):
+        return False
+    if ip is None or not encoded:
         return False
     # Python has no public parser for certificates. This only chooses a URL, which TLS verifies afterwards.
     return bytes([_IP_ADDRESS_TAG, len(ip.packed)]) + ip.packed not in encoded

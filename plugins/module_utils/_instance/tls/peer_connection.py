@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._client.transport import Connection
-from ..._core.settings.environment import is_enabled
+from ..._core.settings.server_settings import PEER_SIDE, ServerSettings
 
 
 def peer_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection:
@@ -17,9 +17,9 @@ def peer_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str],
 
     :param on_host: converts a path of the server to a path on this host.
     """
-    prefix = "ETCD_PEER_CLIENT_" if environment.get("ETCD_PEER_CLIENT_CERT_FILE") else "ETCD_PEER_"
-    names = ("ETCD_PEER_TRUSTED_CA_FILE", f"{prefix}CERT_FILE", f"{prefix}KEY_FILE")
-    ca_path, certificate, key = (on_host(environment[name]) if environment.get(name) else None for name in names)
+    settings = ServerSettings(environment)
+    paths = map(settings.value, (PEER_SIDE.trusted_ca, *settings.outgoing_pair(PEER_SIDE)))
+    ca_path, certificate, key = (on_host(path) if path else None for path in paths)
     # With peer-auto-tls, each member signs its own certificate, and etcd does not verify certificates.
-    is_self_signed = is_enabled(environment, "ETCD_PEER_AUTO_TLS") and not (ca_path or certificate)
+    is_self_signed = settings.is_enabled(PEER_SIDE.auto_tls) and not (ca_path or certificate)
     return Connection(ca_path, certificate, key, validate_certs=not is_self_signed)

@@ -29,7 +29,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
 from ....module_utils._core.errors import InvalidInput, Refused
-from ....module_utils._instance.tls.certificates import is_pem
+from ....module_utils._core.formats.pem import is_pem
 from ....module_utils._instance.tls.lock_file import LOCK_FILE, locked_directory
 from ....module_utils._machine.files import list_directory_strict, sync, write_atomically
 from ..._ansible.compat import Vault, ansible_setting, get_vault, is_extra_variable, is_vault_data

@@ -12,6 +12,7 @@ import typing as t
 from ....module_utils._core.address import parse_ip, url_host
 from ....module_utils._core.model import ObservedCertificate, ObservedHost, ValidationError
 from ....module_utils._core.settings.flags import variable_for_flag
+from ....module_utils._core.settings.server_settings import CLIENT_SIDE, KEY_PAIRS, SIDES, ServerSettings, Side
 from ..._desired.errors import make_validation_error
 from ..._desired.member import desired_member
 from ..._desired.tls import server_environment
@@ -21,13 +22,6 @@ from .acceptance import LACKS_CLIENT_USAGE, member_certificate_problem, parsing_
 from .cipher_suites import check_cipher_suites
 
 EXPIRY_WARNING_PERIOD = dt.timedelta(days=30)
-
-# For each certificate setting: the setting with the CAs that verify the certificate, and the environment variable with
-# the URLs that the certificate must cover.
-_LEAVES = {
-    "cert-file": ("trusted-ca-file", "ETCD_ADVERTISE_CLIENT_URLS"),
-    "peer-cert-file": ("peer-trusted-ca-file", "ETCD_INITIAL_ADVERTISE_PEER_URLS"),
-}
 
 
 def check_user_certificates(
@@ -46,33 +40,50 @@ def check_user_certificates(
         if not by_setting:
             continue
         environment = desired_member(spec).environment
-        uses = server_environment(host) if host.process is not None else {}
+        desired = ServerSettings(environment)
+        running = ServerSettings(server_environment(host) if host.process is not None else {})
         errors += _unreadable_file_errors(spec, host, environment)
-        for name, (authorities, urls) in _LEAVES.items():
-            trusted = by_setting.get(authorities)
-            if trusted is not None and trusted.problem and uses.get(variable_for_flag(authorities)) != trusted.path:
-                subject = f"{spec.host}: etcd_settings: {authorities}"
+        for side in SIDES:
+            trusted = by_setting.get(side.trusted_ca)
+            if trusted is not None and trusted.problem and running.value(side.trusted_ca) != trusted.path:
+                subject = f"{spec.host}: etcd_settings: {side.trusted_ca}"
                 errors.append(ValidationError(subject, f"{trusted.path} {trusted.problem}.", "Replace it."))
                 continue
-            variable = variable_for_flag(name)
-            certificate = by_setting.get(name)
-            if certificate is None or certificate.path != environment.get(variable):
-                continue
-            names = [url_host(url) for url in environment.get(urls, "").split(",") if url.startswith("https:")]
-            connects = not environment.get(variable_for_flag(name.replace("cert-file", "client-cert-file")))
-            if name == "cert-file":
-                # If the etcd_connect_* variables are set, trusted-ca-file only verifies clients, and the playbooks
-                # connect with their own certificate.
-                trusted = None if spec.connect_ca_path else trusted
-                connects = connects and not spec.connect_client_cert
-            problem = _certificate_problem(certificate, trusted, names, now, connects=connects)
-            leaves = certificates.readable_certificates(certificate.text)[:1]
-            if problem and uses.get(variable) != certificate.path:
-                subject = f"{spec.host}: etcd_settings: {name}"
-                errors.append(ValidationError(subject, f"{certificate.path} {problem}.", _advise(name, problem)))
-            elif problem or any(certificates.not_after(leaf) - now < EXPIRY_WARNING_PERIOD for leaf in leaves):
-                notes.append(f"{spec.host}: {certificate.path} {problem or 'expires soon'}")
+            for name, problem in _judge_certificates(spec, desired, side, by_setting, now):
+                certificate = by_setting[name]
+                leaves = certificates.readable_certificates(certificate.text)[:1]
+                if problem and running.value(name) != certificate.path:
+                    subject = f"{spec.host}: etcd_settings: {name}"
+                    errors.append(ValidationError(subject, f"{certificate.path} {problem}.", _advise(side, problem)))
+                elif problem or any(certificates.not_after(leaf) - now < EXPIRY_WARNING_PERIOD for leaf in leaves):
+                    notes.append(f"{spec.host}: {certificate.path} {problem or 'expires soon'}")
     return errors, list(dict.fromkeys(notes))  # one file may serve both clients and peers
+
+
+def _judge_certificates(
+    spec: MemberSpec,
+    desired: ServerSettings,
+    side: Side,
+    by_setting: t.Mapping[str, ObservedCertificate],
+    now: dt.datetime,
+) -> t.Iterator[tuple[str, str]]:
+    """Yield the setting of each desired certificate that was observed, with its problem or an empty string."""
+    files = {name: file for name, file in by_setting.items() if file.path == desired.value(name)}
+    server, client = files.get(side.server_pair.certificate), files.get(side.client_pair.certificate)
+    if server is not None:
+        trusted = by_setting.get(side.trusted_ca)
+        names = [url_host(url) for url in desired.urls(side.advertise_urls) if url.startswith("https:")]
+        connects = desired.outgoing_pair(side) == side.server_pair
+        if side == CLIENT_SIDE:
+            # If the etcd_connect_* variables are set, trusted-ca-file only verifies clients, and the playbooks
+            # connect with their own certificate.
+            trusted = None if spec.connect_ca_path else trusted
+            connects = connects and not spec.connect_client_cert
+        yield side.server_pair.certificate, _certificate_problem(server, trusted, names, now, connects=connects)
+    if client is not None:
+        leaves = certificates.readable_certificates(client.text)
+        invalid = certificates.validity_problem(leaves[0], now) if leaves else ""
+        yield side.client_pair.certificate, client.problem or invalid
 
 
 def _unreadable_file_errors(
@@ -97,19 +108,27 @@ def _unreadable_file_errors(
                 break
 
 
+def expiry_by_path(observed: ObservedHost) -> dict[str, dt.datetime]:
+    """Return the end of the validity of each certificate that a server presents."""
+    return {
+        file.path: certificates.not_after(leaf)
+        for file in observed.certificates
+        if any(pair.certificate in file.settings for pair in KEY_PAIRS)
+        for leaf in certificates.readable_certificates(file.text)[:1]
+    }
+
+
 def first_expiry(observed: ObservedHost) -> dt.datetime | None:
-    """Return the earliest expiry of the server's client-facing and peer certificates, or ``None`` if it has none."""
-    presented = [file.text for file in observed.certificates if set(file.settings) & set(_LEAVES)]
-    leaves = [leaf for text in presented for leaf in certificates.readable_certificates(text)[:1]]
-    return min(map(certificates.not_after, leaves), default=None)
+    """Return the earliest expiry of the certificates that a server presents, or ``None`` without certificates."""
+    return min(expiry_by_path(observed).values(), default=None)
 
 
-def _advise(setting: str, problem: str) -> str:
-    """Return the remedy for the unusable certificate in an etcd setting."""
+def _advise(side: Side, problem: str) -> str:
+    """Return the remedy for an unusable certificate."""
     if not problem.endswith(LACKS_CLIENT_USAGE):
         return "Replace it."
-    separate = setting.replace("cert-file", "client-cert-file")
-    return f"Replace it, or set {separate} and {separate.replace('cert', 'key')} to a separate client certificate."
+    separate = side.client_pair
+    return f"Replace it, or set {separate.certificate} and {separate.key} to a separate client certificate."
 
 
 def _certificate_problem(

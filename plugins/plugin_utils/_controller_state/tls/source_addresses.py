@@ -10,6 +10,7 @@ import typing as t
 
 from ....module_utils._core.address import url_host
 from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.settings.server_settings import PEER_SIDE, ServerSettings
 from ....module_utils._machine.routes import source_toward
 from ..._desired.variables import accepts_any_source
 from . import certificates
@@ -32,9 +33,9 @@ def rejected_source_addresses(observed: ObservedHost, other_addresses: t.Iterabl
 
     A certificate without any address of its host is not judged, because etcd also resolves the certificate's names.
     """
-    running = observed.running
-    uses_tls = "https:" in running.get("ETCD_LISTEN_PEER_URLS", "") and running.get("ETCD_PEER_TRUSTED_CA_FILE")
-    if not uses_tls or accepts_any_source(running):
+    running = ServerSettings(observed.running)
+    uses_tls = running.listens_with_https(PEER_SIDE) and running.value(PEER_SIDE.trusted_ca)
+    if not uses_tls or accepts_any_source(observed.running):
         return []
     texts = {setting: file.text for file in observed.certificates for setting in file.settings}
     presented = certificates.readable_certificates(texts.get("peer-client-cert-file", texts.get("peer-cert-file")))

@@ -16,6 +16,7 @@ from ....module_utils._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, l
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ....module_utils._core.settings.certificate_names import is_managed
 from ....module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
+from ....module_utils._core.settings.server_settings import ServerSettings
 from ....module_utils._core.settings.unit import in_container
 from ..broken_links import BrokenLink, find_broken_links, list_cut_off_peers
 from ..messages import Message, PlanWarning
@@ -199,5 +200,5 @@ def _find_former_urls(view: ClusterView, step: Step, member: Member) -> tuple[st
         return member.peer_urls if step.action != "sync_files" and member.started else ()
     # An interrupted run may have changed the member list, but not the server.
     observed = view.observed[step.host]
-    running = tuple(filter(None, observed.running.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(",")))
+    running = ServerSettings(observed.running).peer_urls
     return running if classify_host(observed) == "formed" and set(running) != set(member.peer_urls) else ()

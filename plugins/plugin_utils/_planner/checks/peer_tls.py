@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._core.model import Desired, Member
+from ....module_utils._core.settings.server_settings import PEER_SIDE, ServerSettings
 from ..refusals import Refusal
 from ..view import ClusterView
 
@@ -67,4 +68,5 @@ def _trusts_peers(environment: t.Mapping[str, str]) -> bool:
 
     The system's CAs are ignored, because peers hardly ever have certificates from a public CA.
     """
-    return bool(environment.get("ETCD_PEER_TRUSTED_CA_FILE")) or environment.get("ETCD_PEER_AUTO_TLS") == "true"
+    settings = ServerSettings(environment)
+    return bool(settings.value(PEER_SIDE.trusted_ca)) or settings.is_enabled(PEER_SIDE.auto_tls)

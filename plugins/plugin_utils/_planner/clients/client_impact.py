@@ -12,6 +12,7 @@ import typing as t
 from ....module_utils._core.address import addresses_overlap, is_loopback, parse_ip, split_http_url, url_host
 from ....module_utils._core.model import Desired, ObservedHost
 from ....module_utils._core.settings.listen_addresses import listen_addresses
+from ....module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
 from ..plan import DESTROY, RESTORE, SWITCHOVER, Plan, Step
 from .connected import Client, NameAddresses, count_unlisted, describe_clients, list_clients, name_no_addresses
 
@@ -128,7 +129,11 @@ def _find_restart_effects(
         yield _Effect("connections without TLS are no longer accepted", "They need TLS and a client certificate")
     elif dropped_schemes == {"https"}:
         yield _Effect("connections with TLS are no longer accepted", _describe_needed_urls(urls))
-    elif "https" in schemes and _requires_certificate(after) and not _requires_certificate(before):
+    elif (
+        "https" in schemes
+        and ServerSettings(after).requires_certificates(CLIENT_SIDE)
+        and not ServerSettings(before).requires_certificates(CLIENT_SIDE)
+    ):
         yield _Effect("a client certificate becomes mandatory", "They need a certificate of the trusted CA")
     if circumstances.has_users and before.get(_TOKEN, "simple") != after.get(_TOKEN, "simple"):
         yield _Effect("auth-token changes, which can invalidate all tokens", _NEEDS_LOGIN)
@@ -155,13 +160,8 @@ def _is_name(host: str) -> bool:
 
 def _list_schemes(settings: t.Mapping[str, str], port: int) -> set[str]:
     """Return the schemes (``http``, ``https``) of the client URLs on which a server listens at this port."""
-    urls = [split_http_url(url.strip()) for url in (settings.get(_LISTEN) or _DEFAULT_URL).split(",")]
+    urls = [split_http_url(url) for url in ServerSettings(settings).listen_urls(CLIENT_SIDE)]
     return {url.scheme for url in urls if url is not None and url.port == port}
-
-
-def _requires_certificate(settings: t.Mapping[str, str]) -> bool:
-    """Return whether a server with TLS demands client certificates. A trusted CA file alone makes etcd do so."""
-    return bool(settings.get("ETCD_TRUSTED_CA_FILE")) or settings.get("ETCD_CLIENT_CERT_AUTH") == "true"
 
 
 def uses_web_tokens(settings: t.Mapping[str, str]) -> bool:

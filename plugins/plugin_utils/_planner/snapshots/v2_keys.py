@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._core.model import Desired, ObservedHost
-from ....module_utils._core.settings.environment import is_enabled
+from ....module_utils._core.settings.server_settings import ServerSettings
 from ..refusals import Refusal
 
 
@@ -48,4 +48,4 @@ def _has_v2_data(observed: ObservedHost) -> bool:
 
 def _enables_v2(environment: t.Mapping[str, str] | None) -> bool:
     """Return whether a server with these variables serves the v2 API."""
-    return is_enabled(environment or {}, "ETCD_ENABLE_V2")
+    return ServerSettings(environment or {}).is_enabled("enable-v2")

@@ -13,20 +13,21 @@ from ....module_utils._core.finding import Finding, finding
 from ....module_utils._core.model import ObservedHost
 from ..._controller_state.tls import certificates
 from ..._controller_state.tls.inspection import CaState, read_trusted_cas
-from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD, first_expiry
+from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD, expiry_by_path
 from .diagnosis import NotChecked, Results
 
 
 def diagnose_expiry(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
     """Yield a finding for each member whose first certificate has expired or expires soon, by its host's clock."""
     for name, host in hosts:
-        expiry = first_expiry(host)
-        if expiry is None or not host.clock:
+        expiries = expiry_by_path(host)
+        if not expiries or not host.clock:
             continue
+        path, expiry = min(expiries.items(), key=lambda item: item[1])
         remaining_seconds = expiry.timestamp() - host.clock
         if remaining_seconds < EXPIRY_WARNING_PERIOD.total_seconds():
             code = "certificate-expired" if remaining_seconds < 0 else "certificate-expiring"
-            yield finding(code, name, f"its validity ends at {time_text(expiry.timestamp())}")
+            yield finding(code, name, f"the validity of {path} ends at {time_text(expiry.timestamp())}")
 
 
 def diagnose_cas(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], state: CaState) -> Results:

@@ -13,6 +13,7 @@ from ....module_utils._core.address import url_host
 from ....module_utils._core.finding import Finding, finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.container_mappings import containing_volume
+from ....module_utils._core.settings.server_settings import ServerSettings
 from ....module_utils._core.storage import Storage, diagnose_storage
 from ..._controller_state.tls.source_addresses import rejected_source_addresses
 
@@ -36,8 +37,7 @@ def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Fi
 
 def _diagnose_source_addresses(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
     """Yield ``peer-address-missing`` for each member that connects from an address that its certificate lacks."""
-    advertised = [host.running.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "") for _name, host in hosts]
-    addresses = [url_host(url) for urls in advertised for url in urls.split(",") if url]
+    addresses = [url_host(url) for _name, host in hosts for url in ServerSettings(host.running).peer_urls]
     for name, host in hosts:
         rejected = ", ".join(rejected_source_addresses(host, addresses))
         if rejected:

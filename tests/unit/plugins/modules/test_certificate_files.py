@@ -38,6 +38,7 @@ def test_the_alert_for_a_certificate_ends_when_it_is_renewed(capfd: pytest.Captu
     """The timer would write the metric in its next period, up to a day later."""
     pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
     (tmp_path / "backup.json").write_text(json.dumps({"cluster": "a", "metrics": str(tmp_path), "every": 60}))
+    (tmp_path / "etcd.env").write_text(f"ETCD_CERT_FILE={tmp_path}/tls/server.crt\n")
     authority = generate_ca("etcd", dt.datetime.now(dt.timezone.utc))
     options = {"path": str(tmp_path / "tls"), "files": {"server.crt": to_pem(authority.certificate)}}
     for check_mode in (True, False):

@@ -16,9 +16,11 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import metrics as metrics_module
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import scheduled
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import (
     remove_metrics,
+    write_certificate_metrics,
     write_gauges,
     write_metrics,
 )
@@ -95,6 +97,7 @@ def test_the_first_certificate_that_expires_is_in_the_metrics(tmp_path: Path, mo
     monkeypatch.setattr(Cluster, "is_own_turn", lambda *_arguments: False)
     tls = tmp_path / "tls"
     tls.mkdir()
+    (tmp_path / "etcd.env").write_text(f"ETCD_CERT_FILE={tls}/server.crt\nETCD_PEER_CERT_FILE={tls}/peer.crt\n")
 
     def metrics() -> list[str]:
         main(str(tmp_path / "backup.json"))
@@ -108,6 +111,22 @@ def test_the_first_certificate_that_expires_is_in_the_metrics(tmp_path: Path, mo
     for name in ("server.crt", "peer.crt"):
         (tls / name).write_text("-----BEGIN CERTIFICATE-----\nMA==\n-----END CERTIFICATE-----\n")
     assert metrics() == []
+
+
+@pytest.mark.parametrize("in_container", [False, True])
+@pytest.mark.parametrize("prefix", ["ETCD", "ETCD_CLIENT", "ETCD_PEER", "ETCD_PEER_CLIENT"])
+def test_own_certificates_are_in_the_metrics(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, prefix: str, in_container: bool
+) -> None:
+    pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
+    certificate = generate_ca("own", dt.datetime.now(dt.timezone.utc)).certificate
+    (tmp_path / "own.pem").write_text(to_pem(certificate))
+    (tmp_path / "etcd.env").write_text(f"{prefix}_CERT_FILE={'/pki' if in_container else tmp_path}/own.pem\n")
+    if in_container:
+        (tmp_path / "m1.service").write_text(f"ExecStart=docker run --volume={tmp_path}:/pki:ro --env-file=etcd.env")
+    monkeypatch.setattr(metrics_module, "_UNIT_DIRECTORY", str(tmp_path))
+    write_certificate_metrics({"cluster": "a", "service": "m1", "metrics": str(tmp_path)}, str(tmp_path))
+    assert int((tmp_path / "etcd_certificate_m1.prom").read_text().split()[-1]) == not_after(certificate).timestamp()
 
 
 def test_a_power_cut_leaves_the_old_metrics_or_the_new(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     matches_certificate_name,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.certificates import diagnose_expiry
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.own_certificates import (
     AUTHORITY,
@@ -71,6 +72,27 @@ def test_a_certificate_that_expires_soon_is_only_a_note() -> None:
     assert end is not None
     assert end - later < dt.timedelta(days=30)
     assert first_expiry(dataclasses.replace(host, certificates=())) is None
+
+
+@pytest.mark.parametrize("prefix", ["client", "peer-client"])
+def test_the_expiry_of_a_separate_client_certificate_counts(prefix: str) -> None:
+    issued = NOW - certificates.CERTIFICATE_LIFETIME + dt.timedelta(days=2)
+    text = certificates.sign(AUTHORITY, certificates.make_key()[1], (), issued, server=False)
+    client = ObservedCertificate("/pki/client.crt", text, (f"{prefix}-cert-file",))
+    host = observed(signed())
+    host = dataclasses.replace(host, certificates=(*host.certificates, client), clock=NOW.timestamp())
+    settings = {**SETTINGS, f"{prefix}-cert-file": client.path, f"{prefix}-key-file": "/pki/client.key"}
+    spec = dataclasses.replace(SPEC, settings=settings)
+
+    assert first_expiry(host) == certificates.not_after(certificates.read_certificates(text)[0])
+    (finding,) = diagnose_expiry([("etcd1", host)])
+    assert finding.code == "certificate-expiring"
+    assert client.path in str(finding)
+    errors, (note,) = check_user_certificates([spec], {"etcd1": host}, NOW)
+    assert not errors
+    assert client.path in note
+    (error,), _notes = check_user_certificates([spec], {"etcd1": host}, NOW + dt.timedelta(days=3))
+    assert error.subject.endswith(f" {prefix}-cert-file")
 
 
 def test_cas_that_etcd_cannot_read_are_refused_with_their_file() -> None:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Recognize the certificates and keys that etcd certainly cannot parse. This module does no I/O.
+"""Read PEM files as etcd does, and recognize what etcd certainly cannot parse. This module does no I/O.
 
 OpenSSL cannot decide this, because it rejects files that Go accepts, such as short keys or a damaged second block.
 """
@@ -15,6 +15,8 @@ import re
 import typing as t
 
 _BLOCK = re.compile(rb"^-----BEGIN ([^\n]*?)-----[ \t\r]*\n((?:(?!-----).*\n)*)-----END \1-----", re.MULTILINE)
+# Unlike _BLOCK, this also matches keys that are indented or cut off, because such keys are still secrets.
+_PRIVATE_KEY = re.compile(r"-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?(?:-----END \1-----|\Z)", re.DOTALL)
 _HEADER = re.compile(rb"^.*:.*\n", re.MULTILINE)
 _PUBLIC_LABELS = ("CERTIFICATE", "PUBLIC KEY")
 _SEQUENCE_TAG = b"\x30"
@@ -43,6 +45,25 @@ def parse_blocks(content: bytes) -> list[Block]:
     return blocks
 
 
+def first_certificate(content: bytes) -> bytes:
+    """Return the DER encoding of the certificate that a server presents from a file, or ``b""`` if there is none."""
+    return next((block.der for block in parse_blocks(content) if block.label == "CERTIFICATE"), b"")
+
+
+def is_pem(text: str) -> bool:
+    """Return whether content looks like PEM that etcd can read: its first ``-----BEGIN`` starts a line."""
+    before, begins, _rest = text.partition("-----BEGIN ")
+    return bool(begins) and (not before or before.endswith("\n"))
+
+
+def without_private_keys(text: str) -> str:
+    """Return a file's content without private keys, which some tools keep in the same file as the certificate.
+
+    A placeholder replaces each key, so that the result differs from a file that never had a key.
+    """
+    return _PRIVATE_KEY.sub("(private key)", text)
+
+
 def is_complete(der: bytes) -> bool:
     """Return whether data starts with a DER sequence, and has all the bytes that the sequence announces."""
     if len(der) < 2 or not der.startswith(_SEQUENCE_TAG):
@@ -55,8 +76,7 @@ def is_complete(der: bytes) -> bool:
 
 def find_certificate_fault(content: bytes) -> str:
     """Return why a file is not usable as a certificate, or an empty string."""
-    certificates = [block for block in parse_blocks(content) if block.label == "CERTIFICATE"]
-    return "" if certificates and is_complete(certificates[0].der) else "has no valid certificate in PEM format"
+    return "" if is_complete(first_certificate(content)) else "has no valid certificate in PEM format"
 
 
 def find_key_fault(content: bytes) -> str:

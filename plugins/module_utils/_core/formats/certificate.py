@@ -1,0 +1,67 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read single fields of a certificate in DER format. This module does no I/O.
+
+Python has no public parser for certificates, and hosts need not have the package ``cryptography``.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import typing as t
+
+_VERSION_TAG = 0xA0
+_UTC_TIME_TAG = 0x17
+_COMMON_NAME_OID = b"\x55\x04\x03"  # 2.5.4.3
+
+
+class Certificate(t.NamedTuple):
+    """The subject's common name, which may be empty, and the end of a certificate's validity."""
+
+    common_name: str
+    not_after: dt.datetime
+
+
+def parse_certificate(der: bytes) -> Certificate:
+    """Parse a certificate, without verifying it.
+
+    :raises ValueError: the data is not a certificate.
+    """
+    try:
+        (signed,) = _contents(der)
+        fields = [content for tag, content in _der_elements(_contents(signed)[0]) if tag != _VERSION_TAG]
+        _serial_number, _algorithm, _issuer, validity, subject = fields[:5]
+        _not_before, not_after = _der_elements(validity)
+        attributes = [_contents(attribute) for group in _contents(subject) for attribute in _contents(group)]
+        names = [value.decode("utf-8", "replace") for oid, value in attributes if oid == _COMMON_NAME_OID]
+        return Certificate(names[-1] if names else "", _parse_time(*not_after))
+    except (IndexError, ValueError) as error:
+        raise ValueError("there is no valid certificate") from error
+
+
+def _parse_time(tag: int, content: bytes) -> dt.datetime:
+    """Parse a time. Years with two digits are between 1950 and 2049 (RFC 5280)."""
+    text = content.decode("ascii")
+    if tag == _UTC_TIME_TAG:
+        text = ("19" if text >= "50" else "20") + text
+    return dt.datetime.strptime(text, "%Y%m%d%H%M%S%z")
+
+
+def _contents(data: bytes) -> list[bytes]:
+    """Return the content of each top-level element in DER data."""
+    return [content for _tag, content in _der_elements(data)]
+
+
+def _der_elements(data: bytes) -> t.Iterator[tuple[int, bytes]]:
+    """Yield the tag and the content of each top-level element in DER data."""
+    while data:
+        tag, length, begin = data[0], data[1], 2
+        if length & 0x80:
+            begin += length & 0x7F
+            length = int.from_bytes(data[2:begin], "big")
+        if len(data) < begin + length:
+            raise ValueError("an element is cut off")
+        yield tag, data[begin : begin + length]
+        data = data[begin + length :]

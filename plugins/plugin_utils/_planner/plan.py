@@ -212,6 +212,7 @@ class Step:
     :ivar wait_for_quorum: whether to wait until the cluster keeps its quorum without the member.
     :ivar transfer_to: the names of the members that may take over leadership.
     :ivar remove: the ID of a member to remove.
+    :ivar removed_label: if that member's host is not available, the host's name, or else the member's label.
     :ivar unless_healthy: whether that member is only removed while its server, on any machine, is not healthy.
     :ivar decommission: whether to decommission the host. The next three fields can prevent that.
     :ivar last_index: the host is not decommissioned if its WAL has grown beyond this index. ``None`` sets no limit.
@@ -244,6 +245,7 @@ class Step:
     wait_for_quorum: bool = False
     transfer_to: tuple[str, ...] = ()
     remove: str = ""
+    removed_label: str = ""
     unless_healthy: bool = False
     decommission: bool = False
     last_index: int | None = None

@@ -305,9 +305,9 @@ Hosts:
       The cluster has `etcd_bootstrap: discovery`, but no [discovery service](discovery.md#the-discovery-service).
     reason: "{subject}: etcd_discovery_endpoints is empty, so members cannot find each other"
     remedy: >-
-      With quorum.etcd.site, add a host to the group etcd_discovery and include it in the run. In your own playbook, set
-      etcd_discovery_hosts to the hosts on which an earlier play has set up the service, with etcd_tls set to false. Or
-      set etcd_discovery_endpoints to the client URLs of an existing or a public discovery service.
+      With quorum.etcd.site, the group etcd_discovery needs a host that is reachable and included in the run. In your
+      own playbook, set etcd_discovery_hosts to the hosts on which an earlier play has set up the service, with etcd_tls
+      set to false. Or set etcd_discovery_endpoints to the client URLs of an existing or a public discovery service.
 
   members-not-observable:
     page: |
@@ -475,7 +475,19 @@ Data:
 
   quorum-lost:
     page: |
-      Too few members still have their data to [regain the quorum](disaster.md#the-quorum-is-lost-permanently).
+      Too few of the inventory's members have their data to
+      [regain the quorum](disaster.md#the-quorum-is-lost-permanently). A member whose host you have deleted from the
+      inventory counts for the quorum until you [remove the member](membership.md#remove-a-member-scale-down).
+    not-in-inventory:
+      reason: "the inventory has no host for these voters, which still count for the quorum: {members}"
+      remedy: >-
+        Start etcd on the machines of these voters. Then add their hosts to the inventory, or remove the voters with
+        {option}.
+    minority:
+      reason: "the cluster has no quorum: this run has the data of {count} of {size} voters, and {needed} are needed"
+      remedy: >-
+        Only if the other voters are permanently lost, run quorum.etcd.restore with -e etcd_restore=survivors, which
+        keeps the remaining data.
     cluster:
       reason: >-
         the cluster has no quorum: only {count} of {size} members are known to have their data, and {needed} are needed
@@ -762,11 +774,14 @@ Members that join, move or leave:
 
   members-down:
     page: |
-      With etcd older than 3.5.20, a new member joins directly as a voter. etcd accepts that member only if the healthy
-      voters alone form a quorum of the enlarged cluster.
+      etcd adds a member, even a learner, only if the healthy voters alone form a quorum of the enlarged cluster. Before
+      3.5.30 and 3.6.11, all voters must be healthy. One run can
+      [remove a dead member and add a new member](membership.md#replace-a-dead-machine).
     reason: >-
       {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}
-    remedy: Start them first, or name them in etcd_replace_members or etcd_remove_members.
+    remedy: >-
+      Start these voters, and run again. If their machines are permanently lost, name the voters in etcd_remove_members.
+      If only their data is lost, name the voters in etcd_replace_members.
 
   learner-in-the-way:
     page: |

@@ -38,7 +38,7 @@ def step_phrase(step: Step) -> str:
     if step.action == "join" and step.remove:
         return "replace the member on {}"
     if step.action == "remove" and not step.decommission:
-        return "remove a member through {}"
+        return f"remove {step.removed_label or 'a member'} through {{}}"
     if step.action == "sync_files" and step.move:
         return "change the peer URL of {}"
     if step.action == "sync_files" and step.promote:

@@ -85,6 +85,10 @@ class ClusterView:
         answers = [self.observed[desired.host].local for desired in self.desired]
         return reported_leader_id(local.status for local in answers if local is not None and local.status is not None)
 
+    def silent_member_ids(self) -> frozenset[str]:
+        """Return the IDs of the members that the leader cannot reach, if the leader was observed."""
+        return frozenset(peer for host in self.observed.values() if host.local for peer in host.local.silent_peers)
+
     def alarms(self) -> set[Alarm]:
         """Return the alarms that any server reports."""
         return {alarm for host in self.observed.values() if host.local is not None for alarm in host.local.alarms}

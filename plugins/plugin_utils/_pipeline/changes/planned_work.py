@@ -26,12 +26,14 @@ class Work:
 
     :ivar phrase: what is done, with ``{}`` in the place of the host.
     :ivar effect: the member's state afterwards, or an empty string if the work leaves the server alone.
+    :ivar removes: the absent host, or the member without a host, that the work removes from the cluster.
     """
 
     phrase: str
     host: str
     stage: int
     effect: str = ""
+    removes: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -75,7 +77,7 @@ def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:
         yield Work("install restic on {}", host, PREPARATION)
     for number, own in enumerate(plan.steps):
         if own is not None:
-            yield Work(step_phrase(own.step), host, number, _find_effect(own.step))
+            yield Work(step_phrase(own.step), host, number, _find_effect(own.step), own.step.removed_label)
     if plan.proxy:
         yield Work("run a proxy on {}", host, PROXY)
     if plan.users:

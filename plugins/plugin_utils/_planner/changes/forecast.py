@@ -17,6 +17,19 @@ from ..refusals import Refusal
 
 
 @dataclasses.dataclass(frozen=True)
+class JoinCheck:
+    """What etcd checks before it adds a member. The defaults are for a cluster without ``strict-reconfig-check``.
+
+    :ivar silent_ids: the members that were not observed, and that the leader cannot reach.
+    :ivar needs_all_voters: whether a quorum of the enlarged cluster is not enough.
+    """
+
+    silent_ids: frozenset[str] = frozenset()
+    needs_all_voters: bool = False
+    includes_learners: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
 class Forecast:
     """The turns planned so far, and the cluster after them. Methods return a new forecast.
 
@@ -91,9 +104,9 @@ class Forecast:
         refusal = Refusal.of("peer-url-taken/move", member.label, urls=",".join(urls), holder=holder.label)
         return forecast.with_messages([refusal])
 
-    def after_join(self, new: Member) -> Forecast:
+    def after_join(self, new: Member, check: JoinCheck) -> Forecast:
         """Return a copy with a new healthy member, and with refusals if etcd would reject the join."""
-        return self._with_member(new).after_start(new.id).with_messages(self._check_join(new))
+        return self._with_member(new).after_start(new.id).with_messages(self._check_join(new, check))
 
     def choose_next_move(self, moves: t.Mapping[str, tuple[str, ...]]) -> str:
         """Return the ID of the first member whose new peer URLs are free, or else of the first member.
@@ -103,11 +116,13 @@ class Forecast:
         free = [member_id for member_id, urls in moves.items() if self._find_member_with_urls(member_id, urls) is None]
         return (free or list(moves))[0]
 
-    def _check_join(self, new: Member) -> t.Iterator[Refusal]:
+    def _check_join(self, new: Member, check: JoinCheck) -> t.Iterator[Refusal]:
         """Refuse a join if too many voters are down, or if another member has one of the new member's peer URLs."""
         voters = self.voters
-        down = [member.label for member in voters if member.id not in self.up]
-        if not new.is_learner and len(voters) > 1 and len(voters) - len(down) < quorum(len(voters) + 1):
+        down = [member.label for member in voters if member.id not in self.up - check.silent_ids]
+        needed = len(voters) if check.needs_all_voters else quorum(len(voters) + 1)
+        is_checked = len(voters) > 1 and (check.includes_learners or not new.is_learner)
+        if is_checked and len(voters) - len(down) < needed:
             yield Refusal.of("members-down", new.label, count=len(voters), down=", ".join(down))
         holder = self._find_member_with_urls(new.id, new.peer_urls)
         if holder is not None:

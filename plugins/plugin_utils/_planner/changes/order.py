@@ -11,14 +11,18 @@ import typing as t
 
 from ....module_utils._core.address import unreachable_reason, url_host
 from ....module_utils._core.model import Desired, Member
+from ....module_utils._core.settings.environment import is_enabled
 from ..messages import Message, PlanWarning
 from ..plan import Step, Turn
+from ..upgrades.version_checks import needs_all_voters_for_join
 from ..view import ClusterView
-from .forecast import Forecast
+from .forecast import Forecast, JoinCheck
 from .member_changes import make_start_steps_for_unhealthy
 from .membership_checks import max_learners
 from .pending_changes import PendingChanges
 from .restarts import add_healthy_member_restarts, add_unhealthy_member_restarts
+
+_STRICT_CHECK = "ETCD_STRICT_RECONFIG_CHECK"
 
 
 def order_changes(
@@ -83,7 +87,7 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
         forecast = forecast.with_turn([step], reason).after_removal(step.remove)
     forecast = add_healthy_member_restarts(view, forecast, urgent_restarts, leaving_ids)
     forecast = _add_peer_url_turns(view, forecast, urgent_updates)
-    forecast = _add_join_turns(view, forecast, changes.joins)
+    forecast = _add_join_turns(view, forecast, changes.joins, _make_join_check(view, listed))
     forecast = _add_peer_url_turns(view, forecast, other_updates)
     forecast = add_healthy_member_restarts(view, forecast, other_restarts, leaving_ids)
     for step in changes.late_removals:
@@ -113,14 +117,23 @@ def _add_start_turn(
     return forecast
 
 
-def _add_join_turns(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:
+def _make_join_check(view: ClusterView, listed: t.Mapping[str, Member]) -> JoinCheck:
+    """Return what the running servers check before they add a member."""
+    environments = [view.observed[host].running for host in listed]
+    if any(_STRICT_CHECK in running and not is_enabled(running, _STRICT_CHECK) for running in environments):
+        return JoinCheck()
+    silent_ids = view.silent_member_ids() - {member.id for member in listed.values()}
+    return JoinCheck(silent_ids, needs_all_voters_for_join(view), includes_learners=True)
+
+
+def _add_join_turns(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step], check: JoinCheck) -> Forecast:
     """Add a turn for each join, and refusals for what etcd would reject."""
     steps = []
     for join in joins:
         # The hosts of split clusters are decommissioned in the first turn.
         step = dataclasses.replace(join, decommission=False) if join.host in view.split_off else join
         if step.remove and len(joins) > 1:
-            # Before 3.5.30 and 3.6.11, etcd adds no member while any voter is down. So all old members leave first.
+            # Older releases of etcd add no member while any voter is down. So all old members leave first.
             removal = dataclasses.replace(step, action="remove", add="", promote=False, changes=())
             forecast = forecast.with_turn([removal], "a dead member leaves")
             forecast = forecast.after_removal(step.remove, verb="be replaced")
@@ -130,7 +143,7 @@ def _add_join_turns(view: ClusterView, forecast: Forecast, joins: t.Sequence[Ste
         desired = view.get_desired(step.host)
         new = Member(f"new:{step.host}", desired.name, desired.peer_urls, desired.client_urls, desired.stands_by)
         forecast = forecast.with_turn([step], "one member at a time")
-        forecast = forecast.after_removal(step.remove, verb="be replaced").after_join(new)
+        forecast = forecast.after_removal(step.remove, verb="be replaced").after_join(new, check)
     return forecast
 
 

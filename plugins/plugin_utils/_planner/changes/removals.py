@@ -10,6 +10,7 @@ import typing as t
 
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.text import format_extra_vars_option
+from ..hosts.matching import find_removed_members
 from ..messages import Message, PlanNote, PlanWarning
 from ..plan import Step, classify_host
 from ..refusals import Refusal
@@ -40,8 +41,7 @@ def find_removals(
     """
     members = view.known_members
     hosts = {listed[desired.host].id: desired for desired in leaving if desired.host in listed}
-    named = {*view.options.remove} - {""}
-    removed = [member for member in members if member.id in hosts or {member.id, member.name} & named]
+    removed = find_removed_members(view, leaving, listed)
 
     messages: list[Message] = [
         *_check_ambiguous_names(view, listed),
@@ -53,7 +53,7 @@ def find_removals(
     messages += [
         PlanNote(f"{name} (etcd_remove_members) is not a member; the members are {labels}")
         for name in view.options.remove
-        if name not in matched_names
+        if name not in (*matched_names, *view.options.elsewhere)
     ]
     messages += _check_names_of_hosts(view, set(view.options.remove) - matched_names, listed)
 
@@ -68,8 +68,9 @@ def find_removals(
         if desired.host not in listed and (observed.process is not None or classify_host(observed) != "blank"):
             step = Step(desired.host, "remove", "is no longer a member", decommission=True)
             changes += PendingChanges(late_removals=(step,))
+        consequence = "becomes a proxy or a member" if view.options.size else "joins again"
         warning = PlanWarning(
-            f"{desired.host} is still in the inventory: remove it there, or it joins again when a run does not "
+            f"{desired.host} is still in the inventory: remove it there, or it {consequence} when a run does not "
             "name it in etcd_remove_members"
         )
         messages.append(warning)
@@ -87,9 +88,11 @@ def _plan_removal_on_own_host(view: ClusterView, member: Member, host: str) -> P
 def _plan_removal_from_other_host(view: ClusterView, member: Member, candidates: t.Sequence[Desired]) -> PendingChanges:
     """Return the removal of a member whose host is not available."""
     helper = min(candidates, key=lambda desired: not view.is_healthy(desired.host))
-    step = Step(helper.host, "remove", f"removes {member.label}, whose host is not available", remove=member.id)
-    answers = [observed.local for observed in view.observed.values() if observed.local is not None]
-    if not member.started or any(member.id in local.silent_peers for local in answers):
+    reason = f"removes {member.label}, whose host is not available"
+    absent_hosts = {missing.name: missing.host for missing in view.absent}
+    label = absent_hosts.get(member.name, member.label)
+    step = Step(helper.host, "remove", reason, remove=member.id, removed_label=label)
+    if not member.started or member.id in view.silent_member_ids():
         return PendingChanges(early_removals=(step,))
     return PendingChanges(hostless_removals=(step,))
 

@@ -43,6 +43,17 @@ def match_members(view: ClusterView, members: t.Sequence[Member]) -> dict[str, M
     return matched
 
 
+def find_removed_members(
+    view: ClusterView, leaving: t.Sequence[Desired], listed: t.Mapping[str, Member]
+) -> list[Member]:
+    """Return the members that etcd_remove_members names by their names or IDs, or through the ``leaving`` hosts.
+
+    :param listed: the listed members, by host.
+    """
+    named = {*view.options.remove, *(listed[desired.host].id for desired in leaving if desired.host in listed)} - {""}
+    return [member for member in view.known_members if {member.id, member.name} & named]
+
+
 def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[str], list[Refusal]]:
     """Find the hosts that have a copy of another host's member data.
 

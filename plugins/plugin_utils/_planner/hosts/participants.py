@@ -19,7 +19,7 @@ from ..view import ClusterView
 from .cluster_identity import find_split_clusters
 from .data_directory import move_aside_hint
 from .decommissioned import as_decommissioned
-from .matching import find_current_names, match_members
+from .matching import find_current_names, find_removed_members, match_members
 
 
 def postpone_renames(
@@ -101,11 +101,20 @@ def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
     matched = match_members(view, members)
     unmatched = [desired for desired in view.desired if desired.host not in matched]
     blank = [desired for desired in unmatched if classify_host(view.observed[desired.host]) == "blank"]
-    # Hosts of a formed cluster that are not listed join again, unless they are to be removed.
+    # Without a quorum, no member is removed.
     leaving = view.options.remove if view.members is not None else ()
-    rejoining = [desired for desired in unmatched if desired not in blank and desired.name not in leaving]
-    vacancies = max(view.options.size - len(members) - len(rejoining), 0)
-    proxies = tuple(desired.host for desired in blank[vacancies:])
+    leaving_hosts = [desired for desired in view.desired if desired.name in leaving]
+    staying_count = len(members) - len(find_removed_members(view, leaving_hosts, matched))
+    # Hosts of a formed cluster that are not listed join again.
+    rejoining = [desired for desired in unmatched if desired not in blank and desired not in leaving_hosts]
+    vacancies = max(view.options.size - staying_count - len(rejoining), 0)
+    # A host in etcd_remove_members fills no vacancy, and gets no new proxy.
+    candidates = [desired for desired in blank if desired.name not in view.options.remove]
+    proxies = tuple(
+        desired.host
+        for desired in blank
+        if desired in candidates[vacancies:] or (desired not in candidates and view.observed[desired.host].files.proxy)
+    )
     view = view.with_desired(desired for desired in view.desired if desired.host not in proxies)
     notes: list[Message] = [PlanNote(f"proxies {', '.join(proxies)}")] if proxies else []
     return dataclasses.replace(view, proxies=proxies), notes

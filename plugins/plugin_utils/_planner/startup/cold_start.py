@@ -11,6 +11,7 @@ import typing as t
 
 from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.model import Desired, Member, ObservedHost
+from ....module_utils._core.text import format_extra_vars_option
 from ..draft import Draft, make_first_start_step, make_step, warn_of_incomplete_data
 from ..hosts.cluster_identity import choose_cluster, cluster_id_on, ignore_other_clusters
 from ..hosts.damaged_data import describe_damage, is_damaged, refuse_too_few_members
@@ -28,6 +29,7 @@ from .lagging_members import admit_lagging_members
 from .last_membership import (
     estimate_voter_count,
     find_last_member_list,
+    find_members_outside_inventory,
     find_moved_members,
     last_term_and_index,
     list_members_in_data,
@@ -80,6 +82,7 @@ def draft_cold_start(view: ClusterView) -> Draft:
         messages += _refuse_doubtful_votes(view, _choose_first_voters(view, with_data, needed))
     raise_if_refused(view, messages)
     messages += _warn_of_missing_data(view, first_starts)
+    messages += _warn_of_members_outside_inventory(view, len(with_data) + len(first_starts))
     messages += warn_of_absent_hosts(view)
     if moved and 1 < needed <= len(with_data):
         turns = _make_reconnect_turns(view, _choose_first_voters(view, with_data, needed))
@@ -214,10 +217,15 @@ def _draft_minority_start(
 
 
 def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> t.Iterator[Refusal]:
-    """Yield one refusal for each host, and then one refusal for the cluster's lost quorum.
+    """Yield the refusals that explain a lost quorum, with the least destructive remedy first.
 
     :param size: the number of voters in the cluster.
     """
+    outside = [member for member in find_members_outside_inventory(view) if member.name and not member.is_learner]
+    if outside:
+        option = format_extra_vars_option("etcd_remove_members", [member.label for member in outside])
+        members = _describe_members(outside)
+        yield Refusal.of("quorum-lost/not-in-inventory", view.options.cluster, members=members, option=option)
     for desired in view.desired:
         observed = view.observed[desired.host]
         if is_damaged(observed):
@@ -234,8 +242,27 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
     if strays and len(with_data) + len(strays) >= quorum(size):
         members = " and ".join(f"{member.id} at {','.join(member.peer_urls)}" for member in strays)
         yield Refusal.of("quorum-lost/unstarted", view.options.cluster, members=members)
+    elif outside and with_data and len(with_data) + len(outside) >= quorum(size):
+        yield Refusal.of(
+            "quorum-lost/minority", view.options.cluster, count=len(with_data), size=size, needed=quorum(size)
+        )
     else:
         yield refuse_too_few_members(view, len(with_data), size)
+
+
+def _warn_of_members_outside_inventory(view: ClusterView, starting_count: int) -> t.Iterator[Message]:
+    """Warn if the members that start may not reach a quorum without members that the inventory lacks."""
+    outside = [member for member in find_members_outside_inventory(view) if not member.is_learner]
+    if len(outside) >= starting_count:
+        yield PlanWarning(
+            f"the inventory has no host for the members {_describe_members(outside)}; if the cluster does not regain "
+            "its quorum, start etcd on their machines"
+        )
+
+
+def _describe_members(members: t.Iterable[Member]) -> str:
+    """Return the labels and the peer URLs of members."""
+    return ", ".join(f"{member.label} ({', '.join(member.peer_urls)})" for member in members)
 
 
 def _find_unstarted_voters_without_host(view: ClusterView) -> list[Member]:

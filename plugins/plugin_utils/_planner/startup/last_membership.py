@@ -10,6 +10,7 @@ import typing as t
 
 from ....module_utils._cluster.quorum import cluster_id, member_id, parse_initial_cluster
 from ....module_utils._core.model import Desired, Member, ObservedData
+from ..hosts.matching import match_members
 from ..messages import Message, PlanWarning
 from ..plan import classify_host
 from ..view import ClusterView
@@ -41,6 +42,23 @@ def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> l
     urls = _read_peer_urls_from_wal(view)
     ids = dict.fromkeys(view.observed[desired.host].data.member_id for desired in with_data)
     return [Member(own_id, "", urls.get(own_id, ())) for own_id in ids]
+
+
+def find_members_outside_inventory(view: ClusterView) -> list[Member]:
+    """Return the last known members that belong to no host of the inventory.
+
+    Without a member list, the members come from the WAL, and have neither names nor roles.
+    """
+    members = find_last_member_list(view)
+    if members is None and view.absent:
+        return []  # Only a name can match a member to an absent host.
+    if members is None:
+        members = tuple(Member(own_id, "", urls) for own_id, urls in _read_peer_urls_from_wal(view).items())
+    known_ids = {member.id for member in match_members(view, members).values()}
+    known_ids |= {observed.data.member_id for observed in view.observed.values()}  # includes the standby members
+    absent_names = {missing.name for missing in view.absent}
+    outside = [member for member in members if member.id not in known_ids and member.name not in absent_names]
+    return sorted(outside, key=lambda member: member.label)
 
 
 def find_moved_members(view: ClusterView, with_data: t.Sequence[Desired]) -> dict[str, tuple[str, ...]]:

@@ -58,6 +58,14 @@ def forgets_promotions(view: ClusterView) -> bool:
     return not all(map(keeps_promotions, _list_healthy_versions(view)))
 
 
+def needs_all_voters_for_join(view: ClusterView) -> bool:
+    """Return whether all healthy members run versions that add no member while any voter is down."""
+    versions = _list_healthy_versions(view)
+    return bool(versions) and all(
+        version < Version(3, 5, 30) or Version(3, 6, 0) <= version < Version(3, 6, 11) for version in versions
+    )
+
+
 def check_version_changes(
     view: ClusterView, hosts: t.Sequence[Desired], *, has_quorum: bool
 ) -> tuple[dict[str, VersionPath], list[Message]]:

@@ -90,6 +90,7 @@ def update_state(observed: ClusterState, progress: Progress, failures: t.Iterabl
             members[failure.host] = failure.server
         elif failure.is_unreachable and failure.host in members:
             members[failure.host] = UNKNOWN
+    members.update((work.removes, REMOVED) for work in progress.done if work.removes)
     were_up = {name for name, state in observed.members.items() if state == HEALTHY}
     has_lost_member = any(members[name] in (NOT_HEALTHY, STOPPED, UNKNOWN) for name in were_up)
     return dataclasses.replace(observed, members=members, has_lost_member=has_lost_member)

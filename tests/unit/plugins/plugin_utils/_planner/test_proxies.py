@@ -74,6 +74,31 @@ def test_the_next_proxy_replaces_a_removed_member() -> None:
     assert (actions(made), made.proxies) == ([{"etcd4": "join"}], ("etcd5",))
 
 
+@pytest.mark.parametrize("by_id", [False, True])
+def test_the_run_that_removes_a_dead_member_fills_the_vacancy(by_id: bool) -> None:
+    scene = discovering(3, formed=True).down(3).more(4, 5).leave_out(3)
+    made = scene.plan(size=3, remove=(scene.ids[3] if by_id else "etcd3",))
+    assert (actions(made), made.proxies) == ([{"etcd1": "remove"}, {"etcd4": "join"}], ("etcd5",))
+    assert step_of(made, "etcd1").removed_label == "etcd3"
+
+
+def test_a_healthy_member_leaves_after_its_successor_has_joined() -> None:
+    scene = discovering(3, formed=True).more(4, 5)
+    assert actions(scene.plan(size=3, remove=("etcd3",))) == [{"etcd4": "join"}, {"etcd3": "remove"}]
+    assert actions(scene.plan(size=2, remove=("etcd3",))) == [{"etcd3": "remove"}]
+
+
+@pytest.mark.parametrize("has_proxy", [False, True])
+def test_a_blank_host_that_is_named_for_removal_stays_as_it_is(has_proxy: bool) -> None:
+    scene = discovering(3, formed=True).more(4, 5).change(4, "files", proxy=has_proxy)
+    made = scene.plan(size=4, remove=("etcd4",))
+    assert (actions(made), made.proxies) == ([{"etcd5": "join"}], ("etcd4",) * has_proxy)
+
+
+def test_a_new_cluster_gets_its_size_without_a_host_that_is_named_for_removal() -> None:
+    assert list(actions(discovering(4).plan(size=3, remove=("etcd1",)))[0]) == ["etcd2", "etcd3", "etcd4"]
+
+
 def test_no_proxy_takes_the_place_of_a_member_that_joins_again() -> None:
     """A run that replaced it was interrupted after its removal."""
     scene = discovering(3, formed=True).more(4, 5)

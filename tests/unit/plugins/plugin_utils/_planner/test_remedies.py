@@ -166,6 +166,20 @@ def with_added_voter() -> Scene:
     return scene.change(1, local=local)
 
 
+def without_old_machines() -> Scene:
+    """Return a member without a quorum, whose two peers were switched off and deleted from the inventory."""
+    members = Scene().listed
+    scene = Scene().down(2, 3)
+    scene.desired, scene.observed = scene.desired[:1], {"etcd1": scene.observed["etcd1"]}
+    status = Status(scene.ids[1], scene.observed["etcd1"].data.cluster_id, "3.6.16")
+    local = ObservedEndpoint("http://10.0.0.1:2379", False, "no leader", status=status, last_known=members)
+    return scene.change(1, local=local)
+
+
+def start_old_machines(scene: Scene) -> None:
+    scene.observed["etcd1"] = Scene().observed["etcd1"]
+
+
 def with_wal_dir(scene: Scene, path: str, problem: str) -> Scene:
     """Give the first member a WAL directory, and let its host report that problem with the directory."""
     return scene.set_desired(1, settings={"ETCD_WAL_DIR": path}).change(1, "", wal_dir_problem=problem)
@@ -834,6 +848,16 @@ CASES: dict[str, Case] = {
             "with `-e etcd_restore=latest`": lambda _scene: {"operation": RESTORE, "allow_data_loss": True},
         },
     ),
+    "quorum-lost/not-in-inventory": Case(
+        without_old_machines,
+        {
+            "start the voters, and add their hosts to the inventory": lambda scene: vars(scene).update(vars(Scene())),
+            "start the voters, and remove them with `-e etcd_remove_members=etcd2,etcd3`": start_old_machines,
+        },
+    ),
+    "quorum-lost/minority": Case(
+        without_old_machines, {"run `quorum.etcd.restore` with `-e etcd_restore=survivors`": again}
+    ),
     "quorum-lost/unstarted": Case(
         with_added_voter,
         {
@@ -1375,6 +1399,16 @@ def test_a_remedy_leads_to_a_plan(name: str, words: str) -> None:
     options = {**case.options, **typed(words)}
     done = case.ways[words](scene)
     scene.plan(**{**options, **(done if isinstance(done, dict) else {})})
+
+
+def test_missing_voters_are_to_be_started_before_a_restore_is_considered() -> None:
+    remedy = without_old_machines().refused().remedy
+    assert remedy.index("etcd_remove_members") < remedy.index("etcd_restore")
+
+
+def test_a_voter_on_an_absent_host_is_not_missing_from_the_inventory() -> None:
+    scene = without_old_machines().more(2).leave_out(2)
+    assert typed(scene.refused().refusals[0].remedy) == {"remove": ("etcd3",)}
 
 
 def test_the_option_to_replace_a_member_keeps_the_names_already_given() -> None:

@@ -172,11 +172,34 @@ def test_a_restart_after_the_wait_for_an_unhealthy_member_has_no_downtime_warnin
     assert made.warnings == ()
 
 
-def test_a_standby_joins_although_a_voter_is_down() -> None:
-    """A learner does not enlarge the quorum."""
+@pytest.mark.parametrize(
+    ("size", "version", "is_refused"),
+    [
+        (3, "3.6.16", True),
+        (5, "3.5.29", True),
+        (5, "3.5.30", False),
+        (5, "3.6.10", True),
+        (5, "3.6.11", False),
+    ],
+)
+def test_no_join_is_planned_that_etcd_rejects_for_a_dead_member(size: int, version: str, is_refused: bool) -> None:
+    scene = Scene(size, version=version).leave_out(3).more(6)
+    assert actions(scene.plan()) == [{"etcd6": "join"}], "an absent host alone does not prove that its member is dead"
+    scene.change(1, "local", silent_peers=(scene.ids[3],))
+    if is_refused:
+        assert scene.refusal() == {"members-down": ["etcd6"]}
+    else:
+        assert actions(scene.plan()) == [{"etcd6": "join"}]
+    assert actions(scene.plan(remove=("etcd3",))) == [{"etcd1": "remove"}, {"etcd6": "join"}]
+
+
+def test_while_a_voter_is_down_a_standby_joins_only_without_the_strict_check() -> None:
     scene = Scene().more(4).down(3).change(3, "service", away=2e9)
     assert scene.refusal() == {"members-down": ["etcd4"]}
-    assert actions(scene.set_desired(4, stands_by=True).plan()) == [{"etcd4": "join"}]
+    assert scene.set_desired(4, stands_by=True).refusal() == {"members-down": ["etcd4"]}
+    lenient = {"ETCD_STRICT_RECONFIG_CHECK": "false"}
+    scene.run_with(lenient, 1).set_desired(1, settings=lenient)
+    assert {"etcd4": "join"} in actions(scene.plan())
 
 
 def test_a_host_joins_a_cluster_with_its_own_version() -> None:

@@ -564,3 +564,12 @@ def test_a_host_that_waited_for_discovery_may_be_a_member() -> None:
 def test_copied_data_is_refused_before_the_members_with_data_are_counted() -> None:
     scene = Scene(5).down(1, 2).wipe(3, 4, 5)
     assert scene.change(2, data=scene.observed["etcd1"].data).refusal() == {"data-copied": ["etcd2"]}
+
+
+@pytest.mark.parametrize(("kept_count", "is_warned"), [(1, True), (2, False)])
+def test_a_cold_start_names_the_needed_members_that_the_inventory_lacks(kept_count: int, is_warned: bool) -> None:
+    scene = Scene().down(1, 2, 3)
+    scene.change_all("data", peer_urls={own_id: (peer_url(number),) for number, own_id in scene.ids.items()})
+    scene.desired = scene.desired[:kept_count]
+    scene.observed = {desired.host: scene.observed[desired.host] for desired in scene.desired}
+    assert bool(warnings_with(scene.plan(), peer_url(3))) == is_warned

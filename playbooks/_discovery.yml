@@ -3,6 +3,30 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # The discovery service is an etcd cluster of its own, which is bootstrapped statically and has no TLS.
+
+# Ansible ends the playbook if a play loses all its hosts. This play also has the members, which do nothing here, so
+# that the run reaches the clusters even if the whole service is unreachable.
+- name: Observe discovery services
+  hosts: "{{ query('quorum.etcd.site', 'discovery_hosts') + query('quorum.etcd.site', 'members_if_discovery') }}"
+  gather_facts: false
+  tags: install
+  tasks:
+    - name: Observe the discovery service
+      ansible.builtin.include_role:
+        name: quorum.etcd.etcd
+        rolespec_validate: false
+        tasks_from: observe
+        apply:
+          ignore_errors: true  # The next play repeats a failed observation, and summarizes the failure.
+      vars: &service
+        __etcd_hosts: "{{ groups['etcd_discovery'] }}"
+        __etcd_other_hosts: "{{ groups['etcd'] | default([]) }}"
+        __etcd_discovery_hosts: "{{ groups['etcd_discovery'] }}"
+        __etcd_bootstrap: static
+        __etcd_tls: false
+        __etcd_installs_client: true
+      when: inventory_hostname in groups['etcd_discovery']
+
 - name: Manage discovery services
   hosts: "{{ query('quorum.etcd.site', 'discovery_hosts') }}"
   gather_facts: false
@@ -13,8 +37,5 @@
         name: quorum.etcd.etcd
         rolespec_validate: false
       vars:
-        __etcd_hosts: "{{ groups['etcd_discovery'] }}"
-        __etcd_other_hosts: "{{ groups['etcd'] | default([]) }}"
-        __etcd_discovery_hosts: "{{ groups['etcd_discovery'] }}"
-        __etcd_bootstrap: static
-        __etcd_tls: false
+        <<: *service
+        __etcd_earlier: "{{ __etcd_observed | default({}) }}"

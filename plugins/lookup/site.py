@@ -22,6 +22,7 @@ options:
       - V(planned_hosts) returns the hosts that belong to these clusters, even if the run does not change them.
       - V(unplanned_hosts) returns all other hosts that run etcd.
       - V(discovery_hosts) returns the hosts of the self-hosted discovery service.
+      - V(members_if_discovery) returns the hosts of the group C(etcd) if the run manages them after that service.
       - V(dns_hosts) returns the hosts that serve DNS records, like P(quorum.etcd.dns_hosts#lookup).
       - V(members_if_dns) returns the hosts of the group C(etcd) if any host serves DNS records.
       - V(dns_clients) returns the same hosts, except for the hosts that serve DNS records.
@@ -99,6 +100,7 @@ class LookupModule(LookupBase):
             "planned_hosts": lambda: site.planned_hosts,
             "unplanned_hosts": lambda: site.unplanned_hosts,
             "discovery_hosts": discovery_hosts,
+            "members_if_discovery": lambda: site.members if site.discovery_hosts and site.scope == "all" else [],
             "dns_hosts": dns_hosts,
             "members_if_dns": members_if_dns,
             "dns_clients": dns_clients,

@@ -52,7 +52,9 @@ def observe_host(
     options = {**_build_options(request, known, has_version=has_version), **users.options}
 
     server = decode(ObservedHost, request.earlier["server"]) if request.earlier.get("server") else None
-    if server is not None and _is_up_to_date(server, options):
+    discovery_hosts = request.earlier.get("spec", {}).get("discovery_hosts", ())
+    is_discovery_service = variables.raw.get("inventory_hostname") in discovery_hosts
+    if server is not None and _is_up_to_date(server, options, is_discovery_service=is_discovery_service):
         observed = dict(request.earlier)
     else:
         observed = observer.observe(options, dict(variables.raw))
@@ -91,15 +93,17 @@ def _build_options(request: ObservationRequest, known: t.Mapping[str, t.Any], *,
     return with_secrets(options, known, request.restic)
 
 
-def _is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any]) -> bool:
+def _is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any], *, is_discovery_service: bool) -> bool:
     """Return whether an observation from earlier in the run can be reused.
 
     The host's ``/etc/hosts`` must not have mapped any host name to a loopback address, because a DNS play may have
-    changed such entries since.
+    changed such entries since. The discovery service is observed after the DNS plays.
     """
     if "users" in options and (earlier.accounts is None or earlier.accounts.problem):
         return False
-    return earlier.service.name == options.get("service") and bool(earlier.process) and not earlier.system.own_names
+    if earlier.system.own_names and not is_discovery_service:
+        return False
+    return earlier.service.name == options.get("service") and bool(earlier.process)
 
 
 def _evaluate_spec(

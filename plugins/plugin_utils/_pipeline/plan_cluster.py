@@ -18,6 +18,7 @@ import typing as t
 
 from ansible.parsing.dataloader import DataLoader
 
+from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.duration import time_text
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
 from ...module_utils._core.version import Version
@@ -72,6 +73,7 @@ from .prepare_tls import (
     with_tls_mode_of_original,
 )
 from .recorded_ids import list_recorded_ids, remember_ids
+from .site_hosts import DISCOVERY_GROUP
 from .split_by_host import (
     Cluster,
     build_host_plan,
@@ -260,7 +262,9 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     raise_if_invalid(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
     notes = [
         *note_unread_variable_files(cluster, run),
-        *warnings(specs, count_voters_after_run(cluster) - len(cluster_plan.proxies)),
+        *warnings(
+            specs, count_voters_after_run(cluster, cluster_plan.proxies), is_new=cluster_plan.kind == "bootstrap"
+        ),
         *secured.notes,
         *filter(None, [authorities_note]),
         *cluster_plan.warnings,
@@ -442,11 +446,15 @@ def refuse_ambiguous_member_names(cluster: Cluster, hosts: t.Iterable[PlayHost])
                 raise_if_invalid(cluster, [ValidationError(variable, problem, remedy)])
 
 
-def count_voters_after_run(cluster: Cluster) -> int:
-    """Return how many hosts are voters or proxies after this run, including absent hosts."""
+def count_voters_after_run(cluster: Cluster, proxies: t.Container[str] = ()) -> int:
+    """Return how many hosts are voters after this run, including absent hosts."""
+    absent = list(cluster.absent)
+    listed_names = {member.name for member in listed_members(cluster.observed.values())}
+    if listed_names and cluster.specs[0].bootstrap == "discovery" and cluster.specs[0].discovery_size:
+        absent = [host for host in absent if host.name in listed_names]  # The other hosts run proxies.
     serving = {spec.datacenter for spec in cluster.specs if not spec.stands_by}
-    names = [spec.name for spec in cluster.specs if not spec.stands_by]
-    names += [host.name for host in cluster.absent if not serving or host.datacenter in serving]
+    names = [spec.name for spec in cluster.specs if not spec.stands_by and spec.host not in proxies]
+    names += [host.name for host in absent if not serving or host.datacenter in serving]
     return len([name for name in names if name not in cluster.specs[0].remove])
 
 
@@ -461,5 +469,10 @@ def list_other_member_names(cluster: Cluster, run: Run) -> tuple[str, ...]:
 
     If etcd_replace_members is set, the member names of the inventory's hosts outside this play are appended.
     """
-    candidates = run.other_hosts if cluster.specs[0].replace else ()
-    return (*cluster.others, *(read_member_name(host, run.variables["hostvars"]) for host in candidates))
+    spec = cluster.specs[0]
+    candidates = run.other_hosts if spec.replace else ()
+    names = [*cluster.others, *(read_member_name(host, run.variables["hostvars"]) for host in candidates)]
+    if spec.host in spec.discovery_hosts and run.variables.get("etcd_inventory_group") != DISCOVERY_GROUP:
+        # The plans of the clusters follow, and report the names that they do not know.
+        names += [name for name in spec.remove if name not in spec.discovery_hosts]
+    return tuple(names)

@@ -128,10 +128,11 @@ def check_proxies(
     return tuple(errors)
 
 
-def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
+def warnings(specs: t.Sequence[MemberSpec], members: int, *, is_new: bool = False) -> t.Iterator[str]:
     """Yield warnings about a valid cluster.
 
     :param members: the number of the cluster's hosts in the inventory.
+    :param is_new: whether the run creates the cluster, which therefore has no findings yet.
     """
     if members % 2 == 0:
         yield f"{members} members tolerate no more failures than {members - 1}"
@@ -140,6 +141,12 @@ def warnings(specs: t.Sequence[MemberSpec], members: int) -> t.Iterator[str]:
     plain = [spec.host for spec in specs if _serves_without_tls(spec)]
     if plain and "https" in specs[0].connections.clients:
         yield (f"clients may also connect to {', '.join(plain)} without TLS; once all use TLS, set etcd_tls to true")
+    elif plain and specs[0].host in specs[0].discovery_hosts:
+        if is_new:
+            yield (
+                "the discovery service has no TLS: let a firewall admit only the members to the client port of "
+                f"{', '.join(plain)} [open-to-anyone]"
+            )
     elif plain:
         yield (
             f"there is no TLS: anyone who can connect to the client port of {', '.join(plain)} can read and write "

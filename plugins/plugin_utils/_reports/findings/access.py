@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import re
 import typing as t
 
@@ -20,15 +21,24 @@ from .diagnosis import NotChecked, Results
 
 _PUBLISHED_PORT = re.compile(r"--publish=\[?([^\s\]]+)\]?:\d+:(\d+)")
 _SUBJECT = "who can write to the cluster"
+_DISCOVERY_SERVICE_REMEDY = (
+    "The discovery service ignores etcd_tls. Let a firewall admit only the members, and add open-to-anyone to the "
+    "service's etcd_accepted_findings. Or remove the service with quorum.etcd.destroy, because only new clusters need "
+    "it (docs/discovery.md)."
+)
 
 
-def diagnose_access(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]]) -> Results:
+def diagnose_access(
+    cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], *, is_discovery_service: bool
+) -> Results:
     """Yield the findings for the hosts of a cluster, each of which is given with the name of its member."""
-    yield from _diagnose_open_urls(cluster, hosts)
+    yield from _diagnose_open_urls(cluster, hosts, is_discovery_service=is_discovery_service)
     yield from _diagnose_tls_settings(hosts)
 
 
-def _diagnose_open_urls(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]]) -> Results:
+def _diagnose_open_urls(
+    cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], *, is_discovery_service: bool
+) -> Results:
     """Yield a finding if a server accepts any client from the network, and authentication is off."""
     hidden = [name for name, host in hosts if host.process is not None and not host.process.executable]
     if hidden:
@@ -39,7 +49,8 @@ def _diagnose_open_urls(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]
     names = ", ".join(exposed)
     answers = {host.auth_enabled for _name, host in hosts}
     if False in answers:
-        yield finding("open-to-anyone", cluster, f"clients of {names} need no certificate, and authentication is off")
+        found = finding("open-to-anyone", cluster, f"clients of {names} need no certificate, and authentication is off")
+        yield dataclasses.replace(found, remedy=_DISCOVERY_SERVICE_REMEDY) if is_discovery_service else found
     elif True not in answers:
         yield NotChecked(_SUBJECT, "no member has said whether authentication is on")
     elif any(is_enabled(host.running, "ETCD_ENABLE_V2") for host in exposed.values()):

@@ -18,6 +18,7 @@ from ..._controller_state.ownership_evidence import NamedCluster
 from ..._controller_state.tls.directory import Directory
 from ..._controller_state.tls.inspection import CaState, has_managed_certificates, inspect_cas
 from ..._desired.variables import MemberLocation, MemberSpec
+from ..._pipeline.site_hosts import DISCOVERY_GROUP
 from .status import ClusterStatus, ControllerFacts, cluster_status
 
 
@@ -56,6 +57,7 @@ def build_status(
 ) -> ClusterStatus:
     """Return the status of the hosts that share a cluster name."""
     accepted = {host.known.host: host.spec.get("accepted_findings") or () for host in members if host.spec}
+    discovery_hosts = variables.get("groups", {}).get(DISCOVERY_GROUP, ())
     return cluster_status(
         name,
         {host.known.host: host.observed for host in members if host.observed is not None},
@@ -63,7 +65,11 @@ def build_status(
         {host.known.host: host.known.name for host in members},
         {host.known.host: host.performance for host in members if host.performance is not None},
         functools.partial(find_hosts_by_address, variables),
-        ControllerFacts(accepted, _inspect_cluster_cas(name, members, cas) if cas is not None else None),
+        ControllerFacts(
+            accepted,
+            _inspect_cluster_cas(name, members, cas) if cas is not None else None,
+            is_discovery_service=all(host.known.host in discovery_hosts for host in members),
+        ),
     )
 
 

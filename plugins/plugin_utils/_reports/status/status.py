@@ -82,6 +82,7 @@ class ControllerFacts:
 
     accepted: t.Mapping[str, t.Container[str]] = dataclasses.field(default_factory=dict)
     cas: CaState | None = None
+    is_discovery_service: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -369,7 +370,7 @@ def _single_cluster_status(
     repository, failed = assess_repository(evidence), list_failed_members(evidence)
     diagnosis = sort_results(
         [
-            *_diagnose_members(name, rows, observed, performance, failures, controller.cas),
+            *_diagnose_members(name, rows, observed, performance, failures, controller),
             *diagnose_backups(name, evidence, repository),
         ],
         {member.name: controller.accepted.get(member.host, ()) for member in evidence.members},
@@ -441,7 +442,7 @@ def _diagnose_members(
     observed: t.Mapping[str, ObservedHost],
     performance: t.Mapping[str, ObservedPerformance],
     failures: t.Sequence[FailedConnection],
-    cas: CaState | None,
+    controller: ControllerFacts,
 ) -> Results:
     """Yield the results of all checks of a cluster, except for the checks of its backups."""
     servers = [Server(row.name, observed[row.host], performance[row.host]) for row in rows if row.host in performance]
@@ -454,11 +455,11 @@ def _diagnose_members(
     on_hosts = list(diagnose_hosts(hosts))
     yield from on_hosts
     yield from diagnose_links(failures, {found.subject for found in on_hosts if found.code == "peer-address-missing"})
-    yield from diagnose_access(cluster, hosts)
+    yield from diagnose_access(cluster, hosts, is_discovery_service=controller.is_discovery_service)
     yield from diagnose_releases(cluster, (host for _name, host in hosts))
     yield from diagnose_expiry(hosts)
-    if cas is not None:
-        yield from diagnose_cas(cluster, hosts, cas)
+    if controller.cas is not None:
+        yield from diagnose_cas(cluster, hosts, controller.cas)
     unobserved = [row.name for row in rows if "unobserved" in row.role]
     if unobserved:
         yield NotChecked(", ".join(unobserved), "only observed hosts can be checked")

@@ -14,8 +14,9 @@ from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import OBSERVED, rescued_failure_digest
 from ..._ansible.output import playbook_command
 from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN, PlanRecord, Work
+from ..._pipeline.site_hosts import DISCOVERY_GROUP
 from ..._pipeline.turn.reports import PLANS, read_reports
-from ..._planner.plan import FAILOVER
+from ..._planner.plan import CONVERGE, FAILOVER
 from .failures import find_failed_result, read_failure
 from .judge import ClusterState, Failure, Progress, judge_progress, update_state
 from .text import Summary
@@ -43,7 +44,22 @@ def collect_summaries(operation: str, variables: Variables, *, check_mode: bool)
                 summary, failures=tuple(each for each in own_failures if each.host not in expected)
             )
         summaries.append(dataclasses.replace(summary, command=_make_command(own, variables)))
-    return summaries
+    return [*summaries, *_summarize_lost_discovery_service(operation, variables, check_mode=check_mode)]
+
+
+def _summarize_lost_discovery_service(operation: str, variables: Variables, *, check_mode: bool) -> list[Summary]:
+    """Return the summary of a discovery service whose own play had no reachable host to print a summary."""
+    names = variables["groups"].get(DISCOVERY_GROUP, ()) if operation == CONVERGE else ()
+    hosts = {host: raw_variables(variables["hostvars"], host) for host in map(str, names)}
+    if not hosts or not all(_result(own, OBSERVED).get("unreachable") for own in hosts.values()):
+        return []
+    remedy = (
+        f"Only new clusters need the discovery service. To retire the service, delete the group {DISCOVERY_GROUP} from "
+        "the inventory. To keep the service, make its hosts reachable or replace them, and run again."
+    )
+    failures = tuple(dataclasses.replace(read_failure(host, own), remedies=(remedy,)) for host, own in hosts.items())
+    state = _read_observed_state(hosts)
+    return [Summary("the discovery service", failures=failures, state=state, check_mode=check_mode)]
 
 
 def read_play_hosts(variables: Variables) -> dict[str, Variables]:

@@ -111,6 +111,16 @@ def test_a_running_server_is_observed_once_in_a_run(
     assert result["spec"]["address"] == ("192.0.2.11" if again else "192.0.2.99")
 
 
+def test_the_discovery_service_is_observed_once_although_its_name_maps_to_loopback() -> None:
+    server = shown("192.0.2.99")["server"]
+    process = {"started": 0.0, "executable": "/opt/etcd", "environment": {}, "pid": 7}
+    server = {**server, "process": process, "system": {**server["system"], "own_names": ["registry1"]}}
+    earlier = {"server": server, "spec": {"discovery_hosts": ["registry1"]}}
+    options = {"spec": "described", "service": "etcd", "earlier": earlier}
+    _result, module = observe(OBSERVED, options, **{**VARIABLES, "inventory_hostname": "registry1"})
+    assert not module.called
+
+
 @pytest.mark.parametrize(
     ("serves_at", "expected"),
     [

@@ -105,6 +105,13 @@ def test_a_plan_that_schedules_backups_warns_of_v2_keys(every: str) -> None:
     assert ("v2 keys" in text) == bool(every)
 
 
+def test_an_unreachable_proxy_is_not_counted_as_a_voter() -> None:
+    cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)))))
+    specs = tuple(dataclasses.replace(spec, bootstrap="discovery", discovery_size=3) for spec in cluster.specs)
+    proxy = AbsentHost("etcd4", "etcd4", "is unreachable")
+    assert plan_cluster.count_voters_after_run(cluster._replace(specs=specs, absent=(proxy,))) == 3
+
+
 def test_a_member_that_is_removed_is_not_counted() -> None:
     """Two members are worth a note, and three that are about to be two."""
     specs = {host: {"remove": ["etcd3"]} for host in HOSTS}

@@ -74,6 +74,9 @@ def test_the_dns_plays_have_hosts_only_if_a_host_serves_records(question: str, h
 def test_a_discovery_service_is_optional_unless_it_is_selected() -> None:
     assert ask("discovery_hosts", WITH_DISCOVERY) == ["registry"]
     assert ask("discovery_hosts", STATIC) == []
+    assert ask("members_if_discovery", WITH_DISCOVERY) == WITH_DISCOVERY["etcd"]
+    assert ask("members_if_discovery", WITH_DISCOVERY, etcd_inventory_group="etcd_discovery") == []
+    assert ask("members_if_discovery", STATIC) == []
     with pytest.raises(AnsibleError, match="etcd_discovery"):
         ask("discovery_hosts", STATIC, etcd_inventory_group="etcd_discovery")
 

@@ -345,3 +345,10 @@ def test_members_must_listen_at_their_peer_url(changes: dict[str, t.Any], expect
     (found,) = errors_of(spec(1, **changes), spec(2))
     assert re.match(expected, found)
     assert not errors_of(spec(1, **changes)), "there are no others"
+
+
+def test_the_discovery_service_is_not_advised_to_use_tls() -> None:
+    service = [spec(discovery_hosts=("etcd1",))]
+    (note,) = warnings(service, 1, is_new=True)
+    assert "etcd_tls" not in note
+    assert not list(warnings(service, 1))

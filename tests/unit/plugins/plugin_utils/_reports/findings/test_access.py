@@ -121,3 +121,18 @@ def test_a_host_accepts_only_its_own_findings(accepting: list[str], reported: li
     status = cluster_status("etcd", observed, {}, {name: name for name in observed}, controller=controller)
     assert [(finding.code, finding.subject) for finding in status.findings] == reported
     assert len(status.accepted_findings) == 3 - len(reported)
+
+
+def test_remedy_for_an_open_discovery_service() -> None:
+    def check_service(observed: ObservedHost, *accepted: str) -> None:
+        controller = ControllerFacts({"etcd1": accepted}, is_discovery_service=True)
+        status = cluster_status("registry", {"etcd1": observed}, {}, {"etcd1": "etcd1"}, controller=controller)
+        for finding in status.findings:
+            raise QuorumError(finding.reason, remedy=finding.remedy)
+
+    tried(
+        lambda: check_service(listening(PLAIN)),
+        lambda: check_service(listening(PLAIN), "open-to-anyone"),
+        lambda: check_service(dataclasses.replace(listening(PLAIN), process=None, local=None)),
+        mentions=["etcd_accepted_findings", "quorum.etcd.destroy"],
+    )

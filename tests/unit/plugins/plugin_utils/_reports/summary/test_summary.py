@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
     HEALTHY,
     NOT_HEALTHY,
     PREPARATION,
+    REMOVED,
     SCHEDULE,
     STOPPED,
     UNKNOWN,
@@ -246,3 +247,25 @@ def test_every_task_that_can_fail_registers_its_result() -> None:
         if "register" not in task and not any(key.rpartition(".")[2] in harmless for key in task)
     ]
     assert unregistered == ["Validate the tags and variables"]
+
+
+def test_a_removed_member_on_an_unreachable_host_is_no_longer_unknown() -> None:
+    run = Run(Work("remove etcd3 through {}", "etcd1", 0, removes="etcd3"))
+    run.register("__etcd_observed", {"unreachable": True, "msg": "No route to host"}, "etcd3")
+    assert conclude(run)[2] == [HEALTHY, HEALTHY, REMOVED]
+
+
+def test_remedy_for_an_unreachable_discovery_service() -> None:
+    def read_failures(group: list[str], *, is_unreachable: bool) -> Result:
+        run = Run()
+        run.groups["etcd_discovery"] = group
+        run.hostvars["registry1"] = {"__etcd_observed": {"unreachable": is_unreachable, "msg": "No route to host"}}
+        remedies = [remedy for summary in run.summarize() for each in summary.failures for remedy in each.remedies]
+        return {"failed": bool(remedies), "remedy": " ".join(remedies)}
+
+    tried(
+        lambda: read_failures(["registry1"], is_unreachable=True),
+        lambda: read_failures([], is_unreachable=True),
+        lambda: read_failures(["registry1"], is_unreachable=False),
+        mentions=["etcd_discovery"],
+    )

@@ -11,16 +11,11 @@ exists. A healthy member may therefore be unreachable, or unable to reach any pe
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
 from .._core.links import ObservedLink
 from .._core.model import Member
 from .quorum import quorum
-
-# What etcd logs for a raft stream. The server writes to a stream that its peer has opened.
-_STREAM = re.compile(r"established (?:a )?TCP streaming connection with")
-_STREAM_FROM_PEER = re.compile(r'stream-writer-type.*"remote-peer-id": ?"([0-9a-f]+)"|peer ([0-9a-f]+) \(.* writer\)')
 
 
 @dataclasses.dataclass(frozen=True)
@@ -73,13 +68,6 @@ def find_faults(survey: Survey, peers: t.Collection[str], logged: t.Container[st
     if survey.sources is None or (logged is None and survey.has_unknown_sources):
         return Faults(outgoing)
     return Faults(outgoing, tuple(peer for peer in peers if not survey.is_source(peer) and peer not in (logged or ())))
-
-
-def parse_logged_sources(log: t.Iterable[str]) -> frozenset[str] | None:
-    """Return the IDs of the members that have connected to a server, or ``None`` if its log has no raft streams."""
-    lines = [line for line in log if _STREAM.search(line)]
-    matches = filter(None, map(_STREAM_FROM_PEER.search, lines))
-    return frozenset(match.group(1) or match.group(2) for match in matches) if lines else None
 
 
 def find_separated_voters(

@@ -185,10 +185,30 @@ def choose_leader(now: ClusterHealth, *, to: str = "", away_from: str = "") -> M
         if not target.healthy:
             raise Refused(f"{target.label} cannot lead, as it is not healthy: {target.problem or target.role}")
         return target
-    candidates = [row for row in now.rows if row.healthy and not row.is_learner and row.id != now.leader.id]
-    if not candidates:
+    successor = choose_successor(now.rows, now.leader.id)
+    if successor is None:
         raise Refused(f"No other voter is healthy and could take over from {now.leader.label}.")
-    return min(candidates, key=lambda row: (row.lag or 0, row.name, row.id))
+    return successor
+
+
+def choose_successor(
+    rows: t.Iterable[MemberHealth],
+    leader_id: str,
+    *,
+    reachable: t.Container[str] = (),
+    preferred: t.Container[str] = (),
+) -> MemberHealth | None:
+    """Return the healthy voter that should take over from the leader, or ``None`` if there is no such voter.
+
+    :param reachable: the IDs of the members that are known to accept peer connections.
+    :param preferred: the names of the members to prefer even if they lag, because that saves another transfer.
+    """
+    candidates = [row for row in rows if row.healthy and not row.is_learner and row.id != leader_id]
+    return min(
+        candidates,
+        key=lambda row: (row.id not in reachable, row.name not in preferred, row.lag or 0, row.name, row.id),
+        default=None,
+    )
 
 
 def switchover_obstacles(now: ClusterHealth, coming: t.Collection[str]) -> list[str]:

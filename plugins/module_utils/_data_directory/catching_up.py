@@ -12,7 +12,6 @@ from __future__ import annotations
 import collections
 import contextlib
 import os
-import re
 import typing as t
 
 from .._core.errors import DataError
@@ -32,12 +31,6 @@ _DISK_PASSES = 10.0
 # Time in the run queue counts only up to this multiple of the CPU time, because on a busy machine even an idle server
 # spends a lot of time in the queue.
 _QUEUE_FACTOR = 3.0
-
-_PUBLISH_FAILED = re.compile(r"failed to publish local member|publish error")
-# etcd also logs port scans and TCP health checks as rejected connections, but with other errors.
-_PEER_CERTIFICATE_REJECTED = re.compile(
-    r"rejected connection.*(does not match any of DNSNames|x509: |certificate authentication failed|serial \w+ revoked)"
-)
 
 
 class Usage(t.NamedTuple):
@@ -98,16 +91,6 @@ def _total_size(paths: t.Iterable[str]) -> int:
         with contextlib.suppress(OSError):  # etcd renames and removes these files
             size += os.path.getsize(path)
     return size
-
-
-def failed_to_publish(log: t.Iterable[str]) -> bool:
-    """Return whether etcd has logged a failure to publish its member: it has read its data, but cannot join."""
-    return any(map(_PUBLISH_FAILED.search, log))
-
-
-def rejects_peer_certificate(log: t.Iterable[str]) -> bool:
-    """Return whether etcd has logged that it rejected a connection because of the other side's certificate."""
-    return any(map(_PEER_CERTIFICATE_REJECTED.search, log))
 
 
 def stuck_term(data: ObservedData) -> int:

@@ -168,45 +168,6 @@ def _membership_changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str,
             )
 
 
-# --- Recognize damaged or outdated data from a server's log messages ---
-
-# The messages that etcd 3.4 to 3.7, raft and bbolt log before they exit. Another member has the missing data.
-_DAMAGE_PATTERNS = (
-    # raft: the WAL ends before entries that the member has acknowledged, for example after a reset to a disk image
-    r"(?:tocommit|applied)\(\d+\) is out of range \[",
-    r"state\.commit \d+ is out of range \[",
-    r"entry \d+ conflict with committed entry",
-    # the WAL, and the database of a raft snapshot that the WAL refers to
-    r"walp?b?: (?:crc mismatch|file not found|snapshot not found|snapshot mismatch|conflicting metadata found)",
-    r"wal: (?:slice bounds out of range|file sequence numbers)",
-    r"max entry size limit exceeded",
-    r"unexpected block type \d+",
-    r"cannot use none as id",
-    r"failed to find database snapshot file",
-    r"snap: snapshot file doesn't exist",
-    # a WAL record that cannot be decoded; etcd logs "discovery failed" for this error, even without discovery
-    r'(?:discovery failed\W+error\W+|C \| etcdmain: )(?P<cause>proto:[^"]+)',
-    # the database
-    r"invalid database|invalid freelist page|page \d+ already freed|failed to get all reachable pages",
-    r"[Pp]age expected to be: \d+, but self identifies as|page \d+: has unexpected type/flags",
-    r"unexpected \w+ address 0x",
-    r"failed to unmarshal mvccpb\.KeyValue",
-    r"put'? with (?:an )?unexpected smaller revision",
-    # the check that the setting initial-corrupt-check enables
-    r"found data inconsistency with peers",
-)
-_DAMAGE = re.compile("|".join(_DAMAGE_PATTERNS))
-
-
-def find_damage_message(lines: t.Iterable[str]) -> str:
-    """Return the phrase that indicates damaged or outdated data from the last log line that has such a phrase.
-
-    Without a match, return an empty string.
-    """
-    matches = [match for line in lines for match in [_DAMAGE.search(line)] if match]
-    return (matches[-1]["cause"] or matches[-1].group()) if matches else ""
-
-
 # --- Inspect, move and delete the data directory ---
 
 _TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"

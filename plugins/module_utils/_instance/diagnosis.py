@@ -10,12 +10,12 @@ import dataclasses
 import os
 import shutil
 
+from .._core.formats.log_messages import failed_to_publish, find_damage_message
+from .._core.formats.server_log import fatal_error
 from .._core.model import ObservedData, ObservedEndpoint, ObservedProcess, ObservedService
 from .._data_directory import datadir as _datadir
 from .._data_directory.assessment import assess
-from .._data_directory.catching_up import failed_to_publish, stuck_term
-from .._data_directory.datadir import find_damage_message
-from .._deployment.server_log import fatal_error
+from .._data_directory.catching_up import stuck_term
 from .._deployment.service import Service
 from .._machine.files import inode_change_time
 from .._machine.mounts import unmounted_parent

@@ -18,6 +18,7 @@ from .._client.transport import Connection
 from .._core.duration import HOUR_SECONDS, find_json_time
 from .._core.errors import ClientError, InvalidInput, QuorumError
 from .._core.finding import LEADER_CHANGES_PER_HOUR, Metrics, ObservedPeer, ObservedPerformance
+from .._core.formats.log_messages import count_leader_changes
 from .._core.model import Member, ObservedHost
 from .._deployment.service import Service
 from .._machine.files import read_text
@@ -174,7 +175,6 @@ _SERIES = re.compile(
     re.MULTILINE,
 )
 _START_TIME_SERIES = "process_start_time_seconds"
-_LEADER_CHANGE = re.compile(r"raft\.node: \w+ (?:elected|changed) leader")
 _MAX_LOG_LINES = 20_000
 
 
@@ -236,4 +236,4 @@ def _leader_changes(metrics: Metrics, service: Service) -> int:
     if ever <= LEADER_CHANGES_PER_HOUR or metrics.time - metrics.series[_START_TIME_SERIES] <= HOUR_SECONDS:
         return max(ever, 0)
     lines = service.log(since=metrics.time - HOUR_SECONDS, lines=_MAX_LOG_LINES)
-    return sum(_LEADER_CHANGE.search(line) is not None for line in lines)
+    return count_leader_changes(lines)

@@ -15,6 +15,7 @@ import re
 import typing as t
 
 from .._client.transport import local_url
+from .._cluster.health import MemberHealth, choose_successor, combine_endpoints, member_health
 from .._cluster.lock import LOCK_HELD_REMEDY
 from .._cluster.quorum import evaluate_quorum_gate, tolerates_restart
 from .._core.errors import ClientError, NoSpace, PermissionDenied, Refused, Unauthenticated
@@ -46,6 +47,7 @@ class _View:
     """One observation of the cluster from this member's host.
 
     :param healthy: the IDs of the healthy members that were checked.
+    :param healthy_rows: the state of these members, with their lag if this member is the leader.
     :param client_urls: the client URLs of the other healthy members, by member ID.
     :param unanswered: why each other voter has not answered, by member ID.
     :param reachable: the IDs of the healthy members that accept peer connections.
@@ -55,6 +57,7 @@ class _View:
 
     members: tuple[Member, ...]
     healthy: frozenset[str]
+    healthy_rows: tuple[MemberHealth, ...]
     client_urls: t.Mapping[str, str]
     unanswered: t.Mapping[str, str]
     reachable: frozenset[str]
@@ -273,16 +276,22 @@ class Gate:
         client_urls = dict.fromkeys(link for link in [*owners, *self.request.peers] if link not in queried)
         observed += self.context.check_endpoints(self.servers.usable_clients(client_urls), CHECK_TIMEOUT_SECONDS)
         healthy = {
-            endpoint.status.member_id if endpoint.status else owners.get(endpoint.endpoint, ""): endpoint.endpoint
+            endpoint.status.member_id if endpoint.status else owners.get(endpoint.endpoint, ""): endpoint
             for endpoint in observed
             if endpoint.healthy
         }
         peers = {link: member.id for member in members if member.id in healthy for link in member.peer_urls}
+        servers = combine_endpoints([local])
         return _View(
             members=members,
             healthy=frozenset(healthy) - {""},
+            healthy_rows=tuple(
+                member_health(member, healthy[member.id], servers) for member in members if member.id in healthy
+            ),
             client_urls={
-                member.id: healthy[member.id] for member in members if member.id in healthy and member.id != member_id
+                member.id: healthy[member.id].endpoint
+                for member in members
+                if member.id in healthy and member.id != member_id
             },
             unanswered={
                 owners[endpoint.endpoint]: endpoint.problem
@@ -300,22 +309,19 @@ class Gate:
         )
 
     def _transfer_leadership(self, environment: t.Mapping[str, str], view: _View) -> None:
-        """Transfer the leadership to a healthy voter, preferring reachable voters and then names in ``transfer_to``.
+        """Transfer the leadership to a healthy voter.
 
         A failure, a timeout or the lack of another healthy voter only adds a note to the result: the restart then
         causes an election, but loses no data.
         """
-        targets = [
-            member
-            for member in view.members
-            if member.id in view.healthy and member.id != view.member_id and not member.is_learner
-        ]
-        targets.sort(key=lambda member: (member.id not in view.reachable, member.name not in self.request.transfer_to))
-        if not targets:
+        target = choose_successor(
+            view.healthy_rows, view.member_id, reachable=view.reachable, preferred=self.request.transfer_to
+        )
+        if target is None:
             if len(view.members) > 1:
                 self.result.notes.append("it is the leader, and no healthy voter can take over")
             return
-        target, clock = targets[0], self.context.clock
+        clock = self.context.clock
         client = self.servers.client(local_url(environment))
         deadline = clock.monotonic() + TRANSFER_TIMEOUT_SECONDS
 

@@ -10,15 +10,15 @@ import dataclasses
 import typing as t
 
 from .._client.transport import local_url
-from .._cluster.connectivity import Faults, Survey, find_faults, find_separated_voters, parse_logged_sources
+from .._cluster.connectivity import Faults, Survey, find_faults, find_separated_voters
 from .._cluster.quorum import quorum
 from .._core.errors import ClientError, InvalidInput, Refused
+from .._core.formats.log_messages import parse_logged_sources, rejects_peer_certificate
+from .._core.formats.server_log import summarize_failure
 from .._core.links import TLS, UNREACHABLE, link_remedy
 from .._core.model import Member, ObservedProcess
 from .._core.settings.environment import STANDS_BY
 from .._core.settings.server_settings import ServerSettings
-from .._data_directory.catching_up import rejects_peer_certificate
-from .._deployment.server_log import summarize_failure
 from .._instance.start_check.obstacles import StartObstacle
 from .._machine.waiting import attempts
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest

@@ -14,16 +14,16 @@ import typing as t
 from .._client.transport import local_url
 from .._cluster.health import cluster_version
 from .._core.errors import QuorumError, ServerFailed
+from .._core.formats.log_messages import find_damage_message, has_stalled_handshakes
+from .._core.formats.server_log import is_engine_failure
 from .._core.model import ObservedProcess
 from .._core.settings.data_directories import DataDirectories
 from .._core.settings.server_settings import ServerSettings
 from .._core.text import format_extra_vars_option
 from .._core.version import Version
-from .._data_directory.datadir import find_damage_message
 from .._deployment import files as _instance
 from .._deployment.containers import engine_in_command
 from .._deployment.releases.archive import reports_full_disk
-from .._deployment.server_log import has_stalled_handshakes, is_engine_failure
 from .._machine.service_user import Owner, ensure_private_directory
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .relocate import Relocation

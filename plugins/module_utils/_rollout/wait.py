@@ -16,20 +16,19 @@ from .._client.transport import local_url
 from .._cluster.fencing_rules import override_path
 from .._cluster.lock import TTL_SECONDS
 from .._core.errors import ClientError, ForVoters, PermissionDenied, Refused, Unauthenticated
+from .._core.formats.log_messages import failed_to_publish, rejects_peer_certificate
+from .._core.formats.server_log import name_source, relevant_lines, summarize_failure
 from .._core.model import Change, ObservedProcess, ObservedService, format_size
 from .._core.settings import environment as _environment
 from .._core.settings.flags import flag_changes
 from .._data_directory.catching_up import (
-    failed_to_publish,
     is_term_of_healthy_member,
     measure_progress,
     received_size,
     rejection_text,
-    rejects_peer_certificate,
     stored_size,
     stuck_term,
 )
-from .._deployment.server_log import name_source, relevant_lines, summarize_failure
 from .._instance.start_check.obstacles import StartObstacle
 from .._machine.progress import IDLE_SERVER_WORK_PER_SECOND
 from .._machine.systemd.jobs import describe_awaited_units

@@ -24,6 +24,7 @@ import typing as t
 
 from ..._core.duration import DAY_SECONDS
 from ..._core.errors import Refused
+from ..._core.formats.server_log import parse_line
 from ..._core.settings.envfile import parse
 from ..._machine.files import move_atomically, read_text, sync
 from ..._machine.progress import STALL_TIMEOUT_SECONDS, run_until_stalled
@@ -391,7 +392,7 @@ def failure_reason(problem: str, code: int) -> str:
     """Return the last line of a binary's stderr (``problem``) as a sentence, ignoring stack traces and empty lines."""
     lines = [line.strip() for line in _TRACE.sub("", problem).splitlines() if line.strip()]
     last = lines[-1] if lines else f"exit code {code}"
-    with contextlib.suppress(ValueError, AttributeError):
-        logged = json.loads(last[last.find("\t{") + 1 :])
-        last = str(logged.get("error") or logged.get("msg") or last)
+    record = parse_line(last)
+    if record.level:
+        last = record.error or record.message or last
     return last.replace("Error: ", "").rstrip(".") + "."

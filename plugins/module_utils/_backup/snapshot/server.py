@@ -23,7 +23,7 @@ import tempfile
 import time
 import typing as t
 
-from ..._deployment.server_log import fatal_error
+from ..._core.formats.server_log import fatal_error
 from ..._machine.process import TEMPORARY_PEER_SOCKET
 from ..._machine.progress import (
     IDLE_SERVER_WORK_PER_SECOND,

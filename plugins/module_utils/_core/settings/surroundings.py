@@ -14,14 +14,14 @@ import posixpath
 import re
 import typing as t
 
+from ..formats.unit_file import effective_directives, parse_unit
+
 # The values of each directive. Most directives have a single value, and the last assignment wins.
 Directives = t.Mapping[str, t.Sequence[str]]
 
 # A pseudo-directive for a container network, in which other containers reach the server's container by name.
 NETWORK = "network"
 
-_CONTINUED = re.compile(r"\\\n(?:[ \t]*[#;].*\n)*")
-_NAME = re.compile(r"[A-Z]\w+\Z")  # any other "name" is part of a command that lacks a line continuation
 # Programs that only start another program, and may wait for it.
 STARTER = re.compile(
     r"(?:a|ba|da|k|mk|z)?sh[\d.-]*\Z"
@@ -62,13 +62,8 @@ _VARIABLES = re.compile(r"(?:GO(?:GC|MAXPROCS|MEMLIMIT|DEBUG|TRACEBACK)|SSL_CERT
 def parse_directives(unit: str) -> dict[str, list[str]]:
     """Parse a unit into the values of each directive, with one value for each assignment. Sections are merged."""
     values: dict[str, list[str]] = {}
-    for line in _CONTINUED.sub(" ", unit).splitlines():
-        name, equals, value = (word.strip() for word in line.partition("="))
-        if not equals or not _NAME.match(name):
-            continue
-        if not value:
-            values.pop(name, None)
-        elif _LIST_DIRECTIVES.match(name):
+    for _section, name, value, _path in effective_directives(parse_unit(unit)):
+        if _LIST_DIRECTIVES.match(name):
             values.setdefault(name, []).append(value)
         else:
             values[name] = [value]

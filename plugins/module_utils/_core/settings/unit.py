@@ -12,6 +12,7 @@ import re
 import shlex
 import typing as t
 
+from ..formats.unit_file import list_comments, parse_unit
 from ..model import Change, ObservedProcess, ObservedService
 from .envfile import parse
 from .environment import UNMANAGED_VARIABLES
@@ -34,8 +35,8 @@ _ADDED_LATER = re.compile(
     r"|^  --property=.* \\\n"  # the sandbox and restart policy of the fencing watcher
     r"|^(?:CapabilityBoundingSet|AmbientCapabilities)=CAP_DAC_OVERRIDE\n|^  --cap-add=DAC_OVERRIDE \\\n"
 )
-_DIRECTIVE = re.compile(r"([A-Z]\w+)=(.*)")
-_NOT_SHOWN = ("comment", "Environment", "ExecStart", "ExecStartPre", "ExecStartPost", "ExecStop", "ExecStopPost")
+# A name in capitals is a variable on a line that lacks its continuation.
+_NOT_SHOWN = re.compile(r"comment|Environment|Exec\w+|SetCredential|[A-Z\d_]+")
 _VOLUME = re.compile(r"--volume=([^:\s]+):([^:\s]+)")
 _HEADER = re.compile(r"# (.*): .*\. Written by quorum\.etcd;")
 _ENVIRONMENT_FILE = re.compile(r"^EnvironmentFile=(/.*)/etcd\.env$", re.MULTILINE)
@@ -98,7 +99,7 @@ def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
         desired = _RESUME_LINES.sub("", desired)
     before, after = _joined_directives(written), _joined_directives(desired)
     for name in dict.fromkeys([*before, *after]):
-        if name in _NOT_SHOWN and before.get(name) != after.get(name):
+        if _NOT_SHOWN.fullmatch(name) and before.get(name) != after.get(name):
             changes.append(Change("unit", f"present {name}", f"desired {name}"))
         elif before.get(name) != after.get(name):
             shown = (f"{name}={values[name]}" if name in values else None for values in (before, after))
@@ -109,15 +110,12 @@ def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
 def _joined_directives(unit: str) -> dict[str, str]:
     """Return the values of each directive, joined by spaces.
 
-    A Procfile entry and continuation lines count as ``ExecStart``. Comments are collected under ``comment``.
+    A Procfile entry counts as ``ExecStart``. Comments are collected under ``comment``.
     """
-    values: dict[str, list[str]] = {}
-    for line in unit.splitlines():
-        directive = _DIRECTIVE.match(line)
-        if directive is not None:
-            values.setdefault(directive.group(1), []).append(directive.group(2))
-        elif line.strip() and not line.startswith("["):
-            values.setdefault("comment" if line.startswith("#") else "ExecStart", []).append(line.strip())
+    comments = list_comments(unit)
+    values = {"comment": comments} if comments else {}
+    for directive in parse_unit(unit):
+        values.setdefault(directive.name or "ExecStart", []).append(directive.value)
     return {name: " ".join(lines) for name, lines in values.items()}
 
 

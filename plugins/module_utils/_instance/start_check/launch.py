@@ -13,6 +13,7 @@ import os
 import pwd
 import typing as t
 
+from ..._core.formats.unit_file import Directive
 from ..._core.model import RunCommand
 from ..._core.settings.server_settings import ServerSettings
 from ..._core.settings.unit import in_container, split_words
@@ -20,7 +21,7 @@ from ..._deployment.files import Files
 from ..._machine.files import read_text
 from ..._machine.service_user import Owner
 from ..._machine.systemd.properties import Properties, show_units
-from ..._machine.systemd.unit_files import Directive, find_drop_ins, find_persistent_unit_file, read_directives
+from ..._machine.systemd.unit_files import find_drop_ins, find_persistent_unit_file, read_directives
 from ..instance import Instance
 from ..tls.certificates import Reader
 from .next_start import NextStart

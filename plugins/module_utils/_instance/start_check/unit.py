@@ -13,10 +13,10 @@ import shutil
 import stat
 import typing as t
 
+from ..._core.formats.unit_file import Directive
 from ..._core.settings.unit import split_words
 from ..._deployment.files import CONTAINER, ENVIRONMENT
 from ..._machine.systemd.properties import Properties
-from ..._machine.systemd.unit_files import Directive
 from .launch import REQUIREMENTS, Launch, command_prefix
 from .next_start import StartObstacle
 from .paths import is_missing, is_prepared_by_update, is_provided_by_systemd, may_change_at_boot

@@ -10,6 +10,7 @@ import os
 import re
 import typing as t
 
+from ..._core.formats.unit_file import Directive, effective_directives, parse_unit
 from ..files import list_directory, read_text
 
 # The directories that systemd loads units from, in descending order of precedence.
@@ -24,20 +25,6 @@ _UNIT_DIRECTORIES = (
     "lib/systemd/system",
 )
 _PERSISTENT_DIRECTORIES = tuple(directory for directory in _UNIT_DIRECTORIES if not directory.startswith("run/"))
-_COMMENT = re.compile(r"^[ \t]*[#;].*\n?", re.MULTILINE)
-# An empty assignment does not remove dependencies.
-_DEPENDENCIES = ("BindsTo", "Requires", "Requisite", "Wants")
-# An empty assignment to any directive with one of these prefixes resets all directives with that prefix.
-_FAMILIES = ("Assert", "Condition")
-
-
-class Directive(t.NamedTuple):
-    """An assignment in a section of the unit file or drop-in at ``path``."""
-
-    section: str
-    name: str
-    value: str
-    path: str
 
 
 def find_persistent_unit_file(service: str, *, root: str = "/") -> str:
@@ -66,28 +53,5 @@ def find_drop_ins(service: str, *, after_reboot: bool = False, root: str = "/") 
 
 def read_directives(unit_path: str, unit: str, drop_ins: t.Iterable[str]) -> tuple[Directive, ...]:
     """Return the assignments in the text ``unit`` and in the drop-ins, except those that an empty assignment resets."""
-    effective: list[Directive] = []
-    for path, text in [(unit_path, unit), *((drop_in, read_text(drop_in)) for drop_in in drop_ins)]:
-        for directive in _parse(text, path):
-            if directive.value:
-                effective.append(directive)
-            elif directive.name not in _DEPENDENCIES:
-                effective = [earlier for earlier in effective if not _resets(directive, earlier)]
-    return tuple(effective)
-
-
-def _resets(empty: Directive, earlier: Directive) -> bool:
-    """Return whether an empty assignment removes an earlier assignment."""
-    is_same_family = any(empty.name.startswith(prefix) and earlier.name.startswith(prefix) for prefix in _FAMILIES)
-    return empty.section == earlier.section and (is_same_family or empty.name == earlier.name)
-
-
-def _parse(text: str, path: str) -> t.Iterator[Directive]:
-    """Yield all assignments in the text of a unit file or drop-in."""
-    section = ""
-    for line in map(str.strip, _COMMENT.sub("", text).replace("\\\n", " ").splitlines()):
-        name, equals, value = line.partition("=")
-        if line.startswith("["):
-            section = line.strip("[]")
-        elif equals:
-            yield Directive(section, name.strip(), value.strip(), path)
+    files = [(unit_path, unit), *((drop_in, read_text(drop_in)) for drop_in in drop_ins)]
+    return effective_directives(directive for path, text in files for directive in parse_unit(text, path))

@@ -10,8 +10,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.connectivity 
     Survey,
     find_faults,
     find_separated_voters,
-    parse_logged_sources,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.formats.log_messages import parse_logged_sources
 from ansible_collections.quorum.etcd.plugins.module_utils._core.links import UNRESOLVED, ObservedLink
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 

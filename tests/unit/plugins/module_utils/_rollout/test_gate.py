@@ -268,6 +268,25 @@ def test_leader_transfers_leadership(formed: Host, transfer_to: tuple[str, ...],
     assert formed.calls == [f"move leader to {target}", "restart"]
 
 
+@pytest.mark.parametrize(("transfer_to", "target"), [((), C), (("infra2", "infra3"), C), (("infra2",), B)])
+def test_the_lag_decides_between_equally_preferred_voters(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, transfer_to: tuple[str, ...], target: str
+) -> None:
+    observe = Client.observe
+
+    def observe_with_lag(client: Client) -> ObservedEndpoint:
+        endpoint = observe(client)
+        if endpoint.status is None:
+            return endpoint
+        raft_index = 100 if endpoint.status.member_id == B else 900
+        return dataclasses.replace(endpoint, status=dataclasses.replace(endpoint.status, raft_index=raft_index))
+
+    monkeypatch.setattr(Client, "observe", observe_with_lag)
+    formed.leader = ME
+    update(formed, request_for(formed, settings={"ETCD_X": "1"}, transfer_to=transfer_to))
+    assert formed.calls == [f"move leader to {target}", "restart"]
+
+
 def test_follower_transfers_nothing(formed: Host) -> None:
     update(formed, request_for(formed, settings={"ETCD_X": "1"}, transfer_to=("infra3",)))
     assert formed.calls == ["restart"]

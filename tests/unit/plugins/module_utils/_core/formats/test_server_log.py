@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.server_log import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.formats.server_log import (
     MAX_LINES,
     fatal_error,
     relevant_lines,
@@ -79,3 +79,25 @@ def test_a_panic_is_shown_with_the_error_that_etcd_has_logged(note: str) -> None
         "goroutine 1 [running]:",
     )
     assert summarize_failure(lines) == fatal_error(lines) == "failed to open database: open db: permission denied"
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ('{"level":"fatal","msg":"failed to list","dir":"/x","error":"denied"}', "failed to list: denied"),
+        (
+            '2026-12-21T01:45:59Z\tfatal\tetcdmain/etcd.go:227\tfailed to list\t{"dir": "/x", "error": "denied"}',
+            "failed to list: denied",
+        ),
+        (
+            "2026-12-21T01:45:59Z\tpanic\traft\tv3@v3.6.0/log.go:324\ttocommit(8) is out of range",
+            "tocommit(8) is out of range",
+        ),
+        ("2026-12-21 01:45:58.241600 C | etcdmain: error listing data dir: /x", "etcdmain: error listing data dir: /x"),
+        ('2026-12-21T01:45:59Z\tinfo\tetcdmain/etcd.go:64\tRunning: \t{"args": ["etcd"]}', ""),
+        ("2026-12-21 01:45:58.241575 W | etcdmain: no data-dir provided", ""),
+    ],
+)
+def test_the_cause_of_an_exit_is_found_in_every_log_format(line: str, message: str) -> None:
+    lines = [line, "etcd.service: Failed with result 'exit-code'."]
+    assert fatal_error(lines) == summarize_failure(lines) == message

@@ -2,38 +2,65 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Extract from a server's log lines why the server is not healthy. This module does no I/O."""
+"""Parse a server's log lines, and extract why the server is not healthy. This module does no I/O."""
 
 from __future__ import annotations
 
+import json
 import re
 import typing as t
 
-from .._client.gateway import parse_json_object
-from .._core.settings.environment import SECRETS
+from ..settings.environment import SECRETS
+from .log_messages import ROOT_CAUSES
 
 MAX_LINES = 20
 
+# With log-format: console, tabs separate the time, the level, the logger and caller, the message, and further fields.
+_CONSOLE_LINE = re.compile(
+    r"\t(?P<level>debug|info|warn|error|dpanic|panic|fatal)\t"
+    r"(?:(?:\S+\t)?\S+\.go:\d+\t)?(?P<message>.*?)(?:\t(?P<fields>\{.*))?\Z"
+)
+# The default format of etcd 3.4.
+_CAPNSLOG_LINE = re.compile(r"\d (?P<letter>[DINWEC]) \| (?P<message>.*)")
+_LEVEL_BY_LETTER = {"D": "debug", "I": "info", "N": "info", "W": "warn", "E": "error", "C": "fatal"}
 _STACK_TRACE = re.compile(r',"stacktrace":"(?:[^"\\]|\\.)*"')
 _FATAL_LEVELS = ("panic", "fatal")
 _SEVERE_LEVELS = ("error", "dpanic", *_FATAL_LEVELS)
 # The prefixes of fatal messages from container engines, and from Go's runtime.
 _ENGINE_PREFIXES = ("Error: ", "docker: ")
 _FATAL_PREFIXES = ("panic:", "fatal error:", *_ENGINE_PREFIXES)
-# These errors are root causes, so they take precedence over the errors that etcd logs after them.
-_ROOT_CAUSES = ("the member has been permanently removed from the cluster", "no space left on device")
 # Go appends this note to a panic that was caught and raised again.
 _RECOVERED = re.compile(r" \[recovered.*\]\Z")
 # Matches the usage hints that container engines print after an error.
 _USAGE_HINT = re.compile(r"\s*(See '|Run '|Usage: )")
-# Lines in etcd's text formats with a level below error, and systemd's routine messages about a unit.
+# Routine messages of etcd's libraries, and of systemd about a unit.
 _ROUTINE = re.compile(
-    r" [DINW] \| |\t(debug|info|warn)\t|\b(INFO|WARNING)[]:]|^(Start|Stopp)(ing|ed) |^Failed to start "
+    r"\b(INFO|WARNING)[]:]|^(Start|Stopp)(ing|ed) |^Failed to start "
     r"|\.service: (Scheduled restart|Failed with result|Deactivated|Succeeded|Consumed|Start request repeated)"
 )
 _FROM_SYSTEMD = re.compile(r"\S+\.service: ")
 _EXIT_OF_UNIT = ".service: Main process exited"
-_PEER_TIMEOUT = re.compile(r"rejected connection.*read tcp.*i/o timeout|TLS handshake timeout")
+
+
+class LogRecord(t.NamedTuple):
+    """The parts of a log line, with the levels of the JSON format. A part that the line lacks is empty."""
+
+    level: str
+    message: str
+    error: str = ""
+
+
+def parse_line(line: str) -> LogRecord:
+    """Parse a line in any of etcd's log formats."""
+    console = _CONSOLE_LINE.search(line)
+    if console is not None:
+        error = _parse_fields(console["fields"] or "").get("error")
+        return LogRecord(console["level"], console["message"], str(error or ""))
+    fields, capnslog = _parse_fields(line), _CAPNSLOG_LINE.search(line)
+    level, message, error = (str(fields.get(key) or "") for key in ("level", "msg", "error"))
+    if capnslog is not None and not level:
+        return LogRecord(_LEVEL_BY_LETTER[capnslog["letter"]], capnslog["message"])
+    return LogRecord(level.lower(), message, error)
 
 
 def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
@@ -52,16 +79,16 @@ def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
 
 def summarize_failure(lines: t.Sequence[str]) -> str:
     """Return the message that best explains a failure, or an empty string if no line qualifies."""
-    causes = [line for line in lines if any(cause in str(_parse_line(line).get("error")) for cause in _ROOT_CAUSES)]
-    repetitions = {f"panic: {_parse_line(line).get('msg')}" for line in lines if _level(line) == "panic"}
+    causes = [line for line in lines if any(cause in parse_line(line).error for cause in ROOT_CAUSES)]
+    repetitions = {f"panic: {parse_line(line).message}" for line in lines if parse_line(line).level == "panic"}
     severe = [line for line in lines if _is_severe(line) and _RECOVERED.sub("", line.strip()) not in repetitions]
     # etcd logs invalid settings as warnings before it exits.
-    errors = [line for line in lines if _parse_line(line).get("error")]
+    errors = [line for line in lines if parse_line(line).error]
     plain = [line for line in lines if _is_plain_complaint(line)]
     others = [line for line in plain if _EXIT_OF_UNIT not in line] or plain
     for line in (causes or severe or errors or others)[-1:]:
-        record = _parse_line(line)
-        parts = [str(record[key]) for key in ("msg", "error") if record.get(key)]
+        record = parse_line(line)
+        parts = filter(None, (record.message, record.error))
         return (": ".join(parts) or line.strip()).rstrip(".")
     return ""
 
@@ -78,32 +105,27 @@ def name_source(lines: t.Sequence[str]) -> str:
     return "systemd logged" if _FROM_SYSTEMD.match(summarize_failure(lines)) else "etcd logged"
 
 
-def has_stalled_handshakes(lines: t.Sequence[str]) -> bool:
-    """Return whether connections between peers were opened, and then timed out before their TLS handshake ended."""
-    return any(map(_PEER_TIMEOUT.search, lines))
-
-
 def fatal_error(lines: t.Sequence[str]) -> str:
     """Return the ``summarize_failure`` of the log lines that report an exit of the server, or an empty string."""
-    fatal = [line for line in lines if _level(line) in _FATAL_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)]
+    fatal = [
+        line for line in lines if parse_line(line).level in _FATAL_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)
+    ]
     return summarize_failure(relevant_lines(fatal))
-
-
-def _level(line: str) -> str:
-    """Return the lowercase ``level`` field of a JSON log line, or an empty string."""
-    return str(_parse_line(line).get("level", "")).lower()
 
 
 def _is_severe(line: str) -> bool:
     """Return whether a line has the level ``error`` or higher, or is a fatal message of Go or a container engine."""
-    return _level(line) in _SEVERE_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)
+    return parse_line(line).level in _SEVERE_LEVELS or line.lstrip().startswith(_FATAL_PREFIXES)
 
 
 def _is_plain_complaint(line: str) -> bool:
     """Return whether a line has no level and is no routine message, as when etcd rejects its options."""
-    return bool(line.strip()) and not (_level(line) or _USAGE_HINT.match(line) or _ROUTINE.search(line))
+    return bool(line.strip()) and not (parse_line(line).level or _USAGE_HINT.match(line) or _ROUTINE.search(line))
 
 
-def _parse_line(line: str) -> dict[str, t.Any]:
-    """Parse the JSON object in a log line. Return an empty dictionary if the line has no such object."""
-    return parse_json_object("".join(line.partition("{")[1:])) or {}
+def _parse_fields(text: str) -> dict[str, t.Any]:
+    """Parse the JSON object at the end of a text. Return an empty dictionary if the text has no such object."""
+    try:
+        return dict(json.loads("".join(text.partition("{")[1:])))
+    except ValueError:
+        return {}

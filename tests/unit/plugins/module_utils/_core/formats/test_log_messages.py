@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import find_damage_message
+from ansible_collections.quorum.etcd.plugins.module_utils._core.formats.log_messages import find_damage_message
 
 START = '{"level":"info","msg":"starting etcd"}'
 

@@ -26,6 +26,7 @@ from .injected_facts import is_in_own_role, refuse_injected_facts
 from .output import show, show_detail
 from .progress import ProgressReporter, describe_module_call, describe_module_result
 from .results import escape_control_characters, filter_result
+from .role_wording import reword_for_role
 
 Result = t.Dict[str, t.Any]
 _PRINTS_LINES = CORE >= (2, 19)  # older versions print a multi-line message as one line of JSON
@@ -89,7 +90,12 @@ class Action(ActionBase):
             result = filter_result(module, self._execute(module, options, variables))
         outcome = describe_module_result(module, options, result, time.monotonic() - began)
         show_detail(f"{variables.get('inventory_hostname')}: {outcome}")
-        return _explain_syntax_error(result) if result.get("failed") else result
+        if not result.get("failed"):
+            return result
+        if is_in_own_role(variables):
+            roles = [variables["ansible_role_name"], *variables.get("ansible_parent_role_names", ())]
+            result = reword_for_role(module, result, roles)
+        return _explain_syntax_error(result)
 
     def _execute(self, module: str, options: Result, variables: Result) -> Result:
         """Run a module, and repeat the call while the module asks the controller to parse configuration files."""

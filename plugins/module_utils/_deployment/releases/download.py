@@ -30,6 +30,11 @@ _CHUNK_BYTES = 1 << 16
 _MAX_REDIRECTS = 10
 _REDIRECT_CODES = (301, 302, 303, 307, 308)
 _FETCH_ERRORS = (OSError, ValueError, http.client.HTTPException, UrlsError)
+_LOGIN_REMEDY = "Put a valid login into the mirror's URL in etcd_release_sources: https://USER:PASSWORD@HOST/PATH."
+_CERTIFICATE_REMEDY = (
+    "Add the source's CA to the host's trust store: on Debian, copy it to /usr/local/share/ca-certificates/NAME.crt, "
+    "and run update-ca-certificates. The source's certificate must also be current, and valid for the name in the URL."
+)
 
 
 class UrlFetcher:
@@ -131,13 +136,15 @@ class UrlFetcher:
             error.close()
             missing, challenge = error.code in (404, 410), error.headers.get("WWW-Authenticate", "")
             text = f"answered HTTP {error.code} {error.reason}".rstrip()
-            return ReleaseError(text, missing=missing, challenge=challenge)
+            remedy = _LOGIN_REMEDY if error.code == http.HTTPStatus.UNAUTHORIZED else ""
+            return ReleaseError(text, remedy=remedy, missing=missing, challenge=challenge)
         reason = getattr(error, "reason", error)
         if isinstance(error, socket.timeout) or isinstance(reason, socket.timeout) or "timed out" in str(error):
             return ReleaseError(f"timed out after {self._timeout:g} s")
         missing = isinstance(error, (FileNotFoundError, NotADirectoryError))
         text = getattr(reason, "strerror", None) or str(reason) or type(error).__name__
-        return ReleaseError(f"cannot be fetched ({text})", missing=missing)
+        remedy = _CERTIFICATE_REMEDY if "CERTIFICATE_VERIFY_FAILED" in text else ""
+        return ReleaseError(f"cannot be fetched ({text})", remedy=remedy, missing=missing)
 
 
 def redirect_target(url: str, location: str) -> str:

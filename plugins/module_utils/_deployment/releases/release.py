@@ -151,8 +151,7 @@ def ensure(
         if reports_full_disk(failure.message):
             raise ReleaseError(
                 f"A disk is full: {disk_space(parent, needed=needed)}. {failure.message}",
-                remedy="Free disk space, or choose a dest (etcd_release_dir or proxy_release_dir) on another file "
-                "system.",
+                remedy="Free disk space, or choose a dest on another file system.",
                 **failure.details,
             ) from None
         raise failure from None
@@ -203,10 +202,13 @@ def _install(staged: StagedRelease, desired: DesiredRelease, before: Release | N
 
 def _build_install_error(error: OSError, desired: DesiredRelease, parent: str) -> ReleaseError:
     """Build the error for an ``OSError`` during the installation."""
+    needs_root = isinstance(error, PermissionError) and os.geteuid() != 0
     return ReleaseError(
         f"etcd {desired.version} cannot be installed in {desired.dest}: {error.strerror or error} "
         f"({error.filename or parent}).",
-        remedy="Set become: true, or choose another dest.",
+        remedy="Add --become, set ansible_become: true in the inventory, or choose another dest."
+        if needs_root
+        else "Make that path writable, or choose another dest.",
     )
 
 

@@ -30,6 +30,11 @@ if t.TYPE_CHECKING:
 NOT_CACHED = "does not contain"  # the start of the reason for a cache miss
 _MAX_ARCHIVE_BYTES = 1 << 29
 _MAX_SUMS_BYTES = 1 << 20
+_MISSING_RELEASE_REMEDY = (
+    "Check the version. Then add the archive to a source, or add another source to etcd_release_sources: a mirror, a "
+    "file:// or controller:// directory, or `go`, which builds etcd. If only a checksum is missing, set "
+    "etcd_release_checksums."
+)
 
 
 # A builder compiles the binaries of a version for an architecture in a directory, and returns their paths by name, or
@@ -72,7 +77,7 @@ def not_executable_error(directory: str, reason: str) -> Refused:
     """Build the error for a directory in which the host forbids execution, so that no other source would help."""
     return Refused(
         f"etcd cannot be executed in {directory}: {reason}.",
-        remedy="Choose a dest (etcd_release_dir or proxy_release_dir) in which programs may run.",
+        remedy="Choose a dest in which programs may run.",
     )
 
 
@@ -132,19 +137,19 @@ class SourceSearch:
     def _try_sources(self, use: t.Callable[[_FetchFunction], _Result]) -> tuple[_Result, tuple[Attempt, ...]]:
         """Call ``use`` with the fetch function of each source until it succeeds. Return its result and all attempts."""
         attempts: list[Attempt] = []
+        remedies: list[str] = []
         for source, get in self._sources():
             try:
                 result = use(get)
             except ReleaseError as error:
                 attempts.append(Attempt(source, False, error.message))
+                remedies += filter(None, [error.remedy])
                 continue
             return result, (*attempts, Attempt(source, True, ""))
         raise ReleaseError(
             f"No source provided etcd {self._desired.version} for linux-{self._desired.arch}. "
             + " ".join(f"{attempt.source}: {attempt.reason}." for attempt in attempts),
-            remedy="Check the version. Then add the archive to a source, or add another source to "
-            "etcd_release_sources: a mirror, a file:// or controller:// directory, or `go`, which builds etcd. "
-            "If only a checksum is missing, set etcd_release_checksums.",
+            remedy=" ".join(dict.fromkeys(remedies)) if remedies else _MISSING_RELEASE_REMEDY,
             attempts=[attempt._asdict() for attempt in attempts],
         )
 
@@ -219,7 +224,7 @@ class SourceSearch:
         try:
             fetch()
         except ReleaseError as error:
-            raise ReleaseError(f"{name} {error.message}") from error
+            raise ReleaseError(f"{name} {error.message}", remedy=error.remedy) from error
 
     def _from_go(self, workdir: str) -> _Fetched:
         """Build the release with Go, and store it as an archive in the cache if a cache is configured.
@@ -272,7 +277,7 @@ class SourceSearch:
         except ReleaseError as error:
             if error.details.get("missing"):
                 raise ReleaseError(f"{unknown} the source has no {SUMS}", missing=True) from error
-            raise ReleaseError(f"{SUMS} {error.message}") from error
+            raise ReleaseError(f"{SUMS} {error.message}", remedy=error.remedy) from error
         for line in text.splitlines():
             words = line.split()
             if words[1:] in ([name], [f"*{name}"], [f"./{name}"]) and SHA256.match(words[0].lower()):

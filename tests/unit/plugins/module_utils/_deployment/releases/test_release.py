@@ -7,19 +7,24 @@ from __future__ import annotations
 import contextlib
 import errno
 import hashlib
+import io
 import os
 import re
 import shutil
+import ssl
 import threading
 import typing as t
+import urllib.error
+from email.message import Message
 from pathlib import Path
 from types import SimpleNamespace
+from unittest import mock
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused, ReleaseError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases import release
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases import download, release
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import (
     Attempt,
     OnController,
@@ -610,16 +615,39 @@ def test_full_disk_is_reported_with_free_and_needed_space(place: Place, monkeypa
     tried(
         lambda: place.ensure(FakeFetcher(mirror(archive()))),
         free,
-        mentions=["etcd_release_dir", "proxy_release_dir"],
+        mentions=["dest"],
     )
 
 
-def test_remedy_for_a_directory_that_cannot_be_written(place: Place, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("is_pinned", [False, True])
+@pytest.mark.parametrize(
+    ("error", "advice"),
+    [
+        (urllib.error.HTTPError(MIRROR, 401, "Unauthorized", Message(), io.BytesIO()), "USER:PASSWORD@"),
+        (urllib.error.URLError(ssl.SSLError(1, "[SSL: CERTIFICATE_VERIFY_FAILED]")), "update-ca-certificates"),
+    ],
+    ids=["login", "private CA"],
+)
+def test_remedy_for_a_private_mirror(place: Place, error: Exception, advice: str, is_pinned: bool) -> None:
+    content = archive()
+    checksums = {"3.6.16": {"amd64": sha256(content)}} if is_pinned else {}
+
+    def attempt() -> object:
+        with mock.patch.object(download, "open_url", side_effect=error):
+            return place.ensure(UrlFetcher(60), checksums=checksums)
+
+    tried(attempt, lambda: place.ensure(FakeFetcher(mirror(content)), checksums=checksums), mentions=[advice])
+
+
+@pytest.mark.parametrize(("code", "advice"), [(errno.EACCES, "--become"), (errno.EROFS, "writable")])
+def test_remedy_for_a_directory_that_cannot_be_written(
+    place: Place, monkeypatch: pytest.MonkeyPatch, code: int, advice: str
+) -> None:
     denied, dest = [str(place.dest.parent)], place.dest
 
     def make_public(path: str) -> None:
         if path in denied:
-            raise PermissionError(errno.EACCES, "Permission denied", path)
+            raise OSError(code, os.strerror(code), path)
         os.makedirs(path, exist_ok=True)
 
     def attempt() -> object:
@@ -629,13 +657,14 @@ def test_remedy_for_a_directory_that_cannot_be_written(place: Place, monkeypatch
         place.dest = place.root / "home" / "3.6.16"
         return attempt()
 
-    def become_root() -> object:
+    def allow_writing() -> object:
         place.dest = dest
         denied.clear()
         return attempt()
 
     monkeypatch.setattr(release, "make_public_directory", make_public)
-    tried(attempt, choose_another, become_root, mentions=["become: true"])
+    monkeypatch.setattr(os, "geteuid", lambda: os.getuid() or 1000)
+    tried(attempt, choose_another, allow_writing, mentions=[advice])
 
 
 @pytest.mark.parametrize(
@@ -801,5 +830,5 @@ def test_a_directory_that_forbids_execution_is_not_blamed_on_the_source(
     tried(
         lambda: install(hardened / "etcd"),
         lambda: install(tmp_path / "other"),
-        mentions=["etcd_release_dir", "proxy_release_dir"],
+        mentions=["dest"],
     )

@@ -250,6 +250,7 @@ from ..module_utils._dns.guards.resolver_guard import ResolverRequest
 from ..module_utils._dns.queries.resolver import respawn_for_dnspython
 from ..module_utils._machine import firewall
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
+from ..module_utils._module_support.privileges import with_root_for_changes
 
 
 def argument_spec() -> ArgumentSpec:
@@ -308,7 +309,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 def main() -> None:
     """Parse the options, serve or remove the DNS records with dnsmasq, and exit with the result."""
-    run_module(act, argument_spec())
+    run_module(with_root_for_changes(act, "dnsmasq"), argument_spec())
 
 
 if __name__ == "__main__":

@@ -108,6 +108,7 @@ from ..module_utils._deployment.proxy import ensure_running
 from ..module_utils._deployment.stateless import ServiceContext, remove
 from ..module_utils._deployment.systemd import SystemdService
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
+from ..module_utils._module_support.privileges import with_root_for_changes
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
@@ -137,7 +138,8 @@ def main() -> None:
         "state": {"type": "str", "choices": ["started", "absent"], "default": "started"},
         "timeout": {"type": "float", "default": 15.0},
     }
-    run_module(act, ArgumentSpec(own, required_if=[["state", "started", ["unit"]]]))
+    spec = ArgumentSpec(own, required_if=[["state", "started", ["unit"]]])
+    run_module(with_root_for_changes(act, "the proxy"), spec)
 
 
 if __name__ == "__main__":

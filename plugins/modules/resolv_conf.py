@@ -180,6 +180,7 @@ from ..module_utils._dns.resolver.host_resolver import host_resolver
 from ..module_utils._dns.resolver.resolv_conf import PATH
 from ..module_utils._dns.resolver.resolv_conf_text import parse
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
+from ..module_utils._module_support.privileges import with_root_for_changes
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
@@ -227,7 +228,8 @@ def main() -> None:
     }
     exclusive = [("domains", "search"), ("domains", "resolver_options")]
     run_module(
-        act, ArgumentSpec(own, required_if=[("state", "present", ("nameservers",))], mutually_exclusive=exclusive)
+        with_root_for_changes(act, PATH),
+        ArgumentSpec(own, required_if=[("state", "present", ("nameservers",))], mutually_exclusive=exclusive),
     )
 
 

@@ -1894,8 +1894,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     warnings = []
     if observed.process is not None and not observed.process.executable:
         warnings.append(
-            f"Process {observed.process.pid} belongs to another user, so its executable and settings cannot be read. "
-            "Set become: true."
+            "The etcd process belongs to another user, so its executable and settings cannot be read. "
+            "Add --become, or set ansible_become: true in the inventory."
         )
     if observed.backup is not None and observed.backup.problem:
         warnings.append(f"The backups on {observed.system.hostname} are unknown: {observed.backup.problem}")

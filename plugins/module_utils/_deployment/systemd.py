@@ -352,7 +352,9 @@ class SystemdService(Service):
             verb = command[1]
             raise ServiceError(
                 f"systemctl {verb} failed for {self._unit}: {problem.strip() or out.strip() or f'exit code {code}'}.",
-                remedy="Set become: true." if os.geteuid() else f"Check `systemctl status {self._unit}`.",
+                remedy="Add --become, or set ansible_become: true in the inventory."
+                if os.geteuid()
+                else f"Check `systemctl status {self._unit}`.",
             )
         return code, out, problem
 

@@ -17,8 +17,8 @@ import typing as t
 from .._core.errors import DataError, QuorumError, Refused
 
 _PERMISSION_REMEDY = (
-    "Run as a user who may do this (become: true). If that is root, check whether the file or directory is immutable "
-    "(lsattr)."
+    "Add --become, or set ansible_become: true in the inventory. If Ansible already runs as root, check whether the "
+    "file or directory is immutable (lsattr)."
 )
 _REMEDIES = {
     errno.EACCES: _PERMISSION_REMEDY,

@@ -18,7 +18,7 @@ from ..._desired.variables import observed_cluster_id
 from ..._planner.hosts.data_directory import describe_missing_mounts
 
 _WAL_SEGMENT_BYTES = 64 * 2**20  # the space that etcd needs for a new WAL file
-HIDDEN = "cannot be observed without become: true"
+HIDDEN = "cannot be observed without --become"
 
 
 @dataclasses.dataclass(frozen=True)

@@ -82,7 +82,7 @@ def test_a_process_that_may_not_be_seen_is_a_warning(
     monkeypatch.setattr(AnsibleModule, "warn", lambda _self, warning, **_options: reported.append(warning))
     answer = call(capfd, **options(tmp_path))
     assert answer["server"]["process"]["executable"] == ""
-    assert "Process 7 belongs to another user" in str(reported)
+    assert "--become" in str(reported)
 
 
 @pytest.mark.parametrize("check_start", [False, True])

@@ -208,7 +208,7 @@ NO_CERTIFICATE = "u rejects the client certificate, or requires one: certificate
 NO_LEADER = "u is not healthy: RAFT NO LEADER."
 TIMEOUT = "u did not answer within 1.5 s."
 VERSIONS = Versions(RELEASE, "3.6.0")
-HIDDEN = "cannot be observed without become: true"
+HIDDEN = "cannot be observed without --become"
 PROCFILE = ObservedFiles(unit="etcd: etcd")
 
 
@@ -253,7 +253,7 @@ def test_the_quorum_is_unknown_without_become(process: ObservedProcess | None) -
     found = status_of({f"etcd{n}": hidden(n, process=process) for n in (1, 2)})
     assert found.quorum is None
     assert [(row.role, row.problem) for row in found.rows] == [("unknown", HIDDEN)] * 2
-    assert mentions(headline(found), "0 of 2", "quorum unknown", "etcd1, etcd2", "become: true")
+    assert mentions(headline(found), "0 of 2", "quorum unknown", "etcd1, etcd2", "--become")
 
 
 @pytest.mark.parametrize(

@@ -51,8 +51,8 @@ def _numbers(version: str) -> tuple[int, ...]:
     return tuple(map(int, version.split(".")))
 
 
-def list_outdated(published: t.Iterable[str], recommended: t.Mapping[str, str], pinned: t.Container[str]) -> list[str]:
-    """Return a line for each minor version that has a newer release, is new, or has no pinned checksum."""
+def list_outdated(published: t.Iterable[str], recommended: t.Mapping[str, str]) -> list[str]:
+    """Return a line for each minor version that has a newer release, or is new."""
     newest = {version.rpartition(".")[0]: version for version in sorted(published, key=_numbers)}
     lines = []
     for minor, version in newest.items():
@@ -60,20 +60,24 @@ def list_outdated(published: t.Iterable[str], recommended: t.Mapping[str, str], 
             lines.append(f"etcd {version} has been released, and the collection recommends {recommended[minor]}.")
         elif _numbers(minor) > max(map(_numbers, recommended)):
             lines.append(f"etcd {version} has been released, and the collection does not support {minor}.")
-    lines += [f"etcd {version} has no pinned checksum." for version in recommended.values() if version not in pinned]
     return lines
 
 
 def check() -> int:
-    """Print what a maintainer has to update, and return 1 if there is anything."""
+    """Print what a maintainer has to update, and return 1 if etcd has a new release.
+
+    A missing checksum is no failure, because a job that always fails would hide new releases.
+    """
     published = re.findall(rf"(?m)^v({_VERSION})$", _download(VERSION_LIST_URL))
     if not published:
         raise UpstreamError(f"{VERSION_LIST_URL} lists no releases")
-    lines = list_outdated(published, RECOMMENDED, json.loads(CHECKSUMS.read_text()))
+    outdated, pinned = list_outdated(published, RECOMMENDED), json.loads(CHECKSUMS.read_text())
+    unpinned = [version for version in RECOMMENDED.values() if version not in pinned]
+    lines = [*outdated, *(f"etcd {version} has no pinned checksum." for version in unpinned)]
     for line in lines:
         print(f"* {line}")
     print('\nSee "Follow etcd\'s releases" in CONTRIBUTING.md.' if lines else "The collection is up to date.")
-    return 1 if lines else 0
+    return 1 if outdated else 0
 
 
 def download_checksums(version: str) -> dict[str, str]:

@@ -111,10 +111,13 @@ def test_only_newer_final_releases_are_reported(
     assert [line.split()[2] for line in capsys.readouterr().out.splitlines() if line.startswith("*")] == reported
 
 
-def test_a_recommended_release_without_checksums_is_reported(served: Path) -> None:
+def test_a_recommended_release_without_checksums_is_reported_without_failing(
+    served: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
     (served / "list").write_text(f"v{RECOMMENDED['3.6']}\n")
 
-    assert upstream.main(["check"]) == 1
+    assert upstream.main(["check"]) == 0
+    assert RECOMMENDED["3.6"] in capsys.readouterr().out
 
 
 def test_an_answer_without_releases_is_an_error(served: Path) -> None:

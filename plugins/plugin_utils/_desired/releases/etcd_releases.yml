@@ -81,6 +81,7 @@ serious_bugs:
   watch-permissions:
     summary: a user can watch keys without permission (GHSA-xg4h-6gfc-h4m8)
     fixed_in: [3.5.33, 3.6.14, 3.7.1]
+    unfixed_in: ["3.4"]  # 3.4.45 has the code that 3.5.33 corrected in watch.go
     sources:
       - https://etcd.io/blog/2026/july-23-patch-release/
   transaction-permissions:
@@ -98,6 +99,7 @@ serious_bugs:
   unfinished-handshakes:
     summary: unfinished TLS handshakes can exhaust a server (GHSA-6vch-q96h-7gc3)
     fixed_in: [3.5.33, 3.6.14, 3.7.1]
+    unfixed_in: ["3.4"]  # 3.4.45 has the code that 3.5.33 corrected in listener_tls.go
     sources:
       - https://etcd.io/blog/2026/july-23-patch-release/
   defragmentation-not-synced:

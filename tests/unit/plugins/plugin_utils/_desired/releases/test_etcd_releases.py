@@ -43,6 +43,8 @@ def releases_up_to_recommended(line: str) -> list[Version]:
         ("snapshot-during-defragmentation", "3.6.4", True),
         ("snapshot-during-defragmentation", "3.7.0", False),
         ("defragmentation-not-synced", "3.4.45", True),
+        ("watch-permissions", "3.4.45", True),
+        ("unfinished-handshakes", "3.4.45", True),
         ("defragmentation-not-synced", "3.6.17", True),
         ("defragmentation-not-synced", "3.6.18", False),
     ],

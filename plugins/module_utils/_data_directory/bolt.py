@@ -32,6 +32,9 @@ _CHILD = struct.Struct("=IIQ")  # offset of the key, size of the key, page numbe
 _ENTRY = struct.Struct("=IIII")  # flags, offset of the key from this header, key size, value size
 _BUCKET = struct.Struct("=QQ")  # root, sequence
 
+# What reading a damaged database raises. A page can refer to itself, or claim any size.
+READ_ERRORS = (DataError, IndexError, MemoryError, OverflowError, RecursionError, ValueError, struct.error)
+
 
 class Entry(t.NamedTuple):
     """A key and its value in a bucket. ``position`` is the file offset of the value."""

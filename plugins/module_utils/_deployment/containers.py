@@ -210,13 +210,13 @@ class Engine:
         """Return whether the engine reports a local image with this ID."""
         return bool(self._inspect_image(image)[0])
 
-    def try_container(self, image: str, network: str) -> str:
+    def try_container(self, image: str, network: str, *options: str) -> str:
         """Run ``etcd --version`` in a temporary container on a network, and return the error, or an empty string.
 
         Except on the host's network, the container publishes a port, at a free port of the loopback interface.
         """
         publish = () if network == "host" else ("--publish=127.0.0.1::2379",)
-        return _error_output(*self._run_version_command(image, f"--network={network}", *publish))
+        return _error_output(*self._run_version_command(image, f"--network={network}", *publish, *options))
 
     def _run_version_command(self, image: str, *options: str) -> tuple[int, str, str]:
         """Run ``etcd --version`` in a temporary container, and return the exit code, stdout and stderr."""

@@ -21,6 +21,7 @@ from .._core.settings.data_directories import DataDirectories
 from .._core.settings.server_settings import ServerSettings
 from .._core.text import format_extra_vars_option
 from .._core.version import Version
+from .._data_directory.cluster_version import read_cluster_version
 from .._deployment import files as _instance
 from .._deployment.containers import engine_in_command
 from .._deployment.releases.archive import reports_full_disk
@@ -159,6 +160,10 @@ class Rollback:
         local = local_url(self.request.environment)
         observed = self.context.check_endpoints(self.servers.usable_clients([local, *peers]), CHECK_TIMEOUT_SECONDS)
         newest = cluster_version(observed)
+        if newest is None:
+            # The database proves an upgrade, but not the opposite, because this member may lag.
+            stored = read_cluster_version(self.request.places.database)
+            newest = stored if stored is not None and stored[:2] > before[:2] else None
         if newest is None:
             # A single member has no peers to ask, and members that start together are not healthy yet. If the cluster
             # was upgraded after all, the previous release refuses to start.

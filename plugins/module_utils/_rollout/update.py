@@ -259,7 +259,12 @@ class ServerUpdate:
             )
         if host.process is not None and starts and self._needs_quorum_gate(host):
             start = NextStart(
-                request.environment, request.unit, request.release, host.process, is_dry_run=self._check_mode
+                request.environment,
+                request.unit,
+                request.release,
+                host.process,
+                is_dry_run=self._check_mode,
+                version=request.version,
             )
             refuse_start_obstacles(request.gate.name, self._context.start_obstacles(start))
 

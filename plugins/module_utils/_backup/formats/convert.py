@@ -17,10 +17,11 @@ from ..._core.settings.data_directories import DataDirectories
 from ..._core.version import Version
 from ..._data_directory import datadir
 from ..._data_directory.bolt import Database
+from ..._data_directory.cluster_version import read_cluster_version
 from ..._machine.files import reporting_os_errors, require_free_space
 from ..salvage import Salvaged, salvage_snapshot
 from ..snapshot.binaries import Binaries
-from ..snapshot.database import mixes_states, open_database, read_cluster_version, verify_structure
+from ..snapshot.database import mixes_states, open_database, verify_structure
 from ..snapshot.files import DAMAGED, PARTIAL, DamagedBackup, SnapshotError, is_intact, pack_snapshot
 from ..snapshot.unprivileged import local_scratch_directory
 from .recognize import has_checksum, needs_conversion

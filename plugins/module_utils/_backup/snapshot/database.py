@@ -8,17 +8,11 @@ from __future__ import annotations
 
 import contextlib
 import os
-import struct
 import typing as t
 
-from ..._core.errors import DataError
-from ..._core.version import Version
-from ..._data_directory.bolt import Database
+from ..._data_directory.bolt import READ_ERRORS, Database
 from ..._data_directory.revisions import has_consecutive_revisions, revisions
 from .files import DamagedBackup, verify
-
-# What reading a damaged database raises. A page can refer to itself, or claim any size.
-_READ_ERRORS = (DataError, IndexError, MemoryError, OverflowError, RecursionError, ValueError, struct.error)
 
 
 @contextlib.contextmanager
@@ -41,7 +35,7 @@ def verify_structure(path: str, shown_name: str) -> int:
     :raises DamagedBackup: the file is incomplete, or a page or a key is not valid.
     """
     problem = "not all of its pages are valid"
-    with contextlib.suppress(*_READ_ERRORS), contextlib.closing(Database(path)) as database:
+    with contextlib.suppress(*READ_ERRORS), contextlib.closing(Database(path)) as database:
         size = os.path.getsize(path)
         if size < database.size:
             problem = f"it ends after {size:,} of {database.size:,} bytes"
@@ -58,23 +52,14 @@ def mixes_states(path: str) -> bool:
     bbolt reuses free pages, so a file that was copied while etcd wrote to it can have only valid pages, and still lack
     keys. Not every such file can be recognized.
     """
-    with contextlib.suppress(*_READ_ERRORS), contextlib.closing(Database(path)) as database:
+    with contextlib.suppress(*READ_ERRORS), contextlib.closing(Database(path)) as database:
         return not has_consecutive_revisions(database)
     return False
 
 
 def is_of_other_program(path: str) -> bool:
     """Return whether a bbolt database is certainly not etcd's. Other programs, such as containerd, use bbolt too."""
-    with contextlib.suppress(*_READ_ERRORS), contextlib.closing(Database(path)) as database:
+    with contextlib.suppress(*READ_ERRORS), contextlib.closing(Database(path)) as database:
         has_members = any(database.entries(b"members"))
         return not has_members and all(entry.key != b"consistent_index" for entry in database.entries(b"meta"))
     return False
-
-
-def read_cluster_version(path: str) -> Version | None:
-    """Return the version of the cluster that wrote a database, or ``None`` if it is unknown."""
-    with contextlib.suppress(*_READ_ERRORS), contextlib.closing(Database(path)) as database:
-        for entry in database.entries(b"cluster"):
-            if entry.key == b"clusterVersion":
-                return Version.parse_or_none(entry.value.decode())
-    return None

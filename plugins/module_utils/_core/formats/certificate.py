@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read single fields of a certificate in DER format. This module does no I/O.
+"""Read single fields of certificates and revocation lists in DER format. This module does no I/O.
 
 Python has no public parser for certificates, and hosts need not have the package ``cryptography``.
 """
@@ -13,6 +13,7 @@ import datetime as dt
 import typing as t
 
 _VERSION_TAG = 0xA0
+_SEQUENCE_TAG = 0x30
 _UTC_TIME_TAG = 0x17
 _COMMON_NAME_OID = b"\x55\x04\x03"  # 2.5.4.3
 
@@ -39,6 +40,14 @@ def parse_certificate(der: bytes) -> Certificate:
         return Certificate(names[-1] if names else "", _parse_time(*not_after))
     except (IndexError, ValueError) as error:
         raise ValueError("there is no valid certificate") from error
+
+
+def is_version_1_revocation_list(der: bytes) -> bool:
+    """Return whether a revocation list certainly has version 1, which starts with an algorithm instead of a version."""
+    try:
+        return _contents(_contents(der)[0])[0][0] == _SEQUENCE_TAG
+    except (IndexError, ValueError):
+        return False
 
 
 def _parse_time(tag: int, content: bytes) -> dt.datetime:

@@ -23,6 +23,7 @@ from .next_start import StartObstacle
 from .paths import is_missing, is_prepared_by_update, list_volumes, may_change_at_boot, next_data_directories
 
 _NETWORK = re.compile(r"--network=(\S+)")
+_HOST_USER_NAMESPACE = re.compile(r"--userns[= ]host\b")
 _DOCKER_CONFIGURATION = "etc/docker/daemon.json"
 
 
@@ -95,7 +96,9 @@ def _check_container_start(launch: Launch, engine: Engine, run: RunCommand) -> t
         elif not start.after_reboot:
             yield StartObstacle(f"{engine.name} does not work: {error}", engine.repair_advice)
     elif not start.after_reboot:
+        # With userns-remap, Docker allows the host's network only in the host's user namespace.
+        options = ["--userns=host"] if _HOST_USER_NAMESPACE.search(start.unit) else []
         for network in _NETWORK.findall(start.unit)[:1]:
-            error = engine.try_container(image, network)
+            error = engine.try_container(image, network, *options)
             if error:
                 yield StartObstacle(f"{engine.name} cannot start a test container: {error}", engine.repair_advice)

@@ -24,6 +24,7 @@ class NextStart:
         unmanaged, and ``environment`` has the settings of the process.
     :param is_dry_run: whether the earlier steps of the run, which provide certificates, releases and images, were
         left out.
+    :param version: the version of etcd, or an empty string if it is unknown.
     """
 
     environment: t.Mapping[str, str]
@@ -32,6 +33,7 @@ class NextStart:
     process: ObservedProcess
     after_reboot: bool = False
     is_dry_run: bool = False
+    version: str = ""
 
 
 @dataclasses.dataclass(frozen=True)

@@ -28,6 +28,7 @@ _PARENT_BY_DIRECTIVE = {
     "RuntimeDirectory": "/run",
     "StateDirectory": "/var/lib",
 }
+_PROCESS_ROOT = "/proc/{pid}/root"
 _MAX_FILE_BYTES = 1 << 22
 
 
@@ -41,7 +42,7 @@ class HostFile:
 
 def locate(launch: Launch, path: str) -> HostFile | None:
     """Return the file that the next process sees as ``path``, or ``None`` if its present state proves nothing."""
-    if launch.may_prepare_host:
+    if launch.may_prepare_host or _may_be_in_unmanaged_image(launch, path):
         return None
     if launch.in_container:
         file = _locate_in_volumes(launch.start.unit, path)
@@ -49,6 +50,21 @@ def locate(launch: Launch, path: str) -> HostFile | None:
         absolute = os.path.join(_working_directory(launch), path)
         file = HostFile(absolute) if os.path.isabs(absolute) and not is_provided_by_systemd(launch, absolute) else None
     return None if file is None or may_change_at_boot(launch, file.path) else file
+
+
+def _may_be_in_unmanaged_image(launch: Launch, path: str) -> bool:
+    """Return whether an unmanaged container will start again, and may have its own file at a path.
+
+    In the settings of such a container, only the paths in volumes have been converted to the host's paths.
+    """
+    process = launch.start.process
+    if launch.is_managed or process.keeper is None:
+        return False
+    inside = os.path.join(_PROCESS_ROOT.format(pid=process.pid), path.lstrip("/"))
+    try:
+        return not os.path.samefile(inside, path)
+    except OSError:
+        return os.path.islink(inside) or not is_missing(inside)
 
 
 def list_volumes(unit: str) -> dict[str, str]:

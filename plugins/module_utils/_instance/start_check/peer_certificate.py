@@ -32,7 +32,7 @@ def find_peer_certificate_obstacles(launch: Launch) -> t.Iterator[StartObstacle]
     urls = list(launch.settings.peer_urls)
     if certificate is None or key is None or not _find_fault(certificate, key, urls):
         return
-    members = _read_members(launch)
+    members = read_member_records(launch)
     if len(members) == 1:
         return
     if not launch.is_managed:
@@ -64,7 +64,7 @@ def _find_fault(certificate: InputFile, key: InputFile, urls: t.Sequence[str]) -
     return ""
 
 
-def _read_members(launch: Launch) -> list[dict[str, t.Any]]:
+def read_member_records(launch: Launch) -> list[dict[str, t.Any]]:
     """Return etcd's records of the members from the running server's database, or an empty list if that fails."""
     with contextlib.suppress(DataError, IndexError, OSError, ValueError, struct.error):  # the database is changing
         return list(read_members(data_directories(launch.start.process).data).values())

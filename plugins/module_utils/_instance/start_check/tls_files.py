@@ -15,6 +15,7 @@ from ..tls.key_pair import is_key_mismatch
 from .input_files import find_input_file, find_input_obstacles
 from .launch import Launch
 from .next_start import StartObstacle
+from .revocation_lists import find_revocation_list_obstacles
 
 _CLIENT_LISTENERS = ("listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")
 
@@ -44,9 +45,7 @@ def _check_files(launch: Launch, side: Side, *, uses_tls: bool) -> t.Iterator[St
     yield from find_input_obstacles(launch, find_input_file(launch, side.trusted_ca), find_ca_fault)
     # etcd reads the revocation list only for connections that present a certificate.
     if uses_tls and settings.requires_certificates(side):
-        yield from find_input_obstacles(
-            launch, find_input_file(launch, side.revocation_list), pem.find_revocation_list_fault
-        )
+        yield from find_revocation_list_obstacles(launch, side)
 
 
 def _check_key_pair(launch: Launch, pair: KeyPair) -> list[StartObstacle]:

@@ -7,6 +7,7 @@ from __future__ import annotations
 import dataclasses
 import os
 import typing as t
+from pathlib import Path
 from unittest import mock
 
 import pytest
@@ -21,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Mem
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
+from ansible_collections.quorum.etcd.tests.unit.packed_backups import database
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
     ME,
@@ -158,6 +160,20 @@ def test_older_minor_version_is_restored_only_before_the_cluster_upgrades(
     assert formed.files.release() == formed.release("3.5.35" if roll_back else "3.6.16")
     assert formed.files.has_previous() is not roll_back
     assert not formed.loops
+
+
+@pytest.mark.parametrize(("stored", "release"), [(b"3.5.0", "3.5.35"), (b"3.6.0", "3.6.16")])
+def test_the_database_tells_whether_a_silent_single_member_has_upgraded(
+    formed: Host, stored: bytes, release: str
+) -> None:
+    update(formed, request_for(formed, "3.5.35"))
+    request = request_for(formed, "3.6.16", settings={"ETCD_BEHAVE": "exit"}, peers=())
+    path = Path(request.places.database)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_bytes(database(version=stored))
+    with pytest.raises(ServerFailed):
+        update(formed, request)
+    assert formed.files.release() == formed.release(release)
 
 
 def test_rollback_of_a_whole_cluster_that_does_not_start(formed: Host) -> None:

@@ -43,6 +43,7 @@ class RunningMember:
         self.variables: dict[str, t.Any] = {"deployment": "systemd"}
         self.environment = {"ETCD_NAME": "etcd1", "ETCD_DATA_DIR": str(self.data_dir)}
         self.process = ObservedProcess(os.getpid(), str(self.release / "etcd"), dict(self.environment), 0.0)
+        self.version = "3.6.16"
         self.units: dict[str, str] = {}
         self.engine_errors: dict[str, tuple[int, str]] = {}
         self.commands: list[list[str]] = []
@@ -75,6 +76,7 @@ class RunningMember:
         volumes = [*(f"{directory}:{directory}" for directory in directories), *variables.get("container_mounts", ())]
         options = [f"--network={network}", *(f"--volume={volume}:z" for volume in volumes)]
         options += [f"--publish={variables['address']}:2380:2380"] if network == "bridge" else []
+        options += variables.get("container_options", ())
         lines.append(f"ExecStart=/bin/sh -c 'exec /usr/bin/{engine} run {' '.join(options)} --env-file=etcd.env'")
         return "\n".join(["[Unit]", "Requires=docker.service" if engine == "docker" else "", "[Service]", *lines])
 
@@ -111,7 +113,7 @@ class RunningMember:
         deployment = self.variables["deployment"]
         instance = Instance("etcd", deployment, str(self.config_dir), str(self.data_dir), "", str(self.root))
         release = "registry.example/etcd:v3.6.16" if deployment in ("docker", "podman") else str(self.release)
-        start = NextStart(self.environment, self.unit, release, self.process, **options)
+        start = NextStart(self.environment, self.unit, release, self.process, version=self.version, **options)
         obstacles = find_start_obstacles(instance, USER, self._run, start, root=str(self.root))
         if obstacles:
             problems, remedies = zip(*((obstacle.problem, obstacle.remedy) for obstacle in obstacles))

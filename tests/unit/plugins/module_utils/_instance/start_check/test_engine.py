@@ -35,6 +35,18 @@ def test_a_test_container_uses_the_network_of_the_member(
     assert [word for word in command if word.startswith("--publish")] == published
 
 
+@pytest.mark.parametrize(
+    ("option", "is_shared"), [("--userns=host", True), ("--userns host", True), ("--ipc=host", False)]
+)
+def test_a_test_container_shares_the_user_namespace_like_the_member(
+    member: RunningMember, option: str, is_shared: bool
+) -> None:
+    member.deploy("docker", container_options=[option])
+    member.check()
+    (command,) = started_containers(member)
+    assert ("--userns=host" in command) == is_shared
+
+
 def test_docker_is_restarted_if_it_cannot_start_a_container(member: RunningMember) -> None:
     member.deploy("docker")
     member.engine_errors["run"] = (125, f"{NO_CHAIN}.\n")

@@ -4,10 +4,13 @@
 
 from __future__ import annotations
 
+import dataclasses
 import os
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Supervisor
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check import paths
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
     RunningMember,
     make_certificate,
@@ -181,3 +184,18 @@ def test_a_file_outside_the_volumes_may_be_in_the_image(member: RunningMember) -
     member.deploy("docker")
     member.environment["ETCD_PEER_TRUSTED_CA_FILE"] = "/only/in/the/image"
     assert not member.problems()
+
+
+def test_a_file_in_the_image_of_an_unmanaged_container_is_not_missing(
+    member: RunningMember, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(paths, "_PROCESS_ROOT", str(member.root / "image"))
+    member.write_unit().unlink()
+    member.process = dataclasses.replace(member.process, keeper=Supervisor("docker", "etcd"))
+    _certificate, key = member.use_certificate("")
+    in_image = member.write(f"image{key}", key.read_text())
+    key.unlink()
+    assert not member.problems(after_reboot=True)
+    assert str(key) in member.problems(), "an adoption replaces the container"
+    in_image.unlink()
+    assert str(key) in member.problems(after_reboot=True)

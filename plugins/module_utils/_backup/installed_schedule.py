@@ -20,11 +20,13 @@ import contextlib
 import hashlib
 import json
 import os
+import stat
 import time
 import typing as t
 
 from .._core.backup_schedule import (
     HOST_TOOL,
+    SECRETS_EXPOSED,
     STOPPED,
     ObservedSchedule,
     compare_digests,
@@ -104,7 +106,16 @@ class InstalledSchedule:
             *compare_digests(compute_digests(self._read_files()), desired_digests),
             *([] if self._is_running else [STOPPED]),
             *([HOST_TOOL] if self._is_outdated() else []),
+            *([SECRETS_EXPOSED] if self._are_secrets_exposed() else []),
         )
+
+    def _are_secrets_exposed(self) -> bool:
+        """Return whether the owner or the mode of ``backup.env`` gives another user access."""
+        try:
+            status = os.stat(self._paths["environment"])
+        except OSError:
+            return False
+        return status.st_uid not in (0, os.geteuid()) or bool(status.st_mode & (stat.S_IRWXG | stat.S_IRWXO))
 
     def _read_files(self) -> dict[str, str]:
         """Return the content of each of the schedule's files that exists, by kind."""

@@ -12,10 +12,11 @@ import os
 import sys
 import typing as t
 
-from .._core.backup_schedule import compute_digests, describe_schedule, repository_location
+from .._core.backup_schedule import SECRETS_EXPOSED, compute_digests, describe_schedule, repository_location
 from .._core.errors import Refused, ServiceError
 from .._deployment.host_tool.installer import stable_interpreter_path
 from .._machine.files import read_text, remove_file, write_atomically
+from .._machine.pinned_paths import open_pinned
 from .._machine.systemd.jobs import blocking_units
 from .._machine.trust import reclaim_directory
 from .._machine.unresponsive import require_responsive
@@ -126,7 +127,9 @@ class Schedule(InstalledSchedule):
         changed = [name for name in files if name in differences]
         unused = [path for name, path in self._paths.items() if name in differences and name not in files]
         actions = _secure_backup_directory(files, service_user, check_mode=check_mode)
-        if not differences:
+        if SECRETS_EXPOSED in differences:
+            actions.append(self._protect_secrets(check_mode=check_mode))
+        if not set(differences) - {SECRETS_EXPOSED}:
             return actions
         if not check_mode:
             has_new_repository = self._changes_repository(files)
@@ -153,6 +156,18 @@ class Schedule(InstalledSchedule):
             self._restart(f"{self._unit}.timer")
             self._systemctl("enable", f"{self._unit}.timer")
         return [*actions, f"schedule {self._unit}"]
+
+    def _protect_secrets(self, *, check_mode: bool) -> str:
+        """Correct the owner and mode of ``backup.env``, and return the action.
+
+        The file is not written again, because its modification time tells when the schedule has changed.
+        """
+        path = self._paths[_SECRET]
+        if not check_mode:
+            with open(path, "rb", opener=open_pinned) as file:
+                os.fchown(file.fileno(), os.geteuid(), os.getegid())
+                os.fchmod(file.fileno(), 0o600)
+        return f"make {path} readable by root only"
 
     def _changes_repository(self, files: t.Mapping[str, str]) -> bool:
         """Return whether the desired files give an existing schedule a new repository."""

@@ -24,6 +24,7 @@ LOGIN_USER, LOGIN_PASSWORD = "ETCDCTL_USER", "ETCDCTL_PASSWORD"
 
 # A difference is one of these words, the kind of a file such as ``timer``, or the result of ``variable_difference``.
 STOPPED, HOST_TOOL, DIRECTORY_OWNER = "stopped", "host_tool", "directory_owner"
+SECRETS_EXPOSED = "secrets_exposed"
 
 # restic's back ends and rclone read many variables, so any variable that is not listed here counts as a secret.
 _PUBLIC_VARIABLES = (LOGIN_USER, "RESTIC_REPOSITORY_FILE", "RESTIC_PASSWORD_FILE", "RESTIC_CACERT", "SSL_CERT_FILE")

@@ -15,6 +15,7 @@ from ....module_utils._core.backup_schedule import (
     LOGIN_PASSWORD,
     MASK,
     REPOSITORY,
+    SECRETS_EXPOSED,
     STOPPED,
     ObservedSchedule,
     describe_schedule,
@@ -139,6 +140,10 @@ def _describe_update(
     differences += _compare_variables(spec, installed, desired)
     if DIRECTORY_OWNER in found:
         differences.append(_Difference("backup-directory", f"{desired.directory} becomes writable by root only"))
+    if SECRETS_EXPOSED in found:
+        differences.append(
+            _Difference("backup-units", "backup.env, which has the passwords, becomes readable by root only")
+        )
     if is_replaced:
         differences.append(_Difference("backup-units", "the units are installed again for the new server"))
     elif STOPPED in found:

@@ -426,6 +426,18 @@ def test_a_backup_directory_that_others_can_write_is_secured(
     assert (str(backups) in action, bool(backups.stat().st_mode & stat.S_IWOTH)) == (True, check_mode)
 
 
+@pytest.mark.parametrize(("check_mode", "mode"), [(True, 0o644), (False, 0o600)])
+def test_the_mode_of_the_secrets_is_corrected_without_a_restart(
+    installed: Schedule, tmp_path: Path, check_mode: bool, mode: int
+) -> None:
+    installed.write(FILES, check_mode=False)
+    secrets = tmp_path / "backup.env"
+    secrets.chmod(0o644)
+    (action,) = installed.write(FILES, check_mode=check_mode)
+    assert str(secrets) in action
+    assert stat.S_IMODE(secrets.stat().st_mode) == mode
+
+
 def test_certificate_metrics_are_updated_if_the_instance_has_a_timer(installed: Schedule, tmp_path: Path) -> None:
     write_gauges({"cluster": "a", "metrics": str(tmp_path)}, "certificate", {"expiration_timestamp_seconds": 5})
     update_certificate_metrics(str(tmp_path / "other instance"))

@@ -231,6 +231,16 @@ def test_stopped_and_edited_units_are_repaired(host: Host) -> None:
     assert codes(host.plan()) == ["backup-units"]
 
 
+@pytest.mark.parametrize("mode", [0o644, 0o640])
+def test_secrets_that_others_can_read_are_protected(host: Host, mode: int) -> None:
+    (secrets,) = host.root.rglob("backup.env")
+    secrets.chmod(mode)
+    assert codes(host.plan()) == ["backup-units"]
+    host.apply()
+    assert secrets.stat().st_mode & 0o777 == 0o600
+    assert not codes(host.plan())
+
+
 def test_a_backup_directory_that_others_can_write_is_announced(host: Host) -> None:
     (host.root / "backups").mkdir()
     (host.root / "backups").chmod(0o777)

@@ -12,6 +12,7 @@ import typing as t
 from ...module_utils._core.address import certificate_name, is_host, is_loopback, parse_ip
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings import certificate_names as _certificate_names
+from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
 from .errors import make_validation_error
 from .parse import is_off
 from .tls_settings import check_agreement_with_managed_tls, turns_managed_tls_off
@@ -99,16 +100,16 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
     managed = [spec.host for spec in specs if is_managed(spec, environments[spec.host])]
     mode = _choose_mode(specs, observed, running, managed)
     if mode == NONE:
-        secure = [host for host in managed if "https:" in running[host].get("ETCD_LISTEN_PEER_URLS", "")]
+        secure = [host for host in managed if ServerSettings(running[host]).listens_with_https(PEER_SIDE)]
         cut_off = [host for host in managed if "http:" not in running[host].get("ETCD_LISTEN_CLIENT_URLS", "")]
         keeps = bool(secure or (managed and not complete))
         serving = _healthy_hosts(cut_off, observed)
         return TlsChange(mode, "http", files=keeps, unfinished=keeps, cut_off=serving, any_source=any_source)
-    encrypted = ["https:" in environment.get("ETCD_LISTEN_PEER_URLS", "") for environment in running.values()]
+    encrypted = [ServerSettings(environment).listens_with_https(PEER_SIDE) for environment in running.values()]
     accepting = all(environment.get("ETCD_PEER_TRUSTED_CA_FILE") for environment in running.values())
     prepared = all(encrypted) or (accepting and (complete or any(encrypted)))
     cut_off = [
-        host for host, environment in running.items() if "https:" not in environment.get("ETCD_LISTEN_CLIENT_URLS", "")
+        host for host, environment in running.items() if not ServerSettings(environment).listens_with_https(CLIENT_SIDE)
     ]
     return TlsChange(
         mode,
@@ -161,8 +162,8 @@ def inventory_address(spec: MemberSpec | MemberLocation) -> str:
 
 def _allows_anonymous_clients(environment: t.Mapping[str, str]) -> bool:
     """Return whether a server serves clients over TLS without requiring a client certificate."""
-    checks = environment.get("ETCD_TRUSTED_CA_FILE") or environment.get("ETCD_CLIENT_CERT_AUTH") == "true"
-    return "https:" in environment.get("ETCD_LISTEN_CLIENT_URLS", "") and not checks
+    server = ServerSettings(environment)
+    return server.listens_with_https(CLIENT_SIDE) and not server.requires_certificates(CLIENT_SIDE)
 
 
 def had_no_tls_by_default(specs: Specs) -> bool:

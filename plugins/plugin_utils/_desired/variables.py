@@ -15,6 +15,7 @@ from ...module_utils._core.address import bracketed, is_host, is_loopback, parse
 from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.identity import Identity, known_ids, peer_addresses
 from ...module_utils._core.model import ObservedHost
+from ...module_utils._core.settings.server_settings import ServerSettings
 from ...module_utils._core.version import Version
 from ...module_utils._dns.names.usage import is_record_address
 from .settings import settings
@@ -330,7 +331,7 @@ def any_source_setting(version: str) -> str:
 
 def accepts_any_source(environment: t.Mapping[str, str]) -> bool:
     """Return whether a server with this environment accepts peers from addresses not in their certificates."""
-    return any(environment.get(settings.environment_variable(name)) == "true" for name in ANY_SOURCE)
+    return any(map(ServerSettings(environment).is_enabled, ANY_SOURCE))
 
 
 def peer_url(spec: MemberSpec) -> str:

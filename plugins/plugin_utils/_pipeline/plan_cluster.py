@@ -21,6 +21,7 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.duration import time_text
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
+from ...module_utils._core.settings.server_settings import ServerSettings
 from ...module_utils._core.version import Version
 from .._ansible.compat import command_line_option
 from .._ansible.hosts import PlayHost, find_ignored_variable_files, read_member_name
@@ -388,7 +389,7 @@ def with_observed_settings(desired: Desired, observed: ObservedHost) -> Desired:
     environment = observed.environment
     if not environment:
         return desired
-    urls = tuple(filter(None, environment.get("ETCD_ADVERTISE_CLIENT_URLS", "").split(",")))
+    urls = ServerSettings(environment).client_urls
     return dataclasses.replace(
         desired, environment=dict(environment), unit=observed.files.unit or "", client_urls=urls or desired.client_urls
     )

@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._core.model import Alarm, Desired, Member, ObservedHost, Status, reported_leader_id
+from ...module_utils._core.settings.server_settings import ServerSettings
 from .plan import AbsentHost, PlanOptions, find_restart_changes
 
 
@@ -70,8 +71,7 @@ class ClusterView:
 
     def configured_peer_urls(self, host: str) -> tuple[str, ...]:
         """Return the ``ETCD_INITIAL_ADVERTISE_PEER_URLS`` in a host's environment file, or an empty tuple."""
-        written = (self.observed[host].files.environment or {}).get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "")
-        return tuple(filter(None, written.split(",")))
+        return ServerSettings(self.observed[host].files.environment or {}).peer_urls
 
     def bootstrap_settings(self, host: str) -> dict[str, str]:
         """Return the content of a host's ``bootstrap.env``, or ``{}`` if there is no such file.

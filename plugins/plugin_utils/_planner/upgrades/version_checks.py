@@ -11,6 +11,7 @@ import typing as t
 
 from ....module_utils._core.model import Desired, ObservedData, ObservedHost
 from ....module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
+from ....module_utils._core.settings.server_settings import ServerSettings
 from ....module_utils._core.version import Version, keeps_promotions
 from ..messages import Message, PlanNote, PlanWarning
 from ..plan import classify_host
@@ -141,7 +142,7 @@ def _find_obstacle(
     observed, after = view.observed[desired.host], Version.parse(desired.version)
     if view.options.users and (before[:2] <= (3, 4)) != (after[:2] <= (3, 4)):
         return VersionPath("upgrade-with-authentication")
-    if observed.running.get("ETCD_ENABLE_V2") == "true" and before[:2] < MINOR_WITHOUT_V2_KEYS <= after[:2]:
+    if ServerSettings(observed.running).is_enabled("enable-v2") and before[:2] < MINOR_WITHOUT_V2_KEYS <= after[:2]:
         return VersionPath("v2-api-enabled")
     if path.snapshot and classify_host(observed) == "unmanaged":
         return VersionPath("adoption-before-upgrade")

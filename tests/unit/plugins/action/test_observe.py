@@ -209,7 +209,8 @@ def test_a_missing_spec_is_refused(options: dict[str, t.Any]) -> None:
 def test_the_module_gets_the_tls_files_of_the_settings() -> None:
     settings = {"peer-cert-file": "/own.crt", "cert-file": None, "log-level": "warn"}
     options = observe(OBSERVED, {"spec": "described"}, **VARIABLES, etcd_settings=settings)[1].call_args.args[1]
-    names = ("cert-file", "key-file", "trusted-ca-file", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file")
+    files = ("cert-file", "key-file", "client-cert-file", "client-key-file", "trusted-ca-file")
+    names = (*files, *(f"peer-{file}" for file in files))
     assert options["tls_files"] == {**dict.fromkeys(names, ""), "peer-cert-file": "/own.crt"}
 
 

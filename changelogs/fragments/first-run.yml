@@ -11,3 +11,5 @@ bugfixes:
   - release - say how to use a mirror that has a private CA or needs a login.
   - dnsmasq, proxy, resolv_conf - if a change needs root privileges that the task lacks, say so before any change, also
     in check mode.
+  - playbooks - ask for ``--become`` before any change if a run lacks the root privileges that it needs (refusal
+    ``not-root``). Previously, the summary could report a healthy cluster as down, and offer a restore.

@@ -11,6 +11,7 @@ from ..plugin_utils._ansible.arguments import VERSION, ValidatingAction
 from ..plugin_utils._ansible.task_variables import make_variables_getter
 from ..plugin_utils._observation.observe_host import observe_host
 from ..plugin_utils._observation.observer import Observer
+from ..plugin_utils._observation.privileges import refuse_missing_privileges
 from ..plugin_utils._observation.request import read_request
 
 
@@ -30,6 +31,9 @@ class ActionModule(ValidatingAction):
         observer = Observer(self._connection, self.call)
         variables_of = make_variables_getter(self._task, self._templar, variables.get("hostvars"))
         observed = observe_host(request, observer, host_variables, variables.get(VERSION), variables_of)
+        if not (observed.get("failed") or request.for_status):
+            tags = variables.get("ansible_run_tags", ())
+            refuse_missing_privileges(variables["inventory_hostname"], observed, request.operation, tags)
         result = observed if observed.get("failed") else {**validation, **observed}
         # A failure keeps the validation's warnings, because a misspelled variable may be the cause.
         warnings = [*validation.get("warnings", ()), *observed.get("warnings", ())]

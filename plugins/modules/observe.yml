@@ -28,6 +28,13 @@ DOCUMENTATION:
           are derived from the variables.
       type: str
       required: true
+    operation:
+      description:
+        - What the run does with the cluster. The task fails if that needs root privileges and the task has none,
+          except with O(for_status).
+      type: str
+      default: converge
+      version_added: 1.4.0
     validated:
       description: Whether the variables have already been validated in this run.
       type: bool

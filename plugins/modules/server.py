@@ -485,6 +485,7 @@ from ..module_utils._module_support.argspec import (
     validate_durations,
 )
 from ..module_utils._module_support.background import OPTIONS, run_in_background
+from ..module_utils._module_support.privileges import with_root_for_changes
 from ..module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ..module_utils._rollout.local import build_context, run_locked, stringify
 from ..module_utils._rollout.operations import (
@@ -683,6 +684,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         copied = describe_progress(os.path.join(params["config_dir"], PREVIOUS))
         return f"{params['environment'].get('ETCD_NAME', '')} has copied {copied} of its data" if copied else ""
 
+    if params["state"] == "unadopted" and params["deployment"] != "procfile":
+        # The playbook unadopt has no observation that could refuse the run.
+        return with_root_for_changes(lambda _module: work(), "the etcd service")(module)
     may_copy = params["state"] == "started" and params["return_after"] and not module.check_mode
     may_copy = may_copy and params["phase"] != "check"
     if params["job"] or (may_copy and _needs_data_copy(module)):

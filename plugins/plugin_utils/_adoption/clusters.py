@@ -114,7 +114,7 @@ def _refuse_unadoptable_host(server: ObservedServer, refusals: Refusals) -> None
     keeper = observed.process.keeper if observed.process is not None else service.keeper
     is_known = local is not None and local.healthy  # quorum.etcd.site reports the problem later, if it still exists
     if observed.system.uid:
-        refusals.add("not-root", host)
+        refusals.add("not-root/adoption", host)
     elif keeper is not None and keeper.problem and server.services and (not is_known or keeper.kind == "rootless"):
         _add_adoption_refusal(host, keeper.problem, keeper.remedy, refusals)
     elif observed.process is not None:

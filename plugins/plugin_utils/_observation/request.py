@@ -11,11 +11,13 @@ import typing as t
 
 from .._desired.parse import variables_of_fields
 from .._desired.variables import MemberSpec
+from .._planner.plan import CONVERGE
 from .module_options import OBSERVATION_FIELDS
 
 # The options of this action. All other options are passed to the module.
 _ACTION_OPTIONS = (
     "spec",
+    "operation",
     "earlier",
     "restic",
     "installs_client",
@@ -45,6 +47,7 @@ class ObservationRequest:
     """
 
     spec_variable: str
+    operation: str
     computed: t.Mapping[str, str]
     earlier: t.Mapping[str, t.Any]
     restic: t.Mapping[str, t.Any] = dataclasses.field(repr=False)
@@ -74,6 +77,7 @@ def read_request(options: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any
     spec_variable = str(options.get("spec"))
     return ObservationRequest(
         spec_variable=spec_variable,
+        operation=str(options.get("operation") or CONVERGE),
         computed=variables.get(spec_variable, {}),
         earlier=options.get("earlier") or {},
         restic=options.get("restic") or {},

@@ -411,6 +411,21 @@ Data:
       files there: {others}
     remedy: Set wal-dir in its etcd_settings to {log}.d/wal.
 
+  not-root:
+    page: |
+      Ansible runs on a host as an ordinary user. The playbooks need root privileges to manage a system service, and to
+      read the settings and the data of another user's server. Your own [Procfile](procfile.md) members need none.
+    service:
+      reason: Ansible has no root privileges, which it needs to manage the etcd service
+      remedy: &become "Add --become, or set ansible_become: true in the inventory."
+    hidden:
+      reason: Ansible has no root privileges, which it needs to read the settings and the data of etcd
+      remedy: *become
+    adoption:
+      reason: >-
+        {subject} was read without root privileges, which are needed to see the settings of another user's server
+      remedy: Add --become, or connect as root.
+
   path-untrusted:
     page: |
       A user other than root can modify etcd's configuration or binaries, and
@@ -571,12 +586,12 @@ Data:
     member:
       reason: "the data of {subject} in {path} cannot be read: {problem}"
       remedy: >-
-        If permissions are missing, run with become: true. If the disk is damaged, repair it, or stop the server and
+        If permissions are missing, add --become. If the disk is damaged, repair it, or stop the server and
         replace the member: {option}.
     quorum:
       reason: "the data of {subject} in {path} cannot be read: {problem}"
       remedy: >-
-        If permissions are missing, run with become: true. If the disk is damaged, repair it, or recover what is left:
+        If permissions are missing, add --become. If the disk is damaged, repair it, or recover what is left:
         run quorum.etcd.restore -e etcd_restore=survivors.
 
   data-dir-changed:
@@ -610,12 +625,6 @@ Adopting a cluster:
       None of the hosts that you passed to `quorum.etcd.adopt` runs etcd.
     reason: "no host runs an etcd server: {subject}"
     remedy: Pass the hosts of the members with -i, as a list (-i 'HOST1,HOST2,') or as an inventory.
-
-  not-root:
-    page: |
-      `quorum.etcd.adopt` needs root privileges to read the settings of a running server.
-    reason: "{subject} was read without root privileges, which are needed to see the settings of another user's server"
-    remedy: Add --become, or connect as root.
 
   several-servers:
     page: |

@@ -5,6 +5,7 @@
 - name: Observe the host
   quorum.etcd.observe:
     spec: __etcd_spec
+    operation: "{{ __etcd_operation | default('converge') }}"
     validated: "{{ __etcd_again | default(false) }}"
     earlier: "{{ __etcd_earlier | default(omit) if not __etcd_again | default(false) else omit }}"
     for_status: "{{ __etcd_for_status | default(false) }}"

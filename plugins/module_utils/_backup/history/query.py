@@ -21,6 +21,7 @@ from ..._core.lineage import Trace, WantedCluster
 from ..._core.model import RunCommand
 from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.datadir import observe
+from ..._machine.files import reporting_os_errors
 from ..._machine.unresponsive import require_responsive
 from ..point_in_time import find_compatible_binaries
 from ..schedule import Schedule
@@ -179,6 +180,13 @@ def iter_backup_sets(
             yield ClusterBackups(chains, (snapshot,))
 
 
+def _require_access(path: str) -> None:
+    """Raise ``Refused`` if an ordinary user cannot list the backups, which would otherwise seem to be missing."""
+    if os.geteuid() != 0:
+        with reporting_os_errors(path, "read"), contextlib.suppress(FileNotFoundError):
+            os.listdir(path)
+
+
 def read_history(request: HistoryRequest, run: RunCommand) -> Result:
     """Read the requested changes from the WAL archive, and return the module's result.
 
@@ -190,6 +198,7 @@ def read_history(request: HistoryRequest, run: RunCommand) -> Result:
     wanted = build_filter(request, time.time())
     span: Result = {"since": wanted.since, "until": wanted.until}
     require_responsive([request.path])
+    _require_access(request.path)
     if request.service and request.config_dir:
         Schedule(request.service, request.config_dir, run).flush_wal_archive()
     backups, ids = request.path, find_cluster_ids(request)

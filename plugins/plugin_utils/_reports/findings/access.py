@@ -42,7 +42,7 @@ def _diagnose_open_urls(
     """Yield a finding if a server accepts any client from the network, and authentication is off."""
     hidden = [name for name, host in hosts if host.process is not None and not host.process.executable]
     if hidden:
-        yield NotChecked(_SUBJECT, f"the settings of {', '.join(hidden)} cannot be read without become: true")
+        yield NotChecked(_SUBJECT, f"the settings of {', '.join(hidden)} cannot be read without --become")
     exposed = {name: host for name, host in hosts if _list_reachable_urls(host)}
     if not exposed:
         return

@@ -231,8 +231,10 @@ def _read_observed_state(hosts: Hosts) -> ClusterState:
 
 def _classify(local: ObservedEndpoint | None, *, is_running: bool) -> str:
     """Return the state of a member from the answers of its own server."""
-    if local is not None and local.healthy:
+    if local is None:
+        return UNKNOWN if is_running else STOPPED
+    if local.healthy:
         return HEALTHY
-    if local is not None and local.denied:
+    if local.denied:
         return UNKNOWN
     return NOT_HEALTHY if is_running else STOPPED

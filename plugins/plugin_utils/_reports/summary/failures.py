@@ -43,6 +43,7 @@ def read_failure(host: str, host_variables: Result) -> Failure:
         remedies,
         stage=_find_stage(name, result),
         follows=bool(result.get("left")),
+        is_in_observation=name == OBSERVED,
         is_refusal=bool(result.get("refusals")),
         server=_find_server_state(name, result),
     )

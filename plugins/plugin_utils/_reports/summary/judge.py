@@ -28,6 +28,7 @@ class Failure:
     stage: int | None = None
     follows: bool = False
     is_refusal: bool = False
+    is_in_observation: bool = False
     is_unreachable: bool = False
     server: str = ""
 

@@ -913,11 +913,11 @@ CASES: dict[str, Case] = {
     ),
     "data-unreadable/quorum": Case(
         lambda: Scene().down(1, 2, 3).change(2, "data", problem="broken", member_id=""),
-        {"run with `become: true`": reset, "run `quorum.etcd.restore` `-e etcd_restore=survivors`": again},
+        {"add `--become`": reset, "run `quorum.etcd.restore` `-e etcd_restore=survivors`": again},
     ),
     "data-unreadable/member": Case(
         lambda: Scene().down(2).change(2, "data", problem="broken", member_id=""),
-        {"run with `become: true`": reset, "`-e etcd_replace_members=etcd2`": again},
+        {"add `--become`": reset, "`-e etcd_replace_members=etcd2`": again},
     ),
     "data-dir-changed": Case(
         lambda: (

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import errno
 import re
 import typing as t
 from pathlib import Path
@@ -212,3 +213,10 @@ def test_another_cluster_is_named_if_it_has_backups_from_a_gap(
     repository = open_repository(HistoryRequest(cluster="etcd", restic=ENVIRONMENT), ("c1",))
     warnings = other_cluster_warnings(repository, [gap])
     assert [bool(re.search("e7.*-e etcd_history_cluster_id=ID", text)) for text in warnings] == [True] * is_named
+
+
+def test_backups_that_only_root_can_read_do_not_count_as_missing(ask: Ask, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("os.geteuid", lambda: 1000)
+    denied = PermissionError(errno.EACCES, "Permission denied")
+    with mock.patch("os.listdir", side_effect=denied), pytest.raises(Refused, match="--become"):
+        ask(1_700_000_000, 1_700_000_060, entries=())

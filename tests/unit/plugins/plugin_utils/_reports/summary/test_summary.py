@@ -81,6 +81,17 @@ def conclude(run: Run, operation: str = "converge") -> tuple[list[str], list[str
     return done, not_done, list(summary.state.members.values()), summary.state.serves
 
 
+def test_servers_that_could_not_be_queried_are_not_reported_as_down() -> None:
+    scene = Scene()
+    for host in HOSTS:
+        scene.observed[host] = dataclasses.replace(scene.observed[host], local=None)
+    assert conclude(Run(scene=scene)) == ([], [], [UNKNOWN] * 3, None)
+
+
+def test_a_refusal_during_the_observation_names_its_hosts() -> None:
+    assert "etcd1, etcd3: why" in Run().register("__etcd_observed", REFUSED, "etcd1", "etcd3").text()
+
+
 def test_a_successful_run_has_done_all_work() -> None:
     assert conclude(Run(*RESTARTS, scene=Scene().down(2))) == ([*HOSTS], [], [HEALTHY] * 3, True)
 

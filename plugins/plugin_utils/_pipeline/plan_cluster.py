@@ -27,7 +27,7 @@ from .._ansible.compat import command_line_option
 from .._ansible.hosts import PlayHost, find_ignored_variable_files, read_member_name
 from .._controller_state.ownership import claim_snapshot_directory
 from .._controller_state.tls.directory import Directory
-from .._controller_state.tls.secure import with_connections
+from .._controller_state.tls.secure import Secured, with_connections
 from .._controller_state.tls.trust_changes import DesiredCas
 from .._desired.datacenters import check_failover, check_switchover
 from .._desired.member import desired_member
@@ -35,6 +35,7 @@ from .._desired.releases.fallback import Answers
 from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_restore_setting
 from .._desired.serving_hosts import PlannedHost
 from .._desired.tls import next_change
+from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_proxies, warnings
 from .._desired.variables import MemberSpec
 from .._planner.differences import with_readable_differences
@@ -49,27 +50,30 @@ from .._planner.plan import (
     USAGE,
     AbsentHost,
     HostPlan,
+    Plan,
     Source,
+    with_certificates,
 )
 from .._planner.planned_changes import PlannedChange
 from .._planner.planner import plan, plan_text
 from .._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from .._planner.step_changes import list_step_changes
 from .._planner.text import format_members
+from .._planner.upgrade_steps import plan_upgrade_steps
 from .changes.list_changes import PlannedCluster, list_changes
 from .changes.planned_work import PlanRecord, list_work
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
+from .inputs.backup_directory import with_own_backup_directory
+from .inputs.plan_options import plan_options
 from .plan_data import encode_host_plan
 from .plan_users import note_unread_users, with_planned_users
 from .prepare_tls import (
     OpenDirectory,
-    plan_options,
-    plan_with_tls,
+    prepare_tls,
     update_operator_files,
     warn_of_ineffective_tls_settings,
-    with_own_backup_directory,
     with_own_ca_directory,
     with_tls_mode_of_original,
 )
@@ -135,6 +139,15 @@ class ClusterPlan(t.NamedTuple):
     changes: tuple[PlannedChange, ...]
     record: PlanRecord
     warnings: t.Sequence[str] = ()
+
+
+class SecuredPlan(t.NamedTuple):
+    """A plan, the connections and desired members that it was made for, and the directory with the cluster's CAs."""
+
+    secured: Secured
+    desired: tuple[Desired, ...]
+    plan: Plan
+    directory: Directory
 
 
 def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Version] = ()) -> ClusterPlan:
@@ -313,6 +326,63 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     if "tls-setting-ineffective" in accepted:
         return planned
     return planned._replace(warnings=warn_of_ineffective_tls_settings(cluster))
+
+
+def plan_with_tls(
+    cluster: Cluster, open_directory: OpenDirectory, now: dt.datetime, others: tuple[str, ...], *, check_mode: bool
+) -> SecuredPlan:
+    """Plan a cluster with its TLS settings, and write new CAs on the controller if the plan needs them.
+
+    The first plan only treats the directory as if it had the new CAs, so that a refusal leaves nothing behind.
+
+    :param others: the names of other clusters' members.
+    :raises InvalidInput: the variables or the user's certificates are invalid.
+    :raises PlanRefused: the TLS change or the plan is refused.
+    """
+    tls = prepare_tls(cluster, open_directory, now)
+
+    def plan_with_present_cas() -> tuple[Secured, tuple[Desired, ...], Plan]:
+        secured = tls.choose_certificates()
+        desired = tuple(map(desired_member, secured.specs))
+        return secured, desired, _call_planner(tls.cluster, secured, desired, others, check_mode=check_mode)
+
+    secured, desired, cluster_plan = plan_with_present_cas()
+    if cluster_plan.kind == "bootstrap":
+        raise_if_invalid(tls.cluster, check_tls_settings_take_effect(tls.cluster.specs))
+    notes = [*tls.notes, *secured.update_notes]
+    if secured.update is not None and cluster_plan.turns and not check_mode:
+        tls.write_cas(secured.update)
+        secured, desired, cluster_plan = plan_with_present_cas()
+        notes += secured.update_notes
+    secured = dataclasses.replace(secured, notes=(*notes, *secured.notes))
+    return SecuredPlan(secured, desired, cluster_plan, tls.directory)
+
+
+def _call_planner(
+    cluster: Cluster, secured: Secured, desired: t.Sequence[Desired], others: tuple[str, ...], *, check_mode: bool
+) -> Plan:
+    """Return a cluster's plan, with a first turn for new certificates and with forecasts of later upgrade steps.
+
+    :param desired: the members that follow from ``secured.specs``.
+    :param others: the names of other clusters' members.
+    :raises PlanRefused: the plan is refused.
+    """
+    if secured.needed.expired and cluster.operation == CONVERGE:
+        # The members cannot connect to each other, so the rest is planned once they have new certificates.
+        return with_certificates(Plan(cluster.name, "certificates"), secured.needed.reasons)
+    options = plan_options(cluster, secured.specs[0], others, check_mode=check_mode)
+    specs = {spec.host: spec for spec in secured.specs}
+
+    def rename(member: Desired, name: str) -> Desired:
+        """Return the desired member that follows from the host's spec with another name."""
+        return desired_member(dataclasses.replace(specs[member.host], name=name))
+
+    later = [
+        [desired_member(dataclasses.replace(spec, connections=specs[spec.host].connections)) for spec in step]
+        for step in cluster.later
+    ]
+    cluster_plan = plan_upgrade_steps([desired, *later], cluster.observed, cluster.absent, options, rename)
+    return with_certificates(cluster_plan, secured.needed.reasons)
 
 
 def _with_kept_names(

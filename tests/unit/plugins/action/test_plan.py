@@ -307,7 +307,7 @@ def test_a_timer_of_another_tool_is_reported_before_anything_changes() -> None:
     cluster = gather("etcd1", HOSTS, variables(theirs))
     now = dt.datetime.now(dt.timezone.utc)
     with pytest.raises(InvalidInput, match=r"etcd1: etcd_backup_every: .*/etc/systemd/system/etcd-backup\.timer"):
-        _secured_plan.plan_with_tls(cluster, pytest.fail, now, (), check_mode=True)
+        plan_cluster.plan_with_tls(cluster, pytest.fail, now, (), check_mode=True)
 
 
 def restoring(prefixes: t.Any) -> Cluster:
@@ -907,7 +907,7 @@ def two_clusters(**of_b: t.Any) -> dict[str, t.Any]:
 def test_an_error_in_one_cluster_does_not_stop_other_clusters(monkeypatch: pytest.MonkeyPatch, mistake: str) -> None:
     known = two_clusters(**({"version": "3.6"} if mistake == "variable" else {}))
     if mistake == "unexpected":
-        made = _secured_plan.plan_with_tls
+        made = plan_cluster.plan_with_tls
 
         def prepare_tls(cluster: Cluster, *arguments: t.Any, **options: t.Any) -> t.Any:
             if cluster.name != "etcd":

@@ -16,12 +16,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import In
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import NONE, TLS, next_change
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import SecuredPlan, plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import (
-    SecuredPlan,
-    plan_with_tls,
-    with_tls_mode_of_original,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import with_tls_mode_of_original
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.desired import spec

@@ -1,0 +1,36 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Choose the directory on the controller that has the copies of a cluster's snapshots."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.branches import COPY
+from ..._controller_state.identification import identify_cluster
+from ..._controller_state.ownership import find_cluster_directory, snapshot_copy_directory, with_recorded_ids
+from ..._planner.plan import BACKUP, RESTORE
+from ..split_by_host import Cluster
+
+
+def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) -> Cluster:
+    """Return the cluster with its ``owner`` identity, and with its own directory for snapshot copies on the controller.
+
+    The directory is only determined for a backup or a restore, and becomes ``backup_fetch_dir`` of all specs.
+
+    :param inventories: the inventory files that contain the cluster's hosts.
+    :raises InvalidInput: in a backup, it is not certain which cluster owns the directory for snapshot copies.
+    """
+    spec = cluster.specs[0]
+    owner = identify_cluster(cluster.name, cluster.specs, cluster.observed, inventories)
+    is_new_copy = cluster.operation == RESTORE and spec.restore_as == COPY and not owner.ids
+    if cluster.operation not in (BACKUP, RESTORE) or is_new_copy:  # a copy must not inherit its original's record
+        return cluster._replace(owner=owner)
+    authorities = find_cluster_directory(spec.tls_dir, owner, asks=False)[0]
+    owner = with_recorded_ids(owner, authorities)
+    copies = snapshot_copy_directory(spec.backup_fetch_dir, owner, authorities, reads=cluster.operation == RESTORE)
+    specs = tuple(dataclasses.replace(member_spec, backup_fetch_dir=copies) for member_spec in cluster.specs)
+    return cluster._replace(specs=specs, owner=with_recorded_ids(owner, copies))

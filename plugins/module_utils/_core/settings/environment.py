@@ -56,11 +56,6 @@ class _Hidden(str):
     __hash__ = str.__hash__
 
 
-def is_enabled(environment: t.Mapping[str, str], name: str) -> bool:
-    """Return whether a boolean variable is true, in any of the spellings that etcd accepts."""
-    return environment.get(name, "").lower() in ("1", "t", "true")
-
-
 def redact(environment: t.Mapping[str, str]) -> dict[str, str]:
     """Return a copy of the environment in which the non-empty values of ``SECRETS`` are displayed as ``***``.
 

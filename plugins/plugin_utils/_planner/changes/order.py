@@ -11,7 +11,7 @@ import typing as t
 
 from ....module_utils._core.address import unreachable_reason, url_host
 from ....module_utils._core.model import Desired, Member
-from ....module_utils._core.settings.environment import is_enabled
+from ....module_utils._core.settings.server_settings import ServerSettings
 from ..messages import Message, PlanWarning
 from ..plan import Step, Turn
 from ..upgrades.version_checks import needs_all_voters_for_join
@@ -22,7 +22,7 @@ from .membership_checks import max_learners
 from .pending_changes import PendingChanges
 from .restarts import add_healthy_member_restarts, add_unhealthy_member_restarts
 
-_STRICT_CHECK = "ETCD_STRICT_RECONFIG_CHECK"
+_STRICT_CHECK = "strict-reconfig-check"
 
 
 def order_changes(
@@ -119,8 +119,8 @@ def _add_start_turn(
 
 def _make_join_check(view: ClusterView, listed: t.Mapping[str, Member]) -> JoinCheck:
     """Return what the running servers check before they add a member."""
-    environments = [view.observed[host].running for host in listed]
-    if any(_STRICT_CHECK in running and not is_enabled(running, _STRICT_CHECK) for running in environments):
+    servers = [ServerSettings(view.observed[host].running) for host in listed]
+    if any(server.value(_STRICT_CHECK) and not server.is_enabled(_STRICT_CHECK) for server in servers):
         return JoinCheck()
     silent_ids = view.silent_member_ids() - {member.id for member in listed.values()}
     return JoinCheck(silent_ids, needs_all_voters_for_join(view), includes_learners=True)

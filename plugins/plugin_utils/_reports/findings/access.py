@@ -14,8 +14,8 @@ from ....module_utils._core.address import is_loopback
 from ....module_utils._core.finding import Finding, finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
-from ....module_utils._core.settings.environment import is_enabled
 from ....module_utils._core.settings.exposure import list_open_client_urls
+from ....module_utils._core.settings.server_settings import ServerSettings
 from ..._desired.tls_settings import list_ineffective_settings
 from .diagnosis import NotChecked, Results
 
@@ -53,7 +53,7 @@ def _diagnose_open_urls(
         yield dataclasses.replace(found, remedy=_DISCOVERY_SERVICE_REMEDY) if is_discovery_service else found
     elif True not in answers:
         yield NotChecked(_SUBJECT, "no member has said whether authentication is on")
-    elif any(is_enabled(host.running, "ETCD_ENABLE_V2") for host in exposed.values()):
+    elif any(ServerSettings(host.running).is_enabled("enable-v2") for host in exposed.values()):
         yield NotChecked("who can write keys of the v2 API", "that API has its own authentication")
 
 

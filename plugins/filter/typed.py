@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: typed
-short_description: Convert a variable to a list, a dictionary or a string
+short_description: (internal) Convert a variable to a list, a dictionary or a string
 version_added: 0.1.0
 description:
   - Variables from an INI inventory, from C(-e NAME=VALUE) and from a vault are strings. The roles of this collection

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: dns_hosts
-short_description: List the hosts on which the playbooks serve DNS records
+short_description: (internal) List the hosts on which the playbooks serve DNS records
 version_added: 1.2.0
 description:
   - Returns the hosts of the group that the variable C(etcd_dns_group) names, or else of the group C(etcd_dnsmasq).

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: dns_usage
-short_description: Describe which DNS names and nameservers the etcd members use
+short_description: (internal) Describe which DNS names and nameservers the etcd members use
 version_added: 1.3.0
 description:
   - Returns a value for the option C(usage) of the modules M(quorum.etcd.dnsmasq) and M(quorum.etcd.resolv_conf), with

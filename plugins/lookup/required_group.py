@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: required_group
-short_description: Fail unless the inventory has hosts in a group
+short_description: (internal) Fail unless the inventory has hosts in a group
 version_added: 0.1.0
 description:
   - Returns the name of a group, and fails if the group has no hosts. Use it in the C(hosts) keyword of a play. Ansible

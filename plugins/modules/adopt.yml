@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: adopt
-  short_description: Write an inventory for running clusters
+  short_description: (internal) Write an inventory for running clusters
   version_added: 1.1.0
   description:
     - Writes an inventory that describes the clusters that M(quorum.etcd.server_info) has observed on the hosts of the

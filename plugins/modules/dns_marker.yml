@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: dns_marker
-  short_description: Remember whether a host has DNS records
+  short_description: (internal) Remember whether a host has DNS records
   version_added: 1.2.0
   description:
     - Creates or removes a file in C(.etcd/dns) next to the inventory. With that file, the lookup

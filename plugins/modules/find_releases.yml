@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: find_releases
-  short_description: Find out which etcd releases a host could install
+  short_description: (internal) Find out which etcd releases a host could install
   version_added: 1.3.0
   description:
     - Checks the sources of each release as M(quorum.etcd.release) and M(quorum.etcd.image) do in check mode, and

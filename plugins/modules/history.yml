@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: history
-  short_description: Select the hosts that read the change history, and print the history
+  short_description: (internal) Select the hosts that read the change history, and print the history
   version_added: 1.1.0
   description:
     - Without O(history), selects for each cluster the host that reads its WAL archive.

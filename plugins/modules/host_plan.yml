@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: host_plan
-  short_description: Return a host's part of the plan
+  short_description: (internal) Return a host's part of the plan
   version_added: 1.1.0
   description:
     - Returns the part of the result of M(quorum.etcd.plan) that applies to this host. Fails if the plan for the host's

@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: observe
-  short_description: Validate the variables of a host, and gather its observed and desired state
+  short_description: (internal) Validate the variables of a host, and gather its observed and desired state
   version_added: 0.1.0
   description:
     - Validates the variables as M(quorum.etcd.validate) does, and runs M(quorum.etcd.server_info) on the host. Then

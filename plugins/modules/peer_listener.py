@@ -8,7 +8,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: peer_listener
-short_description: Listen at a future peer port while the other members test it
+short_description: (internal) Listen at a future peer port while the other members test it
 version_added: 1.3.0
 description:
   - Starts a process that accepts and closes connections, so that M(quorum.etcd.peer_ports) on other hosts can tell a

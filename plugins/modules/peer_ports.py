@@ -8,7 +8,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: peer_ports
-short_description: Verify that a member can reach its peers and has a fast disk
+short_description: (internal) Verify that a member can reach its peers and has a fast disk
 version_added: 0.1.0
 description:
   - Connects to the peer ports of the other members in parallel. Fails if one of these ports is blocked for this host.

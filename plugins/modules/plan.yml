@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: plan
-  short_description: Plan the changes to all clusters of a run
+  short_description: (internal) Plan the changes to all clusters of a run
   version_added: 0.1.0
   description:
     - Groups the hosts into clusters, validates the desired state of each cluster, and compares it with the observed

@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: reboots
-  short_description: Plan a rolling reboot
+  short_description: (internal) Plan a rolling reboot
   version_added: 1.1.0
   description:
     - Finds the machines that need a reboot, and orders them so that each cluster has only one machine down at a time.

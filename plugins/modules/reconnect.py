@@ -8,7 +8,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: reconnect
-short_description: Reconnect the members of a cluster whose addresses have changed
+short_description: (internal) Reconnect the members of a cluster whose addresses have changed
 version_added: 0.1.0
 description:
   - Recovers a cluster that has lost its quorum because too many of its members have new addresses. etcd stores the peer

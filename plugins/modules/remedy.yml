@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: remedy
-  short_description: Repair clusters in response to alerts
+  short_description: (internal) Repair clusters in response to alerts
   version_added: 1.1.0
   description:
     - For each cluster with alerts, runs the playbook that resolves these alerts. The playbook runs on the controller,

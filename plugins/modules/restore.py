@@ -8,7 +8,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restore
-short_description: Run one step of a cluster restore on one host
+short_description: (internal) Run one step of a cluster restore on one host
 version_added: 0.1.0
 description:
   - Carries out one step of restoring a cluster on one host. The steps must run in the right order across all hosts, or

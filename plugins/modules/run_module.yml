@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: run_module
-  short_description: Run a module of this collection and filter its result
+  short_description: (internal) Run a module of this collection and filter its result
   version_added: 1.2.0
   description:
     - Ansible uses this action plugin for each module of the collection that has no action plugin of its own. It drops

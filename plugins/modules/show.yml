@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: show
-  short_description: Print a message
+  short_description: (internal) Print a message
   version_added: 0.1.0
   description:
     - Prints a message without formatting it, unless the run's output is machine-readable, such as JSON.

@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: status
-  short_description: Show the state of clusters as a table
+  short_description: (internal) Show the state of clusters as a table
   version_added: 0.1.0
   description:
     - Combines the observed state of each cluster's hosts, prints it as a table, and returns it.

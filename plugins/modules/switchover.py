@@ -8,7 +8,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: switchover
-short_description: Make the standby members in another data center the voters
+short_description: (internal) Make the standby members in another data center the voters
 version_added: 1.1.0
 description:
   - Promotes the learners in one data center, and removes the voters in the other data center. The cluster continues to

@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: turn
-  short_description: Run a host's step of a turn
+  short_description: (internal) Run a host's step of a turn
   version_added: 0.1.0
   description:
     - Runs the modules that the host's step in a plan needs. First M(quorum.etcd.member) removes, adds or updates a

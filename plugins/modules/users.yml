@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: users
-  short_description: Manage authentication and users of a planned cluster
+  short_description: (internal) Manage authentication and users of a planned cluster
   version_added: 0.1.0
   description:
     - Calls M(quorum.etcd.auth) on this host, with the connection settings from the host's plan.

@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: validate
-  short_description: Validate the variables of a role
+  short_description: (internal) Validate the variables of a role
   version_added: 0.1.0
   description:
     - Validates the variables of the role that contains this task, against the role's argument specification.

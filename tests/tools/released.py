@@ -27,9 +27,42 @@ VERSIONS_FILE = RECORDS / "versions.yml"
 RELEASES = ("e451198", "e87c250", "36571ff", "84f0d71", "3b8250f9", "31ba77ca", "8ff112c4", "928bb7e6")
 """Commits or tags, the newest last."""
 
-# The description of a module that only the roles use has one of these phrases. The results of the module status are
-# public nevertheless, because they are written to files.
-_INTERNAL = re.compile("of no use without it|not meant to be used without it")
+INTERNAL_PLUGINS = (
+    "lookup site",
+    "modules adopt",
+    "modules dns_changes",
+    "modules dns_marker",
+    "modules find_releases",
+    "modules history",
+    "modules host_plan",
+    "modules observe",
+    "modules peer_listener",
+    "modules plan",
+    "modules reboots",
+    "modules reconnect",
+    "modules remedy",
+    "modules restore",
+    "modules show",
+    "modules status",
+    "modules summary",
+    "modules switchover",
+    "modules turn",
+    "modules users",
+)
+"""The plugins that serve only the collection's roles and playbooks, and that can change in any release."""
+
+FROZEN_INTERNAL_PLUGINS = (
+    "filter typed",
+    "lookup dns_hosts",
+    "lookup dns_usage",
+    "lookup required_group",
+    "modules peer_ports",
+    "modules run_module",
+    "modules validate",
+)
+"""The internal plugins that were released as public, and that must therefore stay compatible."""
+
+_REMOVED_INTERNAL_PLUGINS = ("modules clusters", "modules describe")
 
 Documentation = t.Dict[str, t.Any]
 
@@ -102,11 +135,11 @@ def _results(parent: str, results: Documentation) -> t.Iterator[str]:
 def _plugin(path: Path) -> t.Iterator[str]:
     name = f"{path.parent.name} {path.stem}"
     documentation, results = documentation_of(path)
-    internal = _INTERNAL.search(" ".join(documentation["description"]))
+    internal = name in (*INTERNAL_PLUGINS, *_REMOVED_INTERNAL_PLUGINS)
     if not internal:
         yield name
         yield from _options(f"{name} option", documentation["options"])
-    if not internal or path.stem == "status":
+    if not internal or path.stem == "status":  # the results of the module status are written to files
         yield from _results(f"{name} result", results)
 
 

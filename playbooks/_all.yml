@@ -11,7 +11,9 @@
 - name: Manage etcd clusters
   ansible.builtin.import_playbook: _clusters.yml
   vars:
-    __etcd_earlier: "{{ __etcd_observed | default({}) }}"
+    # After a change to DNS, the members may reach peers that they could not resolve before.
+    __etcd_earlier: "{{ {} if __site_dns.changes | default([]) else __etcd_observed | default({}) }}"
+    __etcd_dns_summary: before-cleanup
     __site_has_services: true
 
 - name: Remove the DNS settings that members no longer use

@@ -2,13 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Serves the members' SRV records with dnsmasq, and makes the members use that nameserver. Records, nameservers and
+# Serves the members' records with dnsmasq, and makes the members use these nameservers. Records, nameservers and
 # resolver settings that members may still use stay until _dns_cleanup.yml has run.
+#
+# A failover expects unreachable hosts, so only its own play decides whether they count for the exit status.
 
-# The SRV record names depend on whether the members serve http or https.
+# The records depend on the members' addresses, and on whether the members serve http or https.
 - name: Observe clusters with DNS records
   hosts: "{{ query('quorum.etcd.site', 'members_if_dns') }}"
   gather_facts: false
+  ignore_unreachable: "{{ __site_operation | default('converge') == 'failover' }}"
   tasks:
     - name: Observe the clusters
       block:
@@ -18,66 +21,60 @@
             rolespec_validate: false
             tasks_from: observe
           vars:
-            __etcd_installs_client: true
+            __etcd_installs_client: "{{ __site_operation is not defined }}"
           when: etcd_bootstrap | default('static') == 'dns'
       always:
-        - name: Summarize the failures
+        - name: Summarize the run if it ends here
           quorum.etcd.summary:
-            operation: dns
+            operation: "{{ __site_operation | default('converge') }}"
+            dns: setup
           run_once: true
 
-- name: Serve DNS records for etcd
-  hosts: "{{ query('quorum.etcd.site', 'dns_hosts') }}"
+# Ansible ends the playbook if a play loses all its hosts. The DNS hosts therefore share a play with the members.
+- name: Set up DNS for etcd
+  hosts: "{{ query('quorum.etcd.site', 'members_if_dns') + query('quorum.etcd.site', 'dns_hosts') }}"
   gather_facts: false
-  vars_files: [vars/_dns.yml]
+  ignore_unreachable: "{{ __site_operation | default('converge') == 'failover' }}"
   tasks:
-    # If --limit excludes all members, the keyword hosts cannot read host variables, and selects the whole group dns.
-    - name: Leave out nameservers that do not serve etcd
-      ansible.builtin.meta: end_host
-      when: inventory_hostname not in __site_dns_hosts
-      tags: always
-
-    - name: Serve the records
+    - name: Set up DNS
       block:
-        - name: Configure dnsmasq
-          ansible.builtin.include_role:
-            name: quorum.etcd.dnsmasq
-            rolespec_validate: false
-          vars:
-            __dnsmasq_domains: "{{ __site_all_domains }}"
-            __dnsmasq_usage: "{{ __site_first_usage }}"
+        - name: Plan the records
+          quorum.etcd.dns_plan:
+            stage: records
+            operation: "{{ __site_operation | default('converge') }}"
+            dns_hosts: "{{ query('quorum.etcd.dns_hosts') }}"
+          register: __site_dns
+          run_once: true
+
+        - name: Serve the records
+          ansible.builtin.import_tasks: tasks/_dns_records.yml
+
+        - name: Plan the resolvers
+          quorum.etcd.dns_plan:
+            stage: resolvers
+          register: __site_dns
+          run_once: true
 
         - name: Remember whether the host has records
           quorum.etcd.dns_marker:
-            has_records: "{{ __site_has_records }}"
+            has_records: "{{ __site_dns.has_records[inventory_hostname] }}"
           register: __site_marker
-      always:
-        - name: Summarize the failures
-          quorum.etcd.summary:
-            operation: dns
-          run_once: true
+          when: inventory_hostname in __site_dns.has_records
 
-- name: Configure the members' resolvers
-  hosts: "{{ query('quorum.etcd.site', 'dns_clients') }}"
-  gather_facts: false
-  vars_files: [vars/_dns.yml]
-  tasks:
-    - name: Use the nameservers
-      block:
-        - name: Configure resolv.conf
-          ansible.builtin.include_role:
-            name: quorum.etcd.dnsmasq
-            rolespec_validate: false
-            tasks_from: resolver
-          vars:
-            __dnsmasq_domains: "{{ __site_domains }}"
-            __dnsmasq_nameservers: "{{ __site_nameservers }}"
-            __dnsmasq_other_records: "{{ __site_other_records }}"
-            __dnsmasq_state: "{{ __site_resolver_state }}"
-            __dnsmasq_usage: "{{ __site_first_usage }}"
-          when: dnsmasq_manage_resolv_conf | default(false) | bool
+        - name: Serve the names that other DNS hosts retain
+          ansible.builtin.import_tasks: tasks/_dns_records.yml
+
+        - name: Use the nameservers
+          ansible.builtin.import_tasks: tasks/_dns_resolvers.yml
+
+        - name: Check that DNS is set up
+          quorum.etcd.dns_plan:
+            stage: ready
+          register: __site_dns
+          run_once: true
       always:
-        - name: Summarize the failures
+        - name: Summarize the run if it ends here
           quorum.etcd.summary:
-            operation: dns
+            operation: "{{ __site_operation | default('converge') }}"
+            dns: setup
           run_once: true

@@ -4,15 +4,7 @@
 ---
 # Restores clusters from the source in etcd_restore: a point in time, latest, survivors, restic, or a file on the
 # controller. With --check, it does a test restore and does not change the clusters.
+#
+# The lookup leaves out the plays for DNS if the inventory has no group for DNS, so that the run prints no empty plays.
 - name: Restore the clusters
-  hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
-  gather_facts: false
-  tasks:
-    - name: Restore the clusters
-      ansible.builtin.import_role:
-        name: quorum.etcd.etcd
-        tasks_from: restore
-        rolespec_validate: false
-      vars:
-        __etcd_hosts: "{{ groups[etcd_inventory_group | default('etcd', true)] }}"
-        __etcd_selected_group: "{{ etcd_inventory_group | default('') }}"
+  ansible.builtin.import_playbook: "_restore{{ lookup('quorum.etcd.site', 'recovery_suffix') }}.yml"

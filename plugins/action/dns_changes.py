@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.output import show
-from ..plugin_utils._pipeline.dns.changes import list_dns_changes
+from ..plugin_utils._pipeline.dns.changes import format_dns_changes, list_dns_changes
 from ..plugin_utils._planner.planned_changes import encode_changes
 
 
@@ -21,7 +21,7 @@ class ActionModule(Action):
         """Print the changes in the registered results, and return them in ``msg`` and ``changes``."""
         host, results = str(variables["inventory_hostname"]), [variables[name] for name in arguments["results"]]
         changes = list_dns_changes(host, results, arguments["closed_port"], check_mode=self._task.check_mode)
-        text = "\n".join(["DNS: converge", *(f"  {change}" for change in changes)])
-        if not (self._task.check_mode and text == arguments["previous"]):
+        text = format_dns_changes(changes)
+        if not arguments["quiet"]:
             show(text)
         return {"changed": False, "msg": text, "changes": encode_changes("", changes)}

@@ -70,17 +70,14 @@ def dns_domains(hosts: t.Sequence[str], hostvars: t.Mapping[str, t.Mapping[str, 
     from ..module_utils._core.errors import QuorumError
     from ..plugin_utils._ansible.compat import FilterFailed, mark_unsafe
     from ..plugin_utils._ansible.injected_facts import read_trusted_hosts
-    from ..plugin_utils._desired.dns_records import build_domain_records
+    from ..plugin_utils._desired.dns_records import MISSING_FACTS, build_domain_records
 
     try:
         entries: list[dict[str, t.Any]] = mark_unsafe(build_domain_records(read_trusted_hosts(hosts, hostvars)))
     except QuorumError as error:
         raise FilterFailed(str(error)) from None
     except AnsibleUndefinedVariable as error:
-        raise FilterFailed(
-            f"Cannot create DNS records: {error}. This happens before facts are gathered: if etcd_address, etcd_name, "
-            "etcd_dns_addresses or etcd_settings use facts, gather them in an earlier play."
-        ) from None
+        raise FilterFailed(MISSING_FACTS.format(error=error)) from None
     return entries
 
 

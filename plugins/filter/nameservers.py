@@ -84,21 +84,15 @@ def nameservers(
     from ..module_utils._dns.resolver.nameserver_addresses import keep_nameservers
     from ..plugin_utils._ansible.compat import FilterFailed
     from ..plugin_utils._ansible.injected_facts import read_trusted_hosts
-    from ..plugin_utils._desired.host_addresses import connection_address, nameserver_address
+    from ..plugin_utils._desired.host_addresses import list_nameservers, nameserver_address
 
     try:
         trusted = read_trusted_hosts(sorted(hosts, key=lambda host: host != container_on), hostvars)
     except QuorumError as error:
         raise FilterFailed(str(error)) from None
-    serving = {
-        host: variables
-        for host, variables in trusted
-        if not (without_absent and variables.get("dnsmasq_state") == "absent")
-    }
-    ordered = sorted(serving, key=lambda host: not connection_address("", serving[host]))
-    known = {host: nameserver_address(host, variables) for host, variables in trusted}
-    desired = [known[host].own or known[host].connection for host in ordered]
-    addresses = keep_nameservers(desired, in_use, known.values(), lambda _address: not keep_unobserved)
+    known = [nameserver_address(host, variables) for host, variables in trusted]
+    desired = list_nameservers(trusted, without_absent=without_absent)
+    addresses = keep_nameservers(desired, in_use, known, lambda _address: not keep_unobserved)
     if not container_on:
         return addresses
     return [address for address in dict.fromkeys(map(str, addresses)) if parse_ip(address) and not is_loopback(address)]

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: site
-short_description: Select the plays and the hosts of the playbook site
+short_description: (internal) Select the plays and the hosts of the playbook site
 version_added: 1.3.0
 description:
   - Answers the questions that the playbook C(quorum.etcd.site) has about the inventory. The answers depend on the
@@ -25,7 +25,7 @@ options:
       - V(members_if_discovery) returns the hosts of the group C(etcd) if the run manages them after that service.
       - V(dns_hosts) returns the hosts that serve DNS records, like P(quorum.etcd.dns_hosts#lookup).
       - V(members_if_dns) returns the hosts of the group C(etcd) if any host serves DNS records.
-      - V(dns_clients) returns the same hosts, except for the hosts that serve DNS records.
+      - V(recovery_suffix) returns V(_with_dns) if a restore or a failover needs the plays for DNS, or an empty string.
     type: list
     elements: str
     required: true
@@ -90,10 +90,6 @@ class LookupModule(LookupBase):
             require(MEMBERS_GROUP)
             return site.members if dns_hosts() else []
 
-        def dns_clients() -> list[str]:
-            servers = dns_hosts()
-            return [host for host in site.members if host not in servers] if servers else []
-
         questions: dict[str, t.Callable[[], list[str]]] = {
             "scope": lambda: [site.scope],
             "clusters_group": lambda: [require(site.selected_group)],
@@ -103,7 +99,7 @@ class LookupModule(LookupBase):
             "members_if_discovery": lambda: site.members if site.discovery_hosts and site.scope == "all" else [],
             "dns_hosts": dns_hosts,
             "members_if_dns": members_if_dns,
-            "dns_clients": dns_clients,
+            "recovery_suffix": lambda: ["_with_dns" if site.may_serve_dns else ""],
         }
         if kwargs or len(terms) != 1 or str(terms[0]) not in questions:
             raise LookupFailed(f"The lookup site takes one of these terms: {', '.join(questions)}.")

@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: dns_changes
-  short_description: Report the changes to DNS on a host
+  short_description: (internal) Report the changes to DNS on a host
   version_added: 1.3.0
   description:
     - Prints what the role changes on the host, in the same form as the plan of a cluster.
@@ -22,12 +22,11 @@ DOCUMENTATION:
       description: The port that the role opens in the firewall, or V(0).
       type: int
       default: 0
-    previous:
-      description:
-        - The RV(msg) of the previous call for the host. In check mode, a second pass finds the same changes, which are
-          not printed again.
-      type: str
-      default: ""
+    quiet:
+      description: Whether to only return the changes, because the playbook prints the changes of all hosts together.
+      type: bool
+      default: false
+      version_added: 1.4.0
   author:
     - The quorum.etcd authors (@quorum-etcd)
 EXAMPLES: |

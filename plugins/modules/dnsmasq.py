@@ -226,6 +226,15 @@ retained_addresses:
   elements: str
   version_added: 1.3.0
   sample: [192.0.2.53]
+retained_names:
+  description:
+    - The names of members that the host only serves because members may still use them.
+    - Each entry has the C(name), its C(addresses), and the C(service) and the C(peer_port) of its SRV record.
+  returned: success
+  type: list
+  elements: dict
+  version_added: 1.4.0
+  sample: [{name: etcd1.example.com, addresses: [192.0.2.11], service: _etcd-server._tcp.example.com, peer_port: 2380}]
 missing:
   description: The requirement that is not installed on the host, V(dnsmasq) or V(dnspython).
   returned: if that is the cause of the failure
@@ -243,7 +252,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.model import dataclass_from_mapping
+from ..module_utils._core.model import dataclass_from_mapping, encode
 from ..module_utils._dns.content_changes import describe_changes
 from ..module_utils._dns.dns_host import DnsRequest, Host
 from ..module_utils._dns.guards.resolver_guard import ResolverRequest
@@ -302,6 +311,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         "address": host.find_own_address(),
         "deferred": outcome.is_deferred,
         "retained_addresses": list(outcome.retained_addresses),
+        "retained_names": list(map(encode, outcome.retained_names)),
         "firewall": active and dataclasses.asdict(active),
         "diff": [diff_entry(change.path, change.before, change.after) for change in changed],
     }

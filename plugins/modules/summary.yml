@@ -4,7 +4,7 @@
 ---
 DOCUMENTATION:
   module: summary
-  short_description: Print what a run has done, and what to do next
+  short_description: (internal) Print what a run has done, and what to do next
   version_added: 1.3.0
   description:
     - Prints for each cluster what was done, what was not done, the last known state, the cause of a failure, and the
@@ -16,15 +16,18 @@ DOCUMENTATION:
     - quorum.etcd._info_module
   options:
     operation:
-      description: The operation of the run. With V(dns), only failures are summarized.
+      description: The operation of the run.
       type: str
-      choices: [converge, backup, defragment, restore, switchover, failover, destroy, stop, reboot, unadopt, dns]
+      choices: [converge, backup, defragment, restore, switchover, failover, destroy, stop, reboot, unadopt]
       default: converge
-    members:
-      description: For O(operation=dns), the inventory hosts whose summaries from an earlier play are repeated.
-      type: list
-      elements: str
-      default: []
+    dns:
+      description:
+        - The position of the task in a playbook that has plays for DNS. Such a run prints one summary, in its last play.
+        - V(setup) is in the plays that set up DNS, and V(cleanup) is in the play that cleans up.
+        - V(before-cleanup) and V(after-setup) are in the play for the clusters, with and without a later cleanup.
+      type: str
+      choices: [setup, after-setup, before-cleanup, cleanup]
+      version_added: 1.4.0
   author:
     - The quorum.etcd authors (@quorum-etcd)
 EXAMPLES: |
@@ -34,7 +37,13 @@ EXAMPLES: |
     run_once: true
 RETURN:
   msg:
-    description: The printed summary.
+    description: The printed summary, which is empty if a later play prints the summary.
     returned: success
     type: str
     sample: "summary of cluster etcd: nothing was changed"
+  clusters:
+    description: The summaries of the clusters, as data for the play that cleans up.
+    returned: if that play follows
+    type: list
+    elements: dict
+    sample: []

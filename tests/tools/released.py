@@ -32,6 +32,7 @@ INTERNAL_PLUGINS = (
     "modules adopt",
     "modules dns_changes",
     "modules dns_marker",
+    "modules dns_plan",
     "modules find_releases",
     "modules history",
     "modules host_plan",

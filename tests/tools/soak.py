@@ -147,7 +147,17 @@ PARTS = (
     _system_part(
         "discovery",
         "ways to create a cluster",
-        ["discovery", "dns", "dns_group", "dns_networks", "dnsmasq", "firewall", "first_start", "proxy"],
+        [
+            "discovery",
+            "dns",
+            "dns_group",
+            "dns_networks",
+            "dns_recovery",
+            "dnsmasq",
+            "firewall",
+            "first_start",
+            "proxy",
+        ],
     ),
     _system_part(
         "hosts",

@@ -56,7 +56,7 @@ def test_a_playbook_runs_only_on_the_selected_group(name: str) -> None:
         targets(name, etcd_inventory_group="stagign")
 
 
-@pytest.mark.parametrize("name", ["site.yml", "reboot.yml"])
+@pytest.mark.parametrize("name", ["site.yml", "reboot.yml", "restore.yml", "failover.yml"])
 def test_the_group_dns_is_used_only_on_request(name: str) -> None:
     assert targets(name) == {"etcd1"}
     assert targets(name, {"dnsmasq_port": 53, "dnsmasq_state": "started"}) == {"etcd1"}

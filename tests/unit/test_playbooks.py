@@ -17,6 +17,10 @@ from ansible.template import Templar
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.plan import RESOLVERS, DnsPlan, plan_dns
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.view import read_view
 from ansible_collections.quorum.etcd.tests.unit.compat import load_templates
 
 ROOT = Path(__file__).parents[2]
@@ -24,8 +28,12 @@ PLAYBOOKS = sorted((ROOT / "playbooks").glob("*.yml"))
 ROLES = ("ansible.builtin.include_role", "ansible.builtin.import_role")
 
 
-# site and _all only import others, the hosts for adopt may be in any group, and a discovery service is optional
-WITH_PLAYS = [playbook for playbook in PLAYBOOKS if playbook.stem not in ("site", "_all", "adopt", "_discovery")]
+# The hosts for adopt may be in any group, and a discovery service is optional.
+WITH_PLAYS = [
+    playbook
+    for playbook in PLAYBOOKS
+    if playbook.stem not in ("adopt", "_discovery") and "hosts" in yaml.safe_load(playbook.read_text())[0]
+]
 EMPTY: dict[str, list[str]] = {"all": [], "ungrouped": []}
 
 
@@ -41,7 +49,7 @@ def hosts_of_the_first_play(playbook: Path, groups: t.Mapping[str, t.Sequence[st
 def test_an_inventory_without_members_is_an_error(playbook: Path) -> None:
     """Ansible itself would skip all plays and succeed."""
     others = {"all": ["etcd1", "ns1"], "etcd_cluster": ["etcd1"], "dns": ["ns1"]}
-    hosts = ["etcd1", "ns1"] if playbook.stem == "reboot" else ["etcd1"]
+    hosts = ["etcd1", "ns1"] if playbook.stem in ("reboot", "_dns_cleanup") else ["etcd1"]
     assert hosts_of_the_first_play(playbook, {**others, "etcd": ["etcd1"]}) in ("etcd", hosts)
     for groups in (others, {**others, "etcd": []}, EMPTY):
         with pytest.raises(AnsibleError, match="Nothing was done"):
@@ -95,13 +103,34 @@ def test_plays_for_services_are_left_out_where_there_are_none(groups: dict[str, 
     assert evaluated(chosen["ansible.builtin.import_playbook"], groups) == playbook
 
 
-@pytest.mark.parametrize("name", ["__site_all_domains", "__site_has_records"])
-def test_an_invalid_dns_variable_is_named(name: str) -> None:
+@pytest.mark.parametrize("name", ["restore", "failover"])
+@pytest.mark.parametrize(("group", "suffix"), [("etcd_discovery", ""), ("dns", "_with_dns")])
+def test_a_recovery_has_plays_for_dns_only_with_a_group_for_dns(name: str, group: str, suffix: str) -> None:
+    (chosen,) = load_templates(ROOT / f"playbooks/{name}.yml")
+    groups = {"etcd": ["etcd1"], group: ["other"]}
+    assert evaluated(chosen["ansible.builtin.import_playbook"], groups) == f"_{name}{suffix}.yml"
+
+
+def plan_resolvers(directory: Path, member: dict[str, t.Any]) -> DnsPlan:
+    """Plan the resolvers for an inventory with a DNS host, and with a member that has these variables."""
+    hosts = {"etcd1": member, "ns1": {"ansible_host": "192.0.2.53", "second_address": "192.0.2.54"}}
+    (directory / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": hosts}}))
+    loader = DataLoader()
+    inventory = InventoryManager(loader, [str(directory / "hosts.yml")])
+    manager = VariableManager(loader, inventory)
+    hostvars = HostVars(inventory, manager, loader)
+
+    def variables_of(host: str) -> TaskVariables:
+        return TaskVariables(Templar(loader), manager.get_vars(host=inventory.get_host(host)))
+
+    variables = {"hostvars": hostvars, "groups": {"etcd": ["etcd1"]}, "ansible_play_hosts": list(hosts)}
+    return plan_dns(RESOLVERS, read_view(variables, variables_of, ["ns1"], is_recovery=False, check_mode=False))
+
+
+def test_an_invalid_dns_variable_is_named(tmp_path: Path) -> None:
     member = {"etcd_bootstrap": "dns", "etcd_dns_domain": "etcd.test", "etcd_dns_service_name": "_etcd-server._tcp"}
-    variables = load_templates(ROOT / "playbooks/vars/_dns.yml")
-    templar = Templar(DataLoader(), {**variables, "groups": {"etcd": ["etcd1"]}, "hostvars": {"etcd1": member}})
-    with pytest.raises(AnsibleError, match="etcd_dns_service_name"):
-        templar.template(variables[name])
+    with pytest.raises(InvalidInput, match="etcd_dns_service_name"):
+        plan_resolvers(tmp_path, member)
 
 
 @pytest.mark.parametrize(
@@ -112,19 +141,8 @@ def test_an_invalid_dns_variable_is_named(name: str) -> None:
 def test_a_member_gets_the_dns_hosts_or_its_own_nameservers(
     tmp_path: Path, own: dict[str, list[str]], nameserver: str
 ) -> None:
-    hosts = {"etcd1": own, "ns1": {"ansible_host": "192.0.2.53", "second_address": "192.0.2.54"}}
-    (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": hosts}}))
-    loader = DataLoader()
-    inventory = InventoryManager(loader, [str(tmp_path / "hosts.yml")])
-    manager = VariableManager(loader, inventory)
-    variables = {
-        **load_templates(ROOT / "roles/dnsmasq/defaults/main.yml"),
-        **load_templates(ROOT / "playbooks/vars/_dns.yml"),
-        **manager.get_vars(host=inventory.get_host("etcd1")),
-        "hostvars": HostVars(inventory, manager, loader),
-        "__site_dns_hosts": ["ns1"],
-    }
-    assert Templar(loader, variables).template(variables["__site_nameservers"]) == [nameserver]
+    plan = plan_resolvers(tmp_path, {**own, "dnsmasq_manage_resolv_conf": True})
+    assert plan.clients["etcd1"].nameservers == (nameserver,)
 
 
 def roles_used() -> t.Iterator[tuple[str, str, set[str]]]:

@@ -19,6 +19,7 @@ ROOT = Path(__file__).resolve().parents[2]
 COMPATIBLE = {
     "modules kv option key: str, required": "all_keys does without it",
     "modules kv option value: str, default null": "accepts text as before, and what JSON can hold",
+    "playbook vars/_dns.yml": "private, like all names that begin with an underscore",
     "playbook _services.yml": "private, like all names that begin with an underscore",
     "role dnsmasq variable dnsmasq_fallback: bool, default \"{{ dnsmasq_nameservers == ['127.0.0.1'] }}\"": "computed",
     'role etcd variable etcd_auth_user: str, default ""': "root, where there is a password",

@@ -519,7 +519,8 @@ def test_a_plan_has_exactly_the_fields_that_the_role_and_its_turns_read() -> Non
     files = [path for folder in ("roles", "playbooks") for path in (ROLE.parents[1] / folder).rglob("*.yml")]
     read_by_role = set(re.findall(r"\b__etcd_plan\.(\w+)", "\n".join(path.read_text() for path in files)))
     turn = (ROLE.parents[1] / "plugins/plugin_utils/_pipeline/turn").glob("*.py")
-    actions = [*turn, ROLE.parents[1] / "plugins/action/users.py"]
+    others = ("action/users.py", "plugin_utils/_pipeline/dns/view.py")
+    actions = [*turn, *(ROLE.parents[1] / "plugins" / name for name in others)]
     read_by_actions = set(re.findall(r'\bplan(?:\.|\[")(\w+)', "\n".join(path.read_text() for path in actions)))
     fields = {field.name for field in dataclasses.fields(HostPlan)}
     assert read_by_role - {"restic"} <= fields

@@ -72,7 +72,7 @@ def test_a_dry_run_does_not_expect_the_listeners_or_records_of_a_real_run(
     check_mode: bool, dns_hosts: list[str], resolves: bool, listening: list[str]
 ) -> None:
     plan = roles.plan_of()
-    plan = {**plan, "spec": {**plan["spec"], "dns_hosts": dns_hosts}}
+    plan = {**plan, "kind": "converge", "spec": {**plan["spec"], "dns_hosts": dns_hosts}}
     proof = {"resolves": True, "listening": ["etcd1", "failed"]}
     options = roles.options_of(
         "etcd",

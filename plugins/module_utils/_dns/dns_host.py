@@ -16,14 +16,16 @@ from .._deployment.stateless import Outcome, ServiceContext
 from .._machine.files import read_text
 from .._machine.system import default_address, usable_addresses
 from .content_changes import RESOLVER, SERVICE, ContentChange
-from .guards.answer_guard import AnswerGuard
+from .guards.answer_guard import AnswerGuard, Answers, resolve_all
 from .guards.listener_guard import check_port, choose_retained_addresses
 from .guards.record_guard import Served, check_service_removal, choose_retained
+from .guards.recovery_guard import add_recovered_names, choose_recovered_names
 from .guards.resolver_guard import ResolverGuard, ResolverRequest
 from .guards.retention import clusters_of
 from .names.hosts_file import read_block, write_block
 from .names.local_usage import read_usage
-from .names.served_names import ServedName, parse_served_names, render_hosts_lines, render_retained
+from .names.served_names import ServedName, export_retained, parse_served_names, render_hosts_lines, render_retained
+from .names.usage import RetainedName
 from .queries.resolver import HAS_DNSPYTHON, Resolver
 from .resolver.host_resolver import host_resolver
 from .resolver.resolv_conf import Changed
@@ -50,6 +52,7 @@ class HostOutcome(t.NamedTuple):
     services: tuple[str, ...] = ()
     is_deferred: bool = False
     retained_addresses: tuple[str, ...] = ()
+    retained_names: tuple[RetainedName, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -95,10 +98,54 @@ class Host:
         served = self._read_served()
         request = self._keep_derived_records(served)
         desired = request.config if served.is_dedicated else request.records
+        if self._usage.intent.is_recovery:
+            names = parse_served_names(desired, request.hosts)
+            recovered = choose_recovered_names(served, names, self._usage, self._ask_running_dnsmasq)
+            if served.config:
+                return self._extend(served, request, recovered)
         retained = choose_retained(served, desired, request.hosts, self._usage)
         request = _with_retained(request, retained)
         retained_addresses = self._guard_listeners(served)
         request = dataclasses.replace(request, config=request.config + render_retained_addresses(retained_addresses))
+        outcome = self._apply(served, request)
+        if retained and not self._usage.can_defer:
+            self._module.warn(
+                f"This host still serves {', '.join(name.name for name in retained)}, because members may use these "
+                "names. The records are removed when a run has observed all members, and no member's URL has the names."
+            )
+        if retained_addresses and not self._usage.can_defer:
+            self._module.warn(
+                f"dnsmasq still listens at {', '.join(retained_addresses)}, because members may ask it there. It stops "
+                "when a run has read the nameservers of all members."
+            )
+        return outcome._replace(
+            is_deferred=bool(outcome.is_deferred or retained or retained_addresses),
+            retained_addresses=retained_addresses,
+            retained_names=export_retained(retained),
+        )
+
+    def _extend(self, served: Served, request: DnsRequest, recovered: t.Sequence[ServedName]) -> HostOutcome:
+        """Add the names of a recovery to the present configuration, whatever else the request would change."""
+        extended = add_recovered_names(served, recovered)
+        is_member = any(host.name == self._usage.host for host in self._usage.hosts)
+        request = dataclasses.replace(
+            request,
+            config=extended.config if served.is_dedicated else request.config,
+            records=request.records if served.is_dedicated else extended.config,
+            hosts=extended.hosts.rstrip("\n"),
+            resolv_conf=request.resolv_conf if is_member else None,
+        )
+        return self._apply(served, request, has_upstream=served.is_dedicated)
+
+    def _ask_running_dnsmasq(self, names: t.Sequence[str]) -> Answers:
+        """Return the addresses of the names that this host's DNS service resolves now."""
+        return resolve_all(Resolver("127.0.0.1", self._request.port), names) if HAS_DNSPYTHON else {}
+
+    def _apply(self, served: Served, request: DnsRequest, *, has_upstream: bool = False) -> HostOutcome:
+        """Write the records, restart dnsmasq if they have changed, and set the host's own nameservers.
+
+        :param has_upstream: whether the request's ``config`` already lists the upstream nameservers.
+        """
         answers = AnswerGuard(
             parse_served_names(served.config, served.hosts),
             parse_served_names(request.config if served.is_dedicated else request.records, request.hosts),
@@ -110,9 +157,7 @@ class Host:
         added = self._existing.add(request.records, request.listen_addresses, hooks=hooks, check_mode=self._dry)
         changes = [ContentChange(added.path, added.before, added.after, added.changed)]
         if not added.units:
-            upstream = request.upstream or self._resolver.upstream()
-            lines = [request.config.rstrip("\n"), "no-resolv", *(f"server={address}" for address in upstream)]
-            config = "\n".join(lines) + "\n"
+            config = request.config if has_upstream else self._add_upstream(request)
             unit = self._admit_other_subnets(request, config)
             before, done = self._dedicated.serve(
                 config, unit, request.hosts, request.port, timeout=request.timeout, hooks=hooks
@@ -121,25 +166,21 @@ class Host:
             changes.append(self._unit_change(done))
         if not hosts:  # nothing had to restart, or this is check mode
             hosts.append(self._write_hosts(request.hosts))
-        is_deferred = bool(retained or retained_addresses)
+        is_deferred = False
         own = request.resolv_conf
         if own is not None:
             managed = self._resolver.manage(
                 dataclasses.replace(own, domains=None, fallback=True) if added.units else own
             )
             changes += self._report_resolver(managed.files)
-            is_deferred |= managed.is_deferred
-        if retained and not self._usage.can_defer:
-            self._module.warn(
-                f"This host still serves {', '.join(name.name for name in retained)}, because members may use these "
-                "names. The records are removed when a run has observed all members, and no member's URL has the names."
-            )
-        if retained_addresses and not self._usage.can_defer:
-            self._module.warn(
-                f"dnsmasq still listens at {', '.join(retained_addresses)}, because members may ask it there. It stops "
-                "when a run has read the nameservers of all members."
-            )
-        return HostOutcome([*hosts, *changes], added.units, is_deferred, retained_addresses)
+            is_deferred = managed.is_deferred
+        return HostOutcome([*hosts, *changes], added.units, is_deferred)
+
+    def _add_upstream(self, request: DnsRequest) -> str:
+        """Return the configuration of the dedicated service with its upstream nameservers."""
+        upstream = request.upstream or self._resolver.upstream()
+        lines = [request.config.rstrip("\n"), "no-resolv", *(f"server={address}" for address in upstream)]
+        return "\n".join(lines) + "\n"
 
     def remove(self) -> HostOutcome:
         """Restore ``/etc/resolv.conf``, and remove the hosts file block, the records and any dedicated service.

@@ -27,6 +27,11 @@ from .variables import choose_record_addresses, normalize_host_name, str_list
 
 Variables = t.Mapping[str, t.Any]
 
+MISSING_FACTS = (
+    "Cannot create DNS records: {error}. This happens before facts are gathered: if etcd_address, etcd_name, "
+    "etcd_dns_addresses or etcd_settings use facts, gather them in an earlier play."
+)
+
 
 def build_domain_records(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[str, t.Any]]:
     """Return the value of ``dnsmasq_etcd_domains``: an entry for each domain and service name, in host order.

@@ -48,6 +48,14 @@ def nameserver_address(host: str, variables: Variables) -> HostAddress:
     return HostAddress(address.connection, address.own or next(filter(None, reported), ""))
 
 
+def list_nameservers(dns_hosts: t.Iterable[tuple[str, Variables]], *, without_absent: bool) -> list[str]:
+    """Return the address at which members ask each DNS host, beginning with the hosts that have ``ansible_host``."""
+    serving = {host: own for host, own in dns_hosts if not (without_absent and own.get("dnsmasq_state") == "absent")}
+    ordered = sorted(serving, key=lambda host: not connection_address("", serving[host]))
+    addresses = (nameserver_address(host, serving[host]) for host in ordered)
+    return [address.own or address.connection for address in addresses]
+
+
 def expected_addresses(spec: MemberSpec, observed: ObservedHost) -> tuple[str, ...]:
     """Return the addresses that a member's name must resolve to, or an empty tuple if any address may be right."""
     is_determined = spec.dns_hosts and _has_address(observed.system.addresses, spec.reached_at)

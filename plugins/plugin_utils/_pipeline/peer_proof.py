@@ -13,9 +13,10 @@ from ...module_utils._core.address import bracketed, unreachable_reason, url_hos
 from ...module_utils._core.choices import NO_PEER_CHECK
 from ...module_utils._core.model import Desired, Member, ObservedHost
 from ...module_utils._core.settings.listen_addresses import listen_addresses
+from ...module_utils._dns.names.usage import names_in_urls
 from .._desired.variables import MemberSpec
 from .._planner.changes.connections import renews_resolver, uses_host_resolver
-from .._planner.plan import Plan, Step
+from .._planner.plan import RESTORE, Plan, Step
 from .._planner.step_options import SwitchoverOptions
 
 # With more voters, the quorum holds while a member's new peer URL is taken back.
@@ -45,6 +46,8 @@ class PeerProof:
         """
         if not self._stays(spec):
             return {}
+        if self.plan.kind == RESTORE:
+            return self._list_restored_names(spec)
         new = self._find_new_hosts()
         proven = self._find_hosts_to_prove() if self._is_witness(spec.host) else set()
         return {
@@ -60,6 +63,12 @@ class PeerProof:
     def module_options(self, spec: MemberSpec) -> dict[str, t.Any]:
         """Return the options with which ``peer_ports`` tests a host's URLs as the host's server would connect."""
         urls = self.urls_to_test(spec)
+        if urls and self.plan.kind == RESTORE:
+            return {
+                "resolves": uses_host_resolver(self.desired[spec.host]),
+                "resolve_timeout": spec.dns_timeout if spec.bootstrap == "dns" else 0,
+                "names_only": [spec.host],
+            }
         if not urls or not self._is_witness(spec.host):
             return {}
         desired, observed = self.desired[spec.host], self.observed[spec.host]
@@ -97,6 +106,14 @@ class PeerProof:
         A server with lost or damaged data can exit at any time. A server that the plan keeps must be able to restart.
         """
         return any(step.host == spec.host and step.decommission for turn in self.plan.turns for step in turn.steps)
+
+    def _list_restored_names(self, spec: MemberSpec) -> dict[str, str]:
+        """Return the peer URLs, by host, whose names a restored member must resolve."""
+        hosts = [step.host for turn in self.plan.turns for step in turn.steps if step.action == RESTORE]
+        if spec.host not in hosts:
+            return {}
+        urls = {host: self.desired[host].peer_urls[0] for host in hosts if host != spec.host or spec.bootstrap == "dns"}
+        return {host: url for host, url in urls.items() if names_in_urls([url])}
 
     def _find_client_url_change(self, spec: MemberSpec) -> dict[str, list[str]]:
         """Return a voter's client URLs ``before`` and ``after`` the plan, or nothing if the URLs stay.

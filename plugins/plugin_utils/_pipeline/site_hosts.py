@@ -11,7 +11,8 @@ import typing as t
 
 MEMBERS_GROUP = "etcd"
 DISCOVERY_GROUP = "etcd_discovery"
-_SERVICE_GROUPS = ("dns", "etcd_dnsmasq", DISCOVERY_GROUP)
+_DNS_GROUPS = ("dns", "etcd_dnsmasq")
+_SERVICE_GROUPS = (*_DNS_GROUPS, DISCOVERY_GROUP)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -36,6 +37,12 @@ class Site:
         has_services = self.dns_group is not None or any(group in self.groups for group in _SERVICE_GROUPS)
         # Without the group etcd, an earlier play may still add all hosts, including the hosts of services.
         return "all" if has_services or MEMBERS_GROUP not in self.groups else "clusters"
+
+    @property
+    def may_serve_dns(self) -> bool:
+        """Return whether the run may have DNS hosts for the selected clusters."""
+        has_group = self.dns_group is not None or any(group in self.groups for group in _DNS_GROUPS)
+        return self.scope == "all" and (has_group or MEMBERS_GROUP not in self.groups)
 
     @property
     def service_groups(self) -> list[str]:

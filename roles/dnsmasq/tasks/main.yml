@@ -41,7 +41,7 @@
   quorum.etcd.dns_changes:
     results: [__dnsmasq_result, __dnsmasq_served]
     closed_port: "{{ dnsmasq_port | int if __dnsmasq_opens_port else 0 }}"
-    previous: "{{ __dnsmasq_shown.msg | default('') }}"
+    quiet: "{{ __dnsmasq_is_quiet }}"
   register: __dnsmasq_shown
   when: __dnsmasq_result is changed or __dnsmasq_result.missing is defined or __dnsmasq_opens_port
 

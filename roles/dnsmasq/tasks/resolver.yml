@@ -28,5 +28,6 @@
 - name: Show the changes
   quorum.etcd.dns_changes:
     results: [__dnsmasq_result, __dnsmasq_served]
-  register: __dnsmasq_task
+    quiet: "{{ __dnsmasq_is_quiet }}"
+  register: __dnsmasq_shown
   when: __dnsmasq_result is changed or __dnsmasq_result.missing is defined

@@ -11,6 +11,8 @@ __dnsmasq_other_records: "{{ dnsmasq_records | quorum.etcd.typed('list') }}"
 
 # The playbook site replaces this value to name its DNS hosts, and to defer removals until the members have changed.
 __dnsmasq_usage: "{{ lookup('quorum.etcd.dns_usage') }}"
+# The playbooks print the changes of all hosts together.
+__dnsmasq_is_quiet: false
 
 __dnsmasq_hosts: "{{ lookup('ansible.builtin.template', 'hosts.j2') | trim }}"
 __dnsmasq_records: "{{ lookup('ansible.builtin.template', 'records.j2') | trim }}"
@@ -38,5 +40,5 @@ __dnsmasq_zone: >-
   {{ __dnsmasq_firewall.zones | default([]) | selectattr('addresses', 'contains', __dnsmasq_address) | first
   | default(__dnsmasq_firewall) }}
 __dnsmasq_opens_port: >-
-  {{ etcd_firewall | default(false) | bool and dnsmasq_state == 'present'
+  {{ etcd_firewall | default(false) | bool and dnsmasq_state == 'present' and __dnsmasq_result is reachable
   and __dnsmasq_zone.closed | default([]) | length > 0 }}

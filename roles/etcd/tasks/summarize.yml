@@ -7,5 +7,6 @@
 - name: Summarize the run
   quorum.etcd.summary:
     operation: "{{ __etcd_operation | default('converge') }}"
+    dns: "{{ __etcd_dns_summary | default(omit) }}"
   register: __etcd_summary
   run_once: true

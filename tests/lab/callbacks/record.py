@@ -41,6 +41,7 @@ CONTROLLER_ACTIONS = frozenset(
         "debug",
         "dns_changes",
         "dns_marker",
+        "dns_plan",
         "fail",
         "history",
         "host_plan",

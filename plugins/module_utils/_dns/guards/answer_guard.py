@@ -60,7 +60,7 @@ class AnswerGuard:
 
         A name that does not resolve now is not verified, so a run can repair one fault while another fault remains.
         """
-        answers = map_in_parallel(lambda resolver: _resolve_all(resolver, self.names), resolvers)
+        answers = map_in_parallel(lambda resolver: resolve_all(resolver, self.names), resolvers)
         return functools.partial(self._verify_answers, dict(zip(resolvers, answers)))
 
     def _verify_answers(self, previous_answers: t.Mapping[Resolver, Answers]) -> None:
@@ -78,7 +78,7 @@ class AnswerGuard:
     def _find_problem(self, resolver: Resolver, before: Answers) -> str:
         """Return a clause that says how the answers of a nameserver have become worse, or an empty string."""
         after = poll_until(
-            lambda: _resolve_all(resolver, list(before)),
+            lambda: resolve_all(resolver, list(before)),
             lambda answers: len(answers) == len(before),
             _SETTLE_SECONDS,
             _POLL_SECONDS,
@@ -98,14 +98,14 @@ class AnswerGuard:
         def is_harmful(change: AddressChange) -> bool:
             """Probe the previous and the new addresses of a name."""
             addresses = sorted({*change.before, *change.after})
-            replies = map_in_parallel(lambda address: _connect(address, change.peer_ports), addresses)
+            replies = map_in_parallel(lambda address: probe_ports(address, change.peer_ports), addresses)
             return cuts_member_off(change, dict(zip(addresses, replies)), self._usage)
 
         changes = find_address_changes(before, after, self._before) if self._usage.can_probe else []
         return [change for change, harms in zip(changes, map_in_parallel(is_harmful, changes)) if harms]
 
 
-def _resolve_all(resolver: Resolver, names: t.Sequence[str]) -> Answers:
+def resolve_all(resolver: Resolver, names: t.Sequence[str]) -> Answers:
     """Return the addresses of the names that a nameserver resolves."""
     answers = map_in_parallel(functools.partial(_resolve, resolver), names)
     return {name: addresses for name, addresses in zip(names, answers) if addresses}
@@ -123,7 +123,7 @@ def _resolve(resolver: Resolver, name: str) -> tuple[str, ...]:
     return tuple(addresses)
 
 
-def _connect(address: str, ports: t.Iterable[int]) -> Reply:
+def probe_ports(address: str, ports: t.Iterable[int]) -> Reply:
     """Connect to the ports at an address, and return the best reply."""
     reply = Reply.NONE
     for port in ports:

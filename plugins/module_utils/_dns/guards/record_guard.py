@@ -12,7 +12,7 @@ import typing as t
 
 from ..._core.errors import Refused
 from ..._machine.waiting import map_in_parallel
-from ..names.served_names import ServedName, find_dropped, parse_served_names
+from ..names.served_names import ServedName, find_dropped, import_retained, parse_served_names
 from ..names.usage import Usage
 from ..queries.resolver import system_addresses
 from .resolver_guard import KEEP_OR_LEAVE_DNS, ResolverGuard
@@ -49,6 +49,7 @@ def choose_retained(served: Served, config: str, hosts: str, usage: Usage) -> li
     :raises Refused: members of another inventory that may be running would lose their records.
     """
     before, after = parse_served_names(served.config, served.hosts), parse_served_names(config, hosts).values()
+    before = {**{shared.name: import_retained(shared) for shared in usage.intent.retained_names}, **before}
     locate = functools.lru_cache(maxsize=None)(_locate)
     retention = classify_dropped(find_dropped(before, config, hosts), before.values(), after, usage, locate)
     retained = [*retention.used, *retention.uncertain]

@@ -20,7 +20,7 @@ from ..names.usage import Usage, normalize_name
 from ..queries.resolver import DnsProblem
 from ..resolver.host_resolver import HostResolver
 from ..resolver.nameserver_addresses import keep_nameservers
-from ..resolver.resolv_conf import Changed, check_input
+from ..resolver.resolv_conf import PATH, Changed, check_input
 
 _QUERY_TIMEOUT_SECONDS = 2.0
 KEEP_OR_LEAVE_DNS = (
@@ -75,12 +75,36 @@ class ResolverGuard:
 
         :raises Refused: the nameservers lack a name that the host's cluster uses, and that resolves now.
         """
+        try:
+            return self._set_nameservers(request)
+        except Refused as error:
+            if not self._usage.intent.is_recovery:
+                raise
+            # The present nameservers may be enough. The recovery tests the names before it stops any member.
+            return self._keep_settings(warnings=(error.message,))
+
+    def _keep_settings(self, warnings: tuple[str, ...] = ()) -> ResolverOutcome:
+        """Return the outcome of a change that is left to a later call."""
+        text = self._resolver.resolv_conf.observe().text
+        return ResolverOutcome({PATH: Changed(False, text, text, warnings)}, self.nameservers(), is_deferred=True)
+
+    def _set_nameservers(self, request: ResolverRequest) -> ResolverOutcome:
+        """Check the nameservers, and change the host's settings."""
         request = self._keep_used_values(request)
         check_input(request.nameservers, ())
         retained = () if request.domains is None else self._find_retained_zones(request.domains)
         domains = None if request.domains is None else (*request.domains, *retained)
-        if not self._check_mode:  # the nameservers may not have been set up yet
-            self._check_new_nameservers(request.nameservers, domains)
+        # In check mode, the nameservers may not have been set up yet.
+        lost = [] if self._check_mode else self._find_lost_names(request.nameservers, domains)
+        if lost and set(lost) <= set(self._usage.intent.awaited_names):
+            return self._keep_settings()
+        if lost:
+            raise Refused(
+                "The nameservers of this host were not changed, because its etcd cluster uses names that "
+                f"{', '.join(request.nameservers)} cannot resolve: {', '.join(lost)}.",
+                remedy="Keep the previous nameservers (dnsmasq_nameservers) until the members have stopped using these "
+                "names, or add the names to the new nameservers, for example with dnsmasq_records.",
+            )
         files = self._resolver.manage(
             request.nameservers,
             domains=domains,
@@ -174,24 +198,17 @@ class ResolverGuard:
         routed = request.domains and (*request.domains, *kept.values())
         return dataclasses.replace(request.with_names(kept), nameservers=tuple(nameservers), domains=routed)
 
-    def _check_new_nameservers(self, nameservers: t.Sequence[str], domains: t.Sequence[str] | None) -> None:
-        """Raise ``Refused`` if other nameservers than the present ones deny a name that the host's cluster uses."""
+    def _find_lost_names(self, nameservers: t.Sequence[str], domains: t.Sequence[str] | None) -> list[str]:
+        """Return the names that the host's cluster needs and that resolve now, but that the nameservers deny."""
         current = self._resolver.nameservers()
         if tuple(nameservers) == current[: len(nameservers)]:
-            return
-        names = self._needing_dns(self._usage.own_names)
+            return []
+        names = self._needing_dns(self._usage.own_names.difference(self._usage.intent.leaving_names))
         if domains is not None and self._resolver.uses_stub():
             names = [name for name in names if _is_in_any(name, domains)]
-        lost = [
+        return [
             name for name in names if self._ask_first(name, nameservers) is False and self._ask_first(name, current)
         ]
-        if lost:
-            raise Refused(
-                "The nameservers of this host were not changed, because its etcd cluster uses names that "
-                f"{', '.join(nameservers)} cannot resolve: {', '.join(lost)}.",
-                remedy="Keep the previous nameservers (dnsmasq_nameservers) until the members have stopped using these "
-                "names, or add the names to the new nameservers, for example with dnsmasq_records.",
-            )
 
     def _find_retained_zones(self, domains: t.Sequence[str]) -> tuple[str, ...]:
         """Return the routed zones outside ``domains`` in which the host's cluster may still have names."""

@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from ..._core.address import parse_ip
-from .usage import normalize_name
+from .usage import RetainedName, normalize_name
 
 _RETAINED_HEADER = "# These records stay until no member uses their names."
 # Marks an SRV record that is no longer served. Later runs still need the cluster and the peer port of its target.
@@ -58,6 +58,22 @@ class ServedName:
     def peer_ports(self) -> set[int]:
         """The peer ports of the members with this name."""
         return {target.port for target in self.targets if target.is_for_peers}
+
+
+def export_retained(retained: t.Iterable[ServedName]) -> tuple[RetainedName, ...]:
+    """Describe the retained names of members for other DNS hosts."""
+    return tuple(
+        RetainedName(served.name, served.addresses, target.service, target.port)
+        for served in retained
+        for target in served.targets
+        if served.addresses and target.is_for_peers
+    )
+
+
+def import_retained(retained: RetainedName) -> ServedName:
+    """Return the records with which this host serves a name that another DNS host retains."""
+    target = SrvTarget(retained.service, retained.peer_port, is_served=False)
+    return ServedName(retained.name, retained.addresses, (target,))
 
 
 def parse_served_names(config: str, hosts: str = "") -> dict[str, ServedName]:

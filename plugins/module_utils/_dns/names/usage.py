@@ -74,6 +74,37 @@ class DerivedRecord:
 
 
 @dataclasses.dataclass(frozen=True)
+class RetainedName:
+    """A member's name that a DNS host serves although the inventory no longer has the name.
+
+    :param service: the name of the SRV record that has listed the member, which identifies the member's cluster.
+    """
+
+    name: str
+    addresses: t.Tuple[str, ...]
+    service: str
+    peer_port: int
+
+
+@dataclasses.dataclass(frozen=True)
+class RunIntent:
+    """What a playbook of the collection is going to do, as far as that concerns the names.
+
+    :param leaving_names: the names of the members that are down, and that the run removes.
+    :param awaited_names: the names that the run may still copy from other DNS hosts.
+    :param retained_names: the names that any DNS host retains, and that all DNS hosts should serve.
+    :param is_recovery: whether the run is a restore or a failover, which never removes a record.
+    :param absent_names: the names of the members whose hosts the recovery leaves out.
+    """
+
+    leaving_names: t.Tuple[str, ...] = ()
+    awaited_names: t.Tuple[str, ...] = ()
+    retained_names: t.Tuple[RetainedName, ...] = ()
+    is_recovery: bool = False
+    absent_names: t.Tuple[str, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
 class Usage:
     """What is known about the users of a host's DNS service and resolver settings.
 
@@ -98,6 +129,7 @@ class Usage:
     can_probe: bool = True
     derived_records: t.Tuple[DerivedRecord, ...] = ()
     dns_hosts: t.Tuple[HostAddress, ...] = ()
+    intent: RunIntent = dataclasses.field(default_factory=RunIntent)
 
     @property
     def hosts(self) -> list[ClusterHost]:

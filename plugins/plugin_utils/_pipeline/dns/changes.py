@@ -2,14 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Collect what the role ``dnsmasq`` changes on one host."""
+"""Collect what the role ``dnsmasq`` changes."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..._planner.planned_changes import CODES, PlannedChange
+from ....module_utils._core.model import decode
+from ..._planner.planned_changes import CODES, PlannedChange, merge_hosts
 
+DNS_PLAN = "__site_dns"  # the registered result of the action dns_plan
 # The changes for which a real run may have to install a package, which the modules do not need in check mode.
 _CODES_NEEDING_PACKAGES = ("dns-start", "dns-resolver")
 
@@ -42,3 +44,13 @@ def list_dns_changes(
             PlannedChange("firewall-open", "firewall", hosts, f"opens {closed_port}/udp and {closed_port}/tcp")
         )
     return changes
+
+
+def decode_changes(result: t.Mapping[str, t.Any] | None) -> list[PlannedChange]:
+    """Return the changes in a registered result of ``dns_changes`` or ``dns_plan``, whose task may not have run."""
+    return [decode(PlannedChange, entry) for entry in (result or {}).get("changes", ())]
+
+
+def format_dns_changes(changes: t.Iterable[PlannedChange]) -> str:
+    """Format the changes like the plan of a cluster, with one line for a change that several hosts have."""
+    return "\n".join(["DNS: converge", *(f"  {change}" for change in merge_hosts(changes))])

@@ -38,7 +38,7 @@ def describe_usage(variables: Variables, state: str, *, dns_hosts: t.Sequence[st
     :raises Refused: a host has facts that replace variables of the roles.
     """
     groups, hostvars = variables["groups"], variables["hostvars"]
-    hosts = [_read_host(name, hostvars, is_member=True) for name in groups.get("etcd", ())]
+    hosts = read_members(variables)
     others = groups.get("etcd_discovery", ()) if "etcd" in groups else groups.get("all", ())
     observed = [_read_host(name, hostvars, is_member=False) for name in others if name not in groups.get("etcd", ())]
     hosts += [host for host in observed if host.observed is not None]
@@ -57,6 +57,11 @@ def describe_usage(variables: Variables, state: str, *, dns_hosts: t.Sequence[st
         derived_records=tuple(filter(None, (_find_derived_record(host, hostvars[host.name]) for host in hosts))),
         dns_hosts=tuple(_read_address(nameserver_address, name, hostvars[name]) for name in derived_from),
     )
+
+
+def read_members(variables: Variables) -> list[InventoryHost]:
+    """Describe the hosts of the group ``etcd``."""
+    return [_read_host(name, variables["hostvars"], is_member=True) for name in variables["groups"].get("etcd", ())]
 
 
 def _find_derived_record(host: InventoryHost, variables: Variables) -> DerivedRecord | None:
@@ -95,6 +100,7 @@ def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> InventoryHost:
     observed = decode(ObservedHost, result["server"]) if result.get("server") else None
     sources = [address.own or address.connection, *listed, *([observed.system.default_address] if observed else [])]
     nameservers = (registered.get(_RESOLVER) or {}).get("effective_nameservers")
+    removed = spec.get("remove")  # the plan of the cluster reports a value that is not a list
     return InventoryHost(
         name=str(name),
         cluster=f"{'etcd' if is_member else 'other'}/{cluster}",
@@ -106,6 +112,7 @@ def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> InventoryHost:
         container_network=_BRIDGES.get(str(spec.get("deployment")), "")
         if spec.get("container_network") == "bridge"
         else "",
+        remove=tuple(map(str, removed)) if isinstance(removed, (list, tuple)) else (),
     )
 
 

@@ -14,6 +14,7 @@ from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._dns.names.usage import ClusterHost, ClusterUsage, advertised_urls, names_in_urls
 from ..._desired.tls import server_environment
+from ..._planner.hosts.matching import find_named_members
 
 
 @dataclasses.dataclass(frozen=True)
@@ -24,6 +25,7 @@ class InventoryHost:
     :param nameservers: the nameservers that the host asks, or ``None`` if the run has not read them.
     :param query_sources: the IP addresses from which the host may ask the DNS hosts. Empty if it has no need to.
     :param container_network: the default subnet of the bridge that the member's container uses, if it uses a bridge.
+    :param remove: the names and IDs in ``etcd_remove_members``.
     """
 
     name: str
@@ -34,14 +36,38 @@ class InventoryHost:
     nameservers: tuple[str, ...] | None = None
     query_sources: tuple[str, ...] = ()
     container_network: str = ""
+    remove: tuple[str, ...] = ()
 
 
 def describe_clusters(hosts: t.Iterable[InventoryHost]) -> tuple[ClusterUsage, ...]:
     """Return the names that each cluster uses, and whether its members may use further names."""
+    return tuple(map(_describe_cluster, _group_by_cluster(hosts)))
+
+
+def find_leaving_names(hosts: t.Iterable[InventoryHost]) -> set[str]:
+    """Return the names that only members have which are down, and which ``etcd_remove_members`` names.
+
+    A running member counts for the quorum until it is removed, so its peers must go on resolving its name.
+    """
+    leaving: set[str] = set()
+    staying: set[str] = set()
+    for cluster in _group_by_cluster(hosts):
+        observations = [host.observed for host in cluster if host.observed is not None]
+        members = listed_members(observations, with_quorum=True)
+        removed = find_named_members(members, [label for host in cluster for label in host.remove])
+        silent_ids = {peer for observed in observations if observed.local for peer in observed.local.silent_peers}
+        for member in members:
+            is_leaving = member in removed and (member.id in silent_ids or not member.started)
+            (leaving if is_leaving else staying).update(names_in_urls((*member.peer_urls, *member.client_urls)))
+    return leaving - staying
+
+
+def _group_by_cluster(hosts: t.Iterable[InventoryHost]) -> list[list[InventoryHost]]:
+    """Return the hosts of each cluster."""
     clusters: dict[str, list[InventoryHost]] = {}
     for host in hosts:
         clusters.setdefault(host.cluster, []).append(host)
-    return tuple(map(_describe_cluster, clusters.values()))
+    return list(clusters.values())
 
 
 def _describe_cluster(hosts: t.Sequence[InventoryHost]) -> ClusterUsage:

@@ -50,8 +50,14 @@ def find_removed_members(
 
     :param listed: the listed members, by host.
     """
-    named = {*view.options.remove, *(listed[desired.host].id for desired in leaving if desired.host in listed)} - {""}
-    return [member for member in view.known_members if {member.id, member.name} & named]
+    named = {*view.options.remove, *(listed[desired.host].id for desired in leaving if desired.host in listed)}
+    return find_named_members(view.known_members, named)
+
+
+def find_named_members(members: t.Iterable[Member], labels: t.Iterable[str]) -> list[Member]:
+    """Return the members whose name or ID is among the labels."""
+    named = set(labels) - {""}
+    return [member for member in members if {member.id, member.name} & named]
 
 
 def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[str], list[Refusal]]:

@@ -14,6 +14,7 @@ import typing as t
 
 from ..._ansible.hosts import OBSERVED
 from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, PREPARATION, PROXY, SCHEDULE, UNKNOWN, USERS
+from ..._pipeline.dns.changes import DNS_PLAN
 from ..._pipeline.turn.reports import TURN_RESULT
 from .judge import Failure
 
@@ -51,7 +52,11 @@ def read_failure(host: str, host_variables: Result) -> Failure:
 
 def find_failed_result(host_variables: Result) -> tuple[str, Result]:
     """Return the name and the value of the registered result that has failed, which are empty if there is none."""
-    names = sorted((name for name in host_variables if name.startswith(_PREFIXES)), key=lambda name: name != LAST_TASK)
+    # A plan for DNS that ends the run is registered on all hosts, including the hosts that have failed before.
+    names = sorted(
+        (name for name in host_variables if name.startswith(_PREFIXES)),
+        key=lambda name: (name != LAST_TASK, name == DNS_PLAN),
+    )
     for name in names:
         result = host_variables[name]
         if isinstance(result, dict) and (result.get("failed") or result.get("unreachable")):

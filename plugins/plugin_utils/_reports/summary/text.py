@@ -39,6 +39,7 @@ class Summary:
 
     :ivar reports: the lines that steps have reported, such as the revision of a backup.
     :ivar command: the command line for another playbook on the same hosts, with ``{}`` for its short name.
+    :ivar dns_work: what the plays for DNS have done.
     """
 
     subject: str
@@ -50,6 +51,7 @@ class Summary:
     reports: tuple[str, ...] = ()
     check_mode: bool = False
     command: str = ""
+    dns_work: tuple[Work, ...] = ()
 
 
 def format_summaries(summaries: t.Iterable[Summary]) -> str:
@@ -67,6 +69,7 @@ def format_summary(summary: Summary) -> str:
         *_label("done", ["nothing"] if progress.not_done and not progress.done else []),
         *_format_work("not done", progress.not_done),
         *_format_work("maybe done", progress.unknown),
+        *_format_work("DNS to do" if summary.check_mode else "DNS done", summary.dns_work),
         *_paragraphs("source", [summary.record.source]),
         *_paragraphs("data" if summary.record.source else "result", summary.reports, _MAX_REPORT_LINES),
         *_paragraphs("last state", [_describe_state(summary, has_changed=is_complete)]),
@@ -84,11 +87,11 @@ def _make_title(summary: Summary) -> str:
     progress = summary.progress
     errors = [failure for failure in summary.failures if not failure.is_unreachable or failure.host in _hosts(progress)]
     run = "the dry run" if summary.check_mode else _RUN_NAMES.get(summary.operation, f"the {summary.operation}")
-    has_changed = bool(progress.done) and not summary.check_mode
+    has_changed = bool(progress.done or summary.dns_work) and not summary.check_mode
     if errors and all(failure.is_refusal for failure in errors):
         return f"{run} was REFUSED, and nothing {'more ' if has_changed else ''}was changed"
     if errors:
-        is_untouched = summary.check_mode or (summary.state is not None and not _hosts(progress))
+        is_untouched = summary.check_mode or (summary.state is not None and not _hosts(progress) and not has_changed)
         return f"{run} has FAILED" + (", and nothing was changed" if is_untouched else "")
     unreachable = name_hosts(failure.host for failure in summary.failures)
     outcome = f"is INCOMPLETE without {unreachable}" if unreachable else "has succeeded"
@@ -107,7 +110,7 @@ def _describe_state(summary: Summary, *, has_changed: bool) -> str:
     """Return whether the cluster serves, and the state of its members."""
     state = summary.state
     if state is None:
-        return "this play has not changed any etcd server"
+        return "the plays for DNS have not changed any etcd server" if summary.failures else ""
     by_state = {kind: [name for name in state.members if state.members[name] == kind] for kind in _STATE_ORDER}
     groups = [f"{kind}: {name_hosts(names)}" for kind, names in by_state.items() if names]
     if not groups:
@@ -169,7 +172,7 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
         return "status", status
     if not summary.progress.done and _is_left_stopped(summary):
         return "to start", summary.command.replace("{}", "site")
-    if not summary.progress.done:
+    if not summary.progress.done and not summary.dns_work:
         return "next", f"nothing. To see the details: {status}"
     if summary.check_mode:
         return "next", "To make these changes, run the same command without --check."

@@ -20,6 +20,8 @@
   vars:
     __etcd_proof: "{{ __etcd_plan.peer_proof }}"
     __etcd_serves_dns: "{{ __etcd_plan.spec.dns_hosts | length > 0 }}"
-    __etcd_rehearses: "{{ ansible_check_mode and __etcd_plan.spec.firewall }}"
+    __etcd_rehearses: >-
+      {{ ansible_check_mode
+      and (__etcd_plan.spec.firewall or (__etcd_plan.kind == 'restore' and __etcd_serves_dns | bool)) }}
     __etcd_reached: "{{ __etcd_plan.new_peers if __etcd_plan.spec.verify_ports and not __etcd_rehearses else {} }}"
   when: __etcd_reached | length + __etcd_plan.new_log_dir | length > 0

@@ -60,6 +60,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, refusal_headline
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import RestoreOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
@@ -533,6 +534,15 @@ def test_new_members_and_all_others_reach_each_other() -> None:
     assert [list(joined[host]["new_peers"]) for host in HOSTS] == [["etcd3"], ["etcd3"], ["etcd1", "etcd2"]]
     assert joined["etcd3"]["steps"][0]["needs"] == ["etcd1", "etcd2"], "it is not started if they cannot reach it"
     assert planned(observe(world(formed=True)))[1]["etcd1"]["new_peers"] == {}
+
+
+def test_the_members_of_a_restore_test_only_urls_with_names() -> None:
+    cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world()), etcd3={"address": "etcd3.example.test"})))
+    steps = tuple(Step(host, "restore", "x", options=RestoreOptions()) for host in HOSTS)
+    restore = Plan("etcd", "restore", (Turn(steps, "together"),))
+    part = host_part(desired_member(cluster.specs[0]), restore, cluster, at_once=True)
+    assert (part["new_peers"], part["peer_proof"]["resolves"]) == ({"etcd3": "http://etcd3.example.test:2380"}, True)
+    assert part["steps"][0]["needs"] == ["etcd2", "etcd3"]
 
 
 def moving(observed: t.Mapping[str, ObservedHost], **specs: dict[str, t.Any]) -> dict[str, dict[str, t.Any]]:

@@ -63,9 +63,7 @@ def test_a_part_of_a_cluster_is_planned_with_all_members(
     assert ask("unplanned_hosts", WITH_DISCOVERY, etcd_inventory_group=selected) == unplanned
 
 
-@pytest.mark.parametrize(
-    ("question", "hosts"), [("dns_hosts", ["ns1", "a"]), ("members_if_dns", ["a", "b"]), ("dns_clients", ["b"])]
-)
+@pytest.mark.parametrize(("question", "hosts"), [("dns_hosts", ["ns1", "a"]), ("members_if_dns", ["a", "b"])])
 def test_the_dns_plays_have_hosts_only_if_a_host_serves_records(question: str, hosts: list[str]) -> None:
     assert ask(question, WITH_DNS) == hosts
     assert ask(question, WITH_DISCOVERY) == []

@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage impor
     ClusterHost,
     ClusterUsage,
     HostAddress,
+    RunIntent,
     Usage,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.fake_network import (
@@ -116,6 +117,21 @@ def test_new_nameservers_must_have_the_names_that_resolve_now(network: Network) 
         add_records,
         mentions=["dnsmasq_records"],
     )
+
+
+@pytest.mark.parametrize(
+    ("intent", "nameserver"),
+    [
+        (RunIntent(leaving_names=(NAME,)), OTHER),
+        (RunIntent(awaited_names=(NAME,)), DNSMASQ),
+        (RunIntent(is_recovery=True), DNSMASQ),
+    ],
+)
+def test_a_missing_name_does_not_fail_a_run_that_can_do_without_it(
+    network: Network, intent: RunIntent, nameserver: str
+) -> None:
+    is_deferred = network.use(OTHER, dataclasses.replace(IN_USE, intent=intent))
+    assert (network.nameserver, is_deferred) == (nameserver, nameserver == DNSMASQ)
 
 
 def test_a_lost_nameserver_can_be_replaced(network: Network) -> None:

@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
     continue_records,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.collect import collect_summaries
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.dns import summarize_with_dns
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summaries
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -280,3 +281,38 @@ def test_remedy_for_an_unreachable_discovery_service() -> None:
         lambda: read_failures(["registry1"], is_unreachable=False),
         mentions=["etcd_discovery"],
     )
+
+
+def summarize_plays(run: Run, dns_result: Result, *codes: str) -> list[str]:
+    """Return what the play for the clusters and the cleanup print in a run with the DNS host ns1."""
+    changes = [{"code": code, "subject": "", "hosts": ["ns1"], "description": ""} for code in codes]
+    variables = {
+        "hostvars": {**run.hostvars, "ns1": {"__dnsmasq_result": dns_result}},
+        "groups": run.groups,
+        "ansible_play_hosts_all": run.hosts,
+        "ansible_play_hosts": run.active,
+        "ansible_play_batch": run.active,
+        "__site_dns": {"dns_hosts": ["ns1"], "changes": changes},
+    }
+    first = summarize_with_dns("before-cleanup", "converge", variables, check_mode=False)
+    run.register("__etcd_summary", first, *HOSTS).observe(Scene(), "after the changes")
+    return [first["msg"], summarize_with_dns("cleanup", "converge", variables, check_mode=False)["msg"]]
+
+
+def test_the_last_play_prints_the_summary_of_a_run_with_dns_hosts() -> None:
+    assert summarize_plays(Run(*RESTARTS), {}) == ["", Run(*RESTARTS).text()]
+
+
+def test_the_summary_is_not_held_back_if_all_hosts_have_failed() -> None:
+    run = Run().register("__etcd_plan", REFUSED, *HOSTS)
+    expected = run.text()
+    assert summarize_plays(run, {}) == [expected, ""]
+
+
+def test_a_change_to_dns_counts_as_a_change() -> None:
+    text = summarize_plays(Run(), {}, "dns-start")[1]
+    assert ("ns1" in text, "nothing" in text) == (True, False)
+
+
+def test_an_unreachable_dns_host_makes_the_run_incomplete() -> None:
+    assert "INCOMPLETE without ns1" in summarize_plays(Run(), {"unreachable": True, "msg": "timed out"})[1]

@@ -1,0 +1,92 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Give the members of a restore or a failover their names, and keep everything else that a DNS host serves.
+
+The recovery may be a drill whose inventory knows nothing of the clusters that depend on this host.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ..._core.address import is_loopback
+from ..._core.errors import Refused
+from ..._machine.waiting import map_in_parallel
+from ..names.served_names import ServedName, parse_served_names, render_hosts_lines, render_retained
+from ..names.usage import Usage
+from .address_changes import AddressChange, Reply
+from .answer_guard import Answers, probe_ports
+from .record_guard import Served
+from .retention import clusters_of
+
+
+def choose_recovered_names(
+    served: Served, desired: t.Mapping[str, ServedName], usage: Usage, resolve: t.Callable[[t.Sequence[str]], Answers]
+) -> list[ServedName]:
+    """Return the desired names that this host lacks, or that must lead to another machine.
+
+    :param resolve: asks this host's dnsmasq, which may get a name from its upstream nameservers.
+    :raises Refused: a member still answers at the present address of a name that must lead to another machine.
+    """
+    before = parse_served_names(served.config, served.hosts)
+    wanted = [member for member in desired.values() if member.addresses]
+    present = {name: records.addresses for name, records in before.items() if records.addresses}
+    forwarded = resolve([member.name for member in wanted if member.name not in present])
+    present.update((name, addresses) for name, addresses in forwarded.items() if not all(map(is_loopback, addresses)))
+    moves = [
+        AddressChange(
+            member.name,
+            present[member.name],
+            member.addresses,
+            tuple(sorted(member.peer_ports | before.get(member.name, member).peer_ports)),
+        )
+        for member in wanted
+        if member.name in present and _has_moved(member, present[member.name], usage)
+    ]
+    answering = [str(move) for move, answers in zip(moves, map_in_parallel(_still_answers, moves)) if answers]
+    if answering:
+        raise Refused(
+            "The DNS records were not changed, because members still answer at the present addresses of these names: "
+            f"{', '.join(answering)}.",
+            remedy="To replace these members, stop them first. For a copy of the cluster, set another etcd_dns_domain.",
+        )
+    moved_names = {move.name for move in moves}
+    return [member for member in wanted if member.name not in present or member.name in moved_names]
+
+
+def add_recovered_names(served: Served, recovered: t.Sequence[ServedName]) -> Served:
+    """Return the configuration with the addresses of the recovered names.
+
+    A cluster that has SRV records gets no further targets, which would lead its clients to a copy.
+    """
+    if not recovered:
+        return served
+    before = parse_served_names(served.config, served.hosts)
+    previous = [before[member.name] for member in recovered if member.name in before]
+    outdated = {f"host-record={member.name},{address}" for member in previous for address in member.addresses}
+    outdated.update(render_hosts_lines(previous))
+    added = [dataclasses.replace(member, targets=()) if member.name in before else member for member in recovered]
+    config = "".join(f"{line}\n" for line in served.config.splitlines() if line not in outdated)
+    hosts = [line for line in served.hosts.splitlines() if line not in outdated]
+    return served._replace(
+        config=config + render_retained(added, clusters_of(before.values())),
+        hosts="\n".join([*hosts, *render_hosts_lines(added)]),
+    )
+
+
+def _has_moved(member: ServedName, present: t.Sequence[str], usage: Usage) -> bool:
+    """Return whether the recovery starts a member on a machine that has none of its name's present addresses."""
+    if not member.peer_ports or member.name in usage.intent.absent_names:
+        return False
+    addresses = set(member.addresses)
+    machines = [host.addresses for host in usage.hosts if addresses.intersection(host.addresses)]
+    on_machine = addresses.union(*machines)
+    return on_machine.isdisjoint(present)
+
+
+def _still_answers(move: AddressChange) -> bool:
+    """Return whether a peer port accepts connections at a previous address of the name."""
+    return any(probe_ports(address, move.peer_ports) is Reply.ACCEPTED for address in move.before)

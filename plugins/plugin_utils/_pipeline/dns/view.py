@@ -1,0 +1,114 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read the input of ``plan_dns`` from Ansible's variables."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible.errors import AnsibleUndefinedVariable
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ....module_utils._core.errors import InvalidInput
+from ....module_utils._core.model import decode
+from ..._ansible.compat import raw_variables
+from ..._ansible.hosts import OBSERVED, VariablesOf
+from ..._ansible.injected_facts import read_trusted_hosts, read_trusted_variables
+from ..._desired.dns_records import MISSING_FACTS, build_domain_records
+from ..._desired.host_addresses import dns_name, list_nameservers
+from ..._desired.parse import to_list
+from .inventory import Variables, read_members
+from .plan import DnsView, HostReport, Participant
+
+# The results of the role dnsmasq. The role registers the first result only if it had to install packages.
+_MODULE_RESULTS = ("__dnsmasq_served", "__dnsmasq_result")
+_RESULTS = (*_MODULE_RESULTS, "__dnsmasq_task")
+
+
+def read_view(
+    variables: Variables, variables_of: VariablesOf, dns_hosts: t.Sequence[str], *, is_recovery: bool, check_mode: bool
+) -> DnsView:
+    """Describe the members and the DNS hosts.
+
+    :raises InvalidInput: a variable for DNS is not valid.
+    :raises Refused: a host has facts that replace variables of the roles.
+    """
+    hostvars, members = variables["hostvars"], tuple(read_members(variables))
+    member_hosts = [member.name for member in members]
+    registered = {host: read_trusted_variables(hostvars, host) for host in (*member_hosts, *dns_hosts)}
+    active = [host for host in registered if host in variables["ansible_play_hosts"] and _is_reached(registered[host])]
+    if is_recovery:  # a restore of single keys starts no member
+        active = [host for host in active if variables_of(host).get("etcd_restore_keys") is None]
+    view = DnsView(
+        tuple(_read_participant(host, variables_of(host), hostvars, is_dns_host=host in dns_hosts) for host in active),
+        members,
+        tuple(dns_hosts),
+        changed_hosts=tuple(host for host in member_hosts if _has_turns(registered[host])),
+        failed_hosts=tuple(host for host in registered if host not in active and _has_failed(registered[host])),
+        is_recovery=is_recovery,
+        check_mode=check_mode,
+    )
+    if not view.servers and not view.clients:  # the records may need facts of hosts that the run excludes
+        return view
+    try:
+        domains = build_domain_records(read_trusted_hosts(member_hosts, hostvars))
+    except AnsibleUndefinedVariable as error:
+        raise InvalidInput(MISSING_FACTS.format(error=error)) from None
+    serving = read_trusted_hosts(dns_hosts, hostvars)
+    absent = [host for host in member_hosts if is_recovery and host not in active]
+    return dataclasses.replace(
+        view,
+        nameservers=tuple(list_nameservers(serving, without_absent=True)),
+        domains=tuple(domains),
+        other_records=tuple(
+            line for host, own in serving if view.clients for line in _read_list(host, own, "dnsmasq_records")
+        ),
+        absent_names=tuple(
+            dns_name(host, hostvars[host]) for host in absent if hostvars[host].get("etcd_bootstrap") == "dns"
+        ),
+    )
+
+
+def _read_participant(host: str, variables: Variables, hostvars: t.Any, *, is_dns_host: bool) -> Participant:
+    """Describe a host by its evaluated variables and its latest result."""
+    registered = raw_variables(hostvars, host)
+    results = (registered.get(name) or {} for name in _MODULE_RESULTS)
+    manages_resolver = bool(boolean(variables.get("dnsmasq_manage_resolv_conf") or False, strict=False))
+    has_nameservers = manages_resolver and "dnsmasq_nameservers" in registered
+    return Participant(
+        host,
+        is_dns_host,
+        bootstraps_by_dns=variables.get("etcd_bootstrap") == "dns",
+        manages_resolver=manages_resolver,
+        state=str(variables.get("dnsmasq_state", "present")),
+        own_domains=_read_list(host, variables, "dnsmasq_etcd_domains") if is_dns_host else (),
+        own_nameservers=_read_list(host, variables, "dnsmasq_nameservers") if has_nameservers else None,
+        report=decode(HostReport, next((result for result in results if "deferred" in result), {})),
+    )
+
+
+def _read_list(host: str, variables: Variables, name: str) -> tuple[t.Any, ...]:
+    """Return the items of a list variable, which may be unset."""
+    try:
+        return tuple(to_list(variables.get(name)))
+    except ValueError as error:
+        raise InvalidInput(f"{host}: {name} is {error}.") from None
+
+
+def _is_reached(registered: Variables) -> bool:
+    """Return whether no task has found a host unreachable. A failover keeps unreachable hosts in the play."""
+    return not any((registered.get(name) or {}).get("unreachable") for name in (OBSERVED, *_RESULTS))
+
+
+def _has_failed(registered: Variables) -> bool:
+    """Return whether the role ``dnsmasq`` has failed on a host that is reachable."""
+    return _is_reached(registered) and any((registered.get(name) or {}).get("failed") for name in _RESULTS)
+
+
+def _has_turns(registered: Variables) -> bool:
+    """Return whether any plan for a host's cluster has had turns."""
+    plan = registered.get("__etcd_plan") or {}
+    return "length" in plan and bool(plan["length"] or plan["round"])

@@ -1,0 +1,147 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test that a cluster gets its names back after the loss of DNS hosts, of a data center, or of all machines."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.quorum.etcd.tests.system.harness import APT, Cluster, MakeCluster, Run, soak
+
+pytestmark = soak
+
+DOMAIN = "one.test"
+RESTORE = "quorum.etcd.restore"
+CONFIG = "cat /etc/dnsmasq-etcd.conf"
+BY_DNS: dict[str, t.Any] = {
+    "rolled_out": False,
+    "etcd_bootstrap": "dns",
+    "etcd_dns_domain": DOMAIN,
+    "etcd_dns_timeout": 2,
+    "dnsmasq_manage_resolv_conf": True,
+}
+UNREACHABLE_EXIT_STATUS = 4
+
+
+def make_hosts(make_cluster: MakeCluster, **options: t.Any) -> Cluster:
+    """Return a cluster that is not deployed yet, whose hosts send no DNS query out of the test network."""
+    cluster = make_cluster(**options, **BY_DNS)
+    for host in cluster.hosts.values():
+        host.run(f"{APT} dnsmasq-base python3-dnspython")
+        host.write("/etc/resolv.conf", "nameserver 127.0.0.9\n")
+    return cluster
+
+
+def use_dns_hosts(cluster: Cluster, *names: str) -> None:
+    cluster.inventory["dns"] = {"hosts": {name: {"ansible_host": cluster.hosts[name].address} for name in names}}
+
+
+def read_summary(run: Run) -> str:
+    """Return the summary, which the run must have printed exactly once."""
+    _tasks, summary = run.output.split("\nsummary of ")
+    return summary.partition("PLAY RECAP")[0]
+
+
+def back_up(cluster: Cluster) -> str:
+    """Create the cluster with a key, and return the path of its snapshot on the controller."""
+    cluster.site()
+    cluster.etcdctl("put kept value")
+    cluster.play("quorum.etcd.backup")
+    (snapshot,) = {path.resolve() for path in cluster.directory.rglob("*.db")}
+    return str(snapshot)
+
+
+def assert_recovered(cluster: Cluster) -> None:
+    cluster.check()
+    assert cluster.etcdctl("get kept")[0]["count"] == 1
+
+
+def test_a_new_dns_host_serves_the_name_of_a_dead_member_until_its_removal(make_cluster: MakeCluster) -> None:
+    cluster = make_hosts(make_cluster)
+    use_dns_hosts(cluster, "etcd1", "etcd2")
+    read_summary(cluster.site())
+    cluster.hosts["etcd1"].run("systemctl stop etcd dnsmasq")
+    del cluster.members["etcd1"]
+    use_dns_hosts(cluster, "etcd3", "etcd2")
+    servers = cluster.servers()
+
+    assert "dnsmasq on etcd3" in read_summary(cluster.site())
+    for name in cluster.members:
+        assert f"host-record=etcd1.{DOMAIN},{cluster.hosts['etcd1'].address}" in cluster.hosts[name].run(CONFIG)
+    assert "127.0.0.1" in cluster.hosts["etcd3"].run("cat /etc/resolv.conf")
+
+    cluster.site(etcd_remove_members=["etcd1"])
+    for name in cluster.members:
+        assert "etcd1" not in cluster.hosts[name].run(CONFIG)
+    assert cluster.servers() == servers
+
+
+def test_one_command_restores_a_cluster_onto_blank_machines(make_cluster: MakeCluster) -> None:
+    cluster = make_hosts(make_cluster, members=1, spares=2, etcd_tls=True)
+    use_dns_hosts(cluster, "etcd1")
+    snapshot = back_up(cluster)
+    cluster.hosts["etcd1"].run("systemctl stop etcd dnsmasq")
+    del cluster.members["etcd1"]
+    cluster.add("etcd2")
+    cluster.add("etcd3")
+    use_dns_hosts(cluster, "etcd2")
+
+    cluster.play(RESTORE, "--check", etcd_restore=snapshot)
+    assert not cluster.hosts["etcd2"].run(CONFIG, check=False)
+    assert "dnsmasq on etcd2" in read_summary(cluster.play(RESTORE, etcd_restore=snapshot))
+    assert_recovered(cluster)
+    assert not cluster.site().changes
+
+    # Without DNS hosts, the restore only tests the names. The failure on one host must stop no server.
+    servers = cluster.servers()
+    cluster.hosts["etcd3"].write("/etc/resolv.conf", "nameserver 127.0.0.1\n")
+    failed = cluster.play(RESTORE, fails=True, etcd_restore=snapshot, etcd_allow_data_loss=True, etcd_dns_group="none")
+    assert [(result.host, result.action) for result in failed.failures] == [("etcd3", "peer_ports")]
+    assert cluster.servers() == servers
+
+
+def test_a_restore_takes_over_a_name_only_after_its_member_has_stopped(make_cluster: MakeCluster) -> None:
+    cluster = make_hosts(make_cluster, members=1, spares=2)
+    use_dns_hosts(cluster, "etcd3")
+    cluster.variables["dnsmasq_records"] = [f"txt-record={DOMAIN},kept"]
+    snapshot = back_up(cluster)
+    nameserver = cluster.hosts["etcd3"]
+    config = nameserver.run(CONFIG)
+    del cluster.members["etcd1"], cluster.variables["dnsmasq_records"]
+    cluster.add("etcd2", etcd_name="etcd1")
+
+    drill = cluster.play(RESTORE, fails=True, etcd_restore=snapshot)
+    assert (drill.failed_on, drill.changes, nameserver.run(CONFIG)) == (["etcd3"], [], config)
+    assert f"etcd1.{DOMAIN}" in read_summary(drill)
+
+    cluster.hosts["etcd1"].run("systemctl stop etcd")
+    cluster.play(RESTORE, etcd_restore=snapshot)
+    assert_recovered(cluster)
+    assert "txt-record" in nameserver.run(CONFIG)
+
+    cluster.etcdctl("del kept")
+    cluster.inventory["dns"]["hosts"]["etcd3"]["ansible_port"] = 1  # unreachable
+    restored = cluster.play(RESTORE, fails=True, etcd_restore=snapshot, etcd_allow_data_loss=True)
+    for run in (restored, cluster.site(fails=True)):
+        assert (run.code, run.failures) == (UNREACHABLE_EXIT_STATUS, [])
+        assert "etcd3" in read_summary(run)
+    assert_recovered(cluster)
+
+
+def test_a_failover_sets_up_a_dns_host_in_the_surviving_data_center(make_cluster: MakeCluster) -> None:
+    cluster = make_hosts(make_cluster, members=2, spares=1)
+    cluster.members["etcd1"]["etcd_datacenter"] = "fra"
+    cluster.members["etcd2"]["etcd_datacenter"] = "ams"
+    use_dns_hosts(cluster, "etcd1")
+    back_up(cluster)
+    cluster.hosts["etcd1"].run("systemctl stop etcd dnsmasq")
+    cluster.members["etcd1"]["ansible_port"] = 1  # unreachable
+    use_dns_hosts(cluster, "etcd1", "etcd2", "etcd3")
+    cluster.inventory["dns"]["hosts"]["etcd3"]["ansible_port"] = 1
+
+    run = cluster.play("quorum.etcd.failover", etcd_failover_to="ams", etcd_allow_data_loss=True)
+    assert "dnsmasq on etcd2" in read_summary(run)
+    del cluster.members["etcd1"]
+    assert_recovered(cluster)

@@ -70,7 +70,11 @@ options:
     type: list
     elements: str
   resolver_options:
-    description: The C(options) of C(/etc/resolv.conf). Defaults to the options of the previous file.
+    description:
+      - The C(options) of C(/etc/resolv.conf). Defaults to the options of the previous file.
+      - If these options have no timeout, and the first of several O(nameservers) is not a loopback address, the default
+        also has V(timeout:1) and, unless the attempts are set, V(attempts:5). Otherwise, no member could join while
+        that nameserver is silent.
     type: list
     elements: str
   verify_names:

@@ -235,7 +235,7 @@ class ResolvConf:
         The original file is saved, and the program that generates it is kept from overwriting the new file.
 
         :param search: the search domains. ``None`` keeps the domains of the previous file.
-        :param options: the resolver options. ``None`` keeps the options of the previous file, except ``trust-ad``.
+        :param options: the resolver options. ``None`` derives them from the options of the previous file.
         :param fallback: append the previous file's nameservers on other hosts.
         :param verify_names: host names that must resolve. Any nameserver that lacks them counts as failed.
         :param timeout: the timeout of one query, in seconds.

@@ -10,6 +10,8 @@ import dataclasses
 import re
 import typing as t
 
+from ..._core.address import is_loopback
+
 MARK = "# Managed by Ansible (quorum.etcd). The previous file is resolv.conf.previous."
 # Saved instead of the previous file if the host had no resolv.conf.
 NO_PREVIOUS = "# Managed by Ansible (quorum.etcd). There was no resolv.conf before.\n"
@@ -75,6 +77,9 @@ def stub_nameservers(text: str) -> tuple[str, ...]:
 STUBS = ("127.0.0.53", "127.0.0.54")
 # This option trusts the nameserver's DNSSEC validation, which is only safe for a nameserver on this host.
 _TRUST_OPTION = "trust-ad"
+# etcd gives up a connection after 2 seconds, including the lookup, but resolvers wait 5 seconds for a silent nameserver
+# by default. The additional attempts leave time for the answers that a nameserver has to fetch from elsewhere.
+_FAILOVER_OPTIONS = ("timeout:1", "attempts:5")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -125,15 +130,22 @@ def desired_text(
     """Return the content of the managed resolv.conf with these nameservers.
 
     :param search: the search domains. ``None`` keeps the domains of the original file.
-    :param options: the resolver options. ``None`` keeps the options of the original file, except ``trust-ad``.
+    :param options: the resolver options. ``None`` derives them from the options of the original file.
     :param fallback: append the original file's nameservers on other hosts.
     """
     content = Content(
         tuple(dict.fromkeys([*nameservers, *(state.upstream if fallback else ())])),
         state.previous.search if search is None else tuple(search),
-        tuple(option for option in state.previous.options if option != _TRUST_OPTION)
-        if options is None
-        else tuple(options),
+        _default_options(state.previous.options, nameservers) if options is None else tuple(options),
     )
     was_stub = stub_nameservers(state.text) or any(address in STUBS for address in state.previous.nameservers)
     return render(content, state.upstream if was_stub else ())
+
+
+def _default_options(previous: t.Sequence[str], nameservers: t.Sequence[str]) -> tuple[str, ...]:
+    """Return the previous options, with a short timeout if the first nameserver can die and another can take over."""
+    kept = tuple(option for option in previous if option != _TRUST_OPTION)
+    names = {option.partition(":")[0] for option in kept}
+    if len(set(nameservers)) < 2 or is_loopback(nameservers[0]) or "timeout" in names:
+        return kept
+    return (*kept, *(option for option in _FAILOVER_OPTIONS if option.partition(":")[0] not in names))

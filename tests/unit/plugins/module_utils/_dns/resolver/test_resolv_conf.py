@@ -79,6 +79,24 @@ def test_check_mode_touches_and_asks_nothing(host: Host) -> None:
     assert host.files == ["resolv.conf"]
 
 
+@pytest.mark.parametrize(
+    ("nameservers", "previous", "expected"),
+    [
+        (["192.0.2.1", "192.0.2.2"], "edns0", "edns0 timeout:1 attempts:5"),
+        (["192.0.2.1", "192.0.2.2"], "attempts:3", "attempts:3 timeout:1"),
+        (["192.0.2.1", "192.0.2.2"], "timeout:3", "timeout:3"),
+        (["192.0.2.1"], "edns0", "edns0"),
+        (["127.0.0.1", "192.0.2.2"], "edns0", "edns0"),
+    ],
+)
+def test_the_timeout_is_shortened_only_if_another_machine_can_take_over(
+    host: Host, nameservers: list[str], previous: str, expected: str
+) -> None:
+    host.write("/etc/resolv.conf", f"nameserver 192.0.2.53\noptions {previous}\n")
+    outcome = host.resolv_conf().manage(nameservers, check_mode=True)
+    assert parse(outcome.after).options == tuple(expected.split())
+
+
 def test_given_options_replace_those_of_the_previous_file(host: Host) -> None:
     outcome = host.resolv_conf().manage(["127.0.0.1", "192.0.2.53"], search=[], options=["rotate"], fallback=False)
     assert parse(outcome.after) == Content(("127.0.0.1", "192.0.2.53"), (), ("rotate",))

@@ -1062,6 +1062,13 @@ server:
         - Only checked if the server is going to load different TLS files, see O(tls_files).
       type: dict
       sample: {}
+    internal:
+      description:
+        - Further observations for the roles of this collection. The content of this key can change in any release, so
+          do not rely on it.
+      type: dict
+      version_added: 1.4.0
+      sample: {}
     links:
       description:
         - With O(verify_ports=true), the result of a new connection to each other member. The module resolves names and

@@ -50,7 +50,8 @@ def test_an_inventory_without_members_is_an_error(playbook: Path) -> None:
     """Ansible itself would skip all plays and succeed."""
     others = {"all": ["etcd1", "ns1"], "etcd_cluster": ["etcd1"], "dns": ["ns1"]}
     hosts = ["etcd1", "ns1"] if playbook.stem in ("reboot", "_dns_cleanup") else ["etcd1"]
-    assert hosts_of_the_first_play(playbook, {**others, "etcd": ["etcd1"]}) in ("etcd", hosts)
+    pattern = "etcd,ns1" if playbook.stem == "status" else "etcd"
+    assert hosts_of_the_first_play(playbook, {**others, "etcd": ["etcd1"]}) in (pattern, hosts)
     for groups in (others, {**others, "etcd": []}, EMPTY):
         with pytest.raises(AnsibleError, match="Nothing was done"):
             hosts_of_the_first_play(playbook, groups)
@@ -64,7 +65,9 @@ def test_a_registry_can_be_operated(name: str) -> None:
     groups = {"all": ["etcd1", "registry1"], "etcd": ["etcd1"], "etcd_discovery": ["registry1"]}
     for given, hosts in (({}, ["etcd1"]), ({"etcd_inventory_group": "etcd_discovery"}, ["registry1"])):
         templar = Templar(DataLoader(), {"groups": groups, **given})
-        assert groups[str(templar.template(play["hosts"]))] == hosts
+        group, *service_hosts = str(templar.template(play["hosts"])).split(",")
+        assert groups[group] == hosts
+        assert service_hosts == (["registry1"] if name == "status" and group == "etcd" else [])
         assert templar.template(task["vars"]["__etcd_hosts"]) == hosts
 
 

@@ -31,6 +31,7 @@ from .._core.errors import (
     Unavailable,
     Unreachable,
 )
+from .name_lookup import Lookup, look_up
 from .transport import Connection
 
 _PARTIAL_CHAIN = ssl.VerifyFlags(0x80000)  # ssl.VERIFY_X509_PARTIAL_CHAIN since Python 3.10
@@ -44,6 +45,7 @@ _OTHER_PATHS = {
 }
 
 DEFAULT_PORT = 2379
+NAME_UNRESOLVED = "its name does not resolve"
 
 # etcd's share of a call's timeout, so that its own error arrives before the socket times out.
 _SERVER_TIMEOUT_FRACTION = 0.9
@@ -248,6 +250,10 @@ class Deadline:
         """Seconds until the timeout, never negative."""
         return max(self._end - time.monotonic(), 0.0)
 
+    def extend(self, seconds: float) -> None:
+        """Postpone the deadline."""
+        self._end += seconds
+
 
 class GatewayTransport:
     """A ``transport.Transport`` that uses one server's gateway over a persistent HTTP connection.
@@ -370,6 +376,8 @@ class GatewayTransport:
                 selector.register(self._http.sock, selectors.EVENT_READ)
                 if selector.select(0):
                     self._http.close()
+        if self._http.sock is None:
+            self._http.addresses = self._look_up_host(limit).addresses
         seconds = limit.remaining
         if not seconds:
             raise socket.timeout("timed out")
@@ -377,6 +385,20 @@ class GatewayTransport:
         if self._http.sock is None:
             self._http.connect()
         self._http.sock.settimeout(seconds)
+
+    def _look_up_host(self, limit: Deadline) -> Lookup:
+        """Resolve the endpoint's host, without counting that time against the deadline.
+
+        :raises Unreachable: the name has no address.
+        """
+        began = time.monotonic()
+        lookup = look_up(self._http.host)
+        limit.extend(time.monotonic() - began)
+        if not lookup.addresses:
+            raise Unreachable(
+                f"{self.endpoint} cannot be reached: {NAME_UNRESOLVED} ({lookup.problem}).", endpoint=self.endpoint
+            )
+        return lookup
 
 
 @contextlib.contextmanager
@@ -416,8 +438,20 @@ def _is_stale_token(error: Unauthenticated) -> bool:
 
 
 class _Http(http.client.HTTPConnection):
+    """An HTTP connection to the first of ``addresses`` that accepts it. The caller resolves the host."""
+
     timeout: float
     sock: t.Any
+    addresses: tuple[str, ...]
+
+    def connect(self) -> None:
+        for address in self.addresses[:-1]:
+            with contextlib.suppress(OSError):
+                self.sock = socket.create_connection((address, self.port), self.timeout)
+                break
+        else:
+            self.sock = socket.create_connection((self.addresses[-1], self.port), self.timeout)
+        self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
 
 class _Https(_Http):
@@ -443,13 +477,13 @@ def _make_http(endpoint: str, connection: Connection) -> _Http:
         url = urlsplit(endpoint)
         host, port = url.hostname or "", url.port or DEFAULT_PORT
         host.encode("idna")
-        plain = http.client.HTTPConnection(host, port, timeout=connection.timeout)
+        plain = _Http(host, port, timeout=connection.timeout)
     except (ValueError, http.client.InvalidURL) as error:
         raise invalid from error
     if url.scheme not in {"http", "https"} or not host or url.path.strip("/") or url.query or url.username is not None:
         raise invalid
     if url.scheme == "http":
-        return t.cast("_Http", plain)
+        return plain
     return _Https(host, port, connection)
 
 

@@ -78,6 +78,7 @@ class GrpcTransport(GatewayTransport):
         """Send one call over gRPC with the current token, and return the response in the gateway's JSON format."""
         method = self._messages.method(rpc)
         if self._channel is None:
+            limit.extend(self._look_up_host(limit).seconds)  # gRPC repeats the lookup within the call
             self._channel = self._make_channel()
         ask = self._channel.unary_unary(
             method.path, request_serializer=method.encode, response_deserializer=method.decode

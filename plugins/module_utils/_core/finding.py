@@ -48,6 +48,15 @@ KINDS = {
         "anyone on the network can read and write all keys",
         "Require client certificates with etcd_tls, beginning with the value optional, or set etcd_auth to true.",
     ),
+    "host-unreachable": Kind("Ansible cannot reach the host", "Start or repair the machine, or replace it."),
+    "dns-host-down": Kind(
+        "the DNS host does not respond",
+        "If the machine is down, start it or replace it in the inventory. Then run quorum.etcd.site.",
+    ),
+    "nameserver-down": Kind(
+        "a nameserver does not respond", "Repair that nameserver, or give the members another nameserver."
+    ),
+    "proxy-down": Kind("the proxy is not running", "Run quorum.etcd.site, which starts the proxy."),
     "peer-name-unresolved": Kind("the name of a peer has no address", link_remedy(UNRESOLVED)),
     "peer-unreachable": Kind("new connections to a peer fail", link_remedy(UNREACHABLE)),
     "peer-tls-failed": Kind(
@@ -103,6 +112,10 @@ KINDS = {
         "a CA rotation is unfinished",
         "Once all applications have new certificates, remove any previous-ca.crt there, and run quorum.etcd.site.",
     ),
+    "discovery-service-down": Kind(
+        "the discovery service does not respond",
+        "Start the machine and run quorum.etcd.site, or delete the group etcd_discovery to retire the service.",
+    ),
     "release-has-bugs": Kind(
         "the etcd release has a known serious bug", "Set etcd_version to that release, and run quorum.etcd.site."
     ),
@@ -157,7 +170,7 @@ PERFORMANCE_CODES = frozenset(
 class Finding:
     """Something that leaves a cluster unprotected, or makes it slow.
 
-    ``code`` is stable and documented. ``subject`` is the name of a member or cluster.
+    ``code`` is stable and documented. ``subject`` is the name of a member, host or cluster.
     """
 
     code: str

@@ -15,6 +15,12 @@ UNREACHABLE = "unreachable"
 CLOSED = "closed"
 TLS = "tls"
 
+# The problems of a link whose name is UNRESOLVED.
+NO_SUCH_HOST = "no such host"
+NO_ANSWER = "no answer from the nameservers"
+
+NAMESERVER_REMEDY = "Repair or replace the nameservers before any member restarts."
+
 
 @dataclasses.dataclass(frozen=True)
 class ObservedLink:
@@ -25,10 +31,23 @@ class ObservedLink:
     fault: str = ""
     problem: str = ""
 
+    @property
+    def remedy(self) -> str:
+        """The sentence that says how to repair the link."""
+        return NAMESERVER_REMEDY if self.problem == NO_ANSWER else link_remedy(self.fault)
+
     def describe(self, source: str, target: str) -> str:
         """Return a clause that says why the member or host ``source`` cannot connect to ``target``."""
         verb = {UNRESOLVED: "resolve", TLS: "establish TLS with"}.get(self.fault, "reach")
         return f"{source} cannot {verb} {target} at {self.url} ({self.problem})"
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedNameserver:
+    """A nameserver that a server asks for the names of its peers. ``problem`` is empty if the nameserver answers."""
+
+    address: str
+    problem: str = ""
 
 
 def link_remedy(fault: str) -> str:

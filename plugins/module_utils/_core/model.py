@@ -21,7 +21,7 @@ from .accounts import ObservedAccounts
 from .backup_schedule import ObservedSchedule, RepositoryProof
 from .clients import ObservedClients
 from .identity import Identity
-from .links import ObservedLink
+from .links import ObservedLink, ObservedNameserver
 from .settings.data_directories import DataDirectories
 from .version import Version
 
@@ -597,6 +597,13 @@ class ObservedProxy:
 
 
 @dataclasses.dataclass(frozen=True)
+class InternalObservations:
+    """The observations that ``server_info`` neither documents nor promises to keep. New observations belong here."""
+
+    nameservers: t.Tuple[ObservedNameserver, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
 class ObservedHost:
     """The observed state of one instance. ``nonce`` is a new random value for each observation."""
 
@@ -635,6 +642,7 @@ class ObservedHost:
     has_restic: bool = False
     container_engines: t.Tuple[str, ...] = ()
     proxy: t.Optional[ObservedProxy] = None
+    internal: InternalObservations = dataclasses.field(default_factory=InternalObservations)
 
     def find_disk(self, directory: str) -> t.Optional[ObservedDisk]:
         """Return the file system of a present or desired data directory or WAL directory, or ``None`` if unknown."""

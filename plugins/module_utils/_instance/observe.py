@@ -24,16 +24,18 @@ from .._backup.installed_schedule import InstalledSchedule
 from .._client.client import Client
 from .._client.cluster import check_endpoint
 from .._client.transport import local_url
+from .._core.address import is_host_name, is_loopback, url_host
 from .._core.backup_schedule import ObservedSchedule, RepositoryProof
 from .._core.choices import CONTAINER_ENGINES
 from .._core.clients import ObservedClients
 from .._core.errors import DataError, QuorumError
 from .._core.identity import Identity
 from .._core.image_name import ImageName
-from .._core.links import ObservedLink
+from .._core.links import NO_ANSWER, UNRESOLVED, ObservedLink, ObservedNameserver
 from .._core.model import (
     MOUNT_POINT,
     DataMove,
+    InternalObservations,
     Member,
     ObservedBackup,
     ObservedData,
@@ -86,6 +88,7 @@ from .instance import (
 )
 from .peers.probe import probe_as_server
 from .peers.tls_check import check_peer_tls
+from .peers.viewpoint import Viewpoint
 from .tls.certificates import Reader, observed_certificates
 from .tls.gateway_wait import check_after_reconnect
 
@@ -232,6 +235,8 @@ def observe(
     owner = _server_user(instance)
     backups = _read_backups(instance, backup, data) if backup else _Backups()
     schedule = _observe_schedule(instance, run, backup, backups, data)
+    links = _observe_links(process, local, data, on_host, run) if verify_ports and process and local else ()
+    nameservers = _observe_nameservers(process, links, run) if process else ()
     return ObservedHost(
         nonce=secrets.token_hex(8),
         system=_system.observe(peer_urls=[url for urls in data.peer_urls.values() for url in urls]),
@@ -264,10 +269,11 @@ def observe(
         wal_neighbours=_list_foreign_entries_beside_wal(instance, wal_dir, owner),
         wal_dir_problem=_find_wal_dir_problem(instance, wal_dir, owner),
         clients=_observe_clients(service, process, local, run) if process is not None else None,
-        links=_observe_links(process, local, data, on_host, run) if verify_ports and process and local else (),
+        links=_with_dead_nameservers(links, nameservers),
         disks=observe_disks([*data.places, *DataDirectories.of(instance.data_dir, wal_dir)]),
         container_engines=tuple(filter(shutil.which, CONTAINER_ENGINES)),
         proxy=_observe_proxy(instance, run) if files.proxy else None,
+        internal=InternalObservations(nameservers=nameservers),
     )
 
 
@@ -751,6 +757,27 @@ def _observe_links(
     environment = process.environment if process.keeper is None else {}
     probe = probe_as_server(process, environment, on_host, run) if peers else None
     return probe.members(peers) if probe is not None else ()
+
+
+def _observe_nameservers(
+    process: ObservedProcess, links: t.Iterable[ObservedLink], run: RunCommand
+) -> tuple[ObservedNameserver, ...]:
+    """Test the nameservers of a running server whose peers have host names."""
+    names = [host for host in (url_host(link.url) for link in links) if is_host_name(host) and not is_loopback(host)]
+    if not names:
+        return ()
+    from .peers.nameservers import observe_nameservers
+
+    return observe_nameservers(Viewpoint(run, process.pid), names)
+
+
+def _with_dead_nameservers(
+    links: tuple[ObservedLink, ...], nameservers: t.Sequence[ObservedNameserver]
+) -> tuple[ObservedLink, ...]:
+    """Blame unresolved names on the nameservers if none answers. getent reports that case like an unknown name."""
+    if not nameservers or not all(nameserver.problem for nameserver in nameservers):
+        return links
+    return tuple(dataclasses.replace(link, problem=NO_ANSWER) if link.fault == UNRESOLVED else link for link in links)
 
 
 def _tls_variables(files: t.Mapping[str, str], prefix: str = "") -> dict[str, str]:

@@ -11,9 +11,9 @@ restarts another member meanwhile.
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
+from .._client.gateway import NAME_UNRESOLVED
 from .._client.transport import local_url
 from .._cluster.health import MemberHealth, choose_successor, combine_endpoints, member_health
 from .._cluster.lock import LOCK_HELD_REMEDY
@@ -36,7 +36,6 @@ _LOGIN_REMEDY = (
     "Set etcd_auth_user and etcd_auth_password, or for etcd-away ETCDCTL_USER and ETCDCTL_PASSWORD, to a user with the "
     "role root."
 )
-_UNRESOLVED = re.compile(r"\[Errno -\d")  # only the errors of getaddrinfo have negative numbers
 
 # Takes the member list, the member's ID, and the client URLs of the other healthy voters by member ID.
 FindObstacle = t.Callable[[t.Sequence[Member], str, t.Mapping[str, str]], t.Optional[StartObstacle]]
@@ -185,9 +184,7 @@ class Gate:
             f"this host cannot query {member.label}: {view.unanswered[member.id].rstrip('.')}"
             for member in view.members
             if member.id in view.unanswered
-            and (
-                connected.get(member.id) or (member.id in connected and _UNRESOLVED.search(view.unanswered[member.id]))
-            )
+            and (connected.get(member.id) or (member.id in connected and NAME_UNRESOLVED in view.unanswered[member.id]))
         ]
         if not problems:
             return None

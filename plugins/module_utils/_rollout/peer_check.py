@@ -239,7 +239,7 @@ def _describe(
     labels = {member.id: member.label for member in members}
     name = labels.get(member_id) or process.environment.get("ETCD_NAME", "this member")
     problems = [link.describe(name, labels.get(link.member_id, link.member_id)) for link in faults.outgoing]
-    remedies = [link_remedy(link.fault) for link in faults.outgoing]
+    remedies = [link.remedy for link in faults.outgoing]
     if faults.incoming:
         urls = ", ".join(url for member in members if member.id == member_id for url in member.peer_urls)
         sources = " and ".join(labels.get(peer, peer) for peer in faults.incoming)

@@ -11,7 +11,7 @@ import typing as t
 
 from .._core.address import split_http_url
 from .._core.errors import InvalidInput, Refused
-from .._core.links import CLOSED, UNRESOLVED, ObservedLink, link_remedy
+from .._core.links import CLOSED, UNRESOLVED, ObservedLink
 from .._core.model import RunCommand
 from .._instance.peers.probe import Probe
 from .._instance.peers.viewpoint import Viewpoint
@@ -68,7 +68,7 @@ def verify_ports(check: PortCheck, run: RunCommand) -> None:
     failed.update((name, link) for name, link in zip(changed, losses) if link is not None)
     if failed:
         problems = "; ".join(link.describe(check.host, name) for name, link in failed.items())
-        remedies = (link_remedy(UNRESOLVED) if link.fault == UNRESOLVED else _CLOSED_REMEDY for link in failed.values())
+        remedies = (link.remedy if link.fault == UNRESOLVED else _CLOSED_REMEDY for link in failed.values())
         raise Refused(
             f"{problems}. No member was started or changed.",
             remedy=f"{' '.join(dict.fromkeys(remedies))} If you are sure that the members can connect, set "

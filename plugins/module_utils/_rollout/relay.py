@@ -15,6 +15,7 @@ import threading
 import typing as t
 from urllib.parse import urlsplit, urlunsplit
 
+from .._client.name_lookup import look_up
 from .._core.address import PEER_PORT, is_loopback, parse_url
 from .._machine.waiting import map_in_parallel
 
@@ -36,12 +37,13 @@ def _counts_as_reachable(url: str, timeout: float) -> bool:
     """Return whether a URL accepts a TCP connection, or cannot be tested from this machine."""
     try:
         parts = parse_url(url)
-        with contextlib.closing(socket.create_connection((parts.host, parts.port or PEER_PORT), timeout)):
-            return True
-    except (socket.gaierror, ValueError):
+        addresses, port = look_up(parts.host).addresses, parts.port or PEER_PORT
+    except ValueError:
         return True
-    except OSError:
-        return False
+    for address in addresses:
+        with contextlib.suppress(OSError), socket.create_connection((address, port), timeout):
+            return True
+    return not addresses
 
 
 # --- An HTTP proxy on loopback that redirects old addresses to new ones ---

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.links import UNRESOLVED
 from ...module_utils._core.model import ObservedHost, decode
 from .._ansible.action import Result
 from .._ansible.arguments import VERSION
@@ -101,6 +102,9 @@ def _is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any], *, is_
     """
     if "users" in options and (earlier.accounts is None or earlier.accounts.problem):
         return False
+    has_dead_nameserver = any(nameserver.problem for nameserver in earlier.internal.nameservers)
+    if has_dead_nameserver or any(link.fault == UNRESOLVED for link in earlier.links):
+        return False  # a DNS play may have repaired the lookups
     if earlier.system.own_names and not is_discovery_service:
         return False
     return earlier.service.name == options.get("service") and bool(earlier.process)

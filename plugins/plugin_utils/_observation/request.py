@@ -26,8 +26,18 @@ _ACTION_OPTIONS = (
     *("reads_users", "users_fallback"),
 )
 # What a status also needs: the fields that identify a member, whose name may depend on the version, the accepted
-# findings, and the variables that the status tasks use in their options.
-_STATUS_FIELDS = ("cluster", "version", "name", "reached_at", "peer_port", "accepted_findings")
+# findings, the hosts of services, and the variables that the status tasks use in their options.
+_STATUS_FIELDS = (
+    "cluster",
+    "version",
+    "name",
+    "reached_at",
+    "peer_port",
+    "accepted_findings",
+    "bootstrap",
+    "dns_hosts",
+    "discovery_hosts",
+)
 _STATUS_VARIABLES = (
     "__etcd_hosts",
     "__etcd_restic",

@@ -36,7 +36,7 @@ from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_rest
 from .._desired.serving_hosts import PlannedHost
 from .._desired.tls import next_change
 from .._desired.tls_settings import check_tls_settings_take_effect
-from .._desired.validation.validate_cluster import check_proxies, warnings
+from .._desired.validation.validate_cluster import check_proxies, note_single_dns_host, warnings
 from .._desired.variables import MemberSpec
 from .._planner.differences import with_readable_differences
 from .._planner.plan import (
@@ -274,11 +274,11 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     specs, desired = _with_kept_names(secured.specs, desired, cluster_plan.names)
     cluster = cluster._replace(specs=specs)
     raise_if_invalid(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
+    voters = count_voters_after_run(cluster, cluster_plan.proxies)
     notes = [
         *note_unread_variable_files(cluster, run),
-        *warnings(
-            specs, count_voters_after_run(cluster, cluster_plan.proxies), is_new=cluster_plan.kind == "bootstrap"
-        ),
+        *warnings(specs, voters, is_new=cluster_plan.kind == "bootstrap"),
+        *note_single_dns_host(specs[0], voters, cluster.observed.values()),
         *secured.notes,
         *filter(None, [authorities_note]),
         *cluster_plan.warnings,

@@ -681,12 +681,16 @@ argument_specs:
           - clock-differs
           - data-in-memory
           - data-in-volume
+          - discovery-service-down
           - disk-slow
           - disk-space-low
+          - dns-host-down
           - history-kept
+          - host-unreachable
           - leader-unstable
           - member-lags
           - memory-high
+          - nameserver-down
           - network-slow
           - open-files-high
           - open-to-anyone
@@ -696,6 +700,7 @@ argument_specs:
           - peer-tls-failed
           - peer-unreachable
           - processors-busy
+          - proxy-down
           - release-has-bugs
           - repository-no-snapshot
           - repository-overdue

@@ -42,11 +42,13 @@ class Probe:
     def url(self, url: str) -> ObservedLink | None:
         """Connect to a URL, and return the link without a member ID, or ``None`` if the attempt proves nothing."""
         parts = split_http_url(url)
-        addresses = self.viewpoint.resolve(parts.hostname or "", self.timeout_seconds) if parts else None
-        if parts is None or addresses is None:
+        if parts is None:
             return None
-        fault, problem = UNRESOLVED, "no such host"
-        for address in addresses:
+        lookup = self.viewpoint.resolve(parts.hostname or "")
+        if not (lookup.addresses or lookup.problem):
+            return None
+        fault, problem = UNRESOLVED, lookup.problem
+        for address in lookup.addresses:
             try:
                 connection = self.connect(address, parts.port or PEER_PORT)
                 if connection is None:
@@ -149,7 +151,7 @@ def is_closed_on_this_host(url: str, run: RunCommand) -> bool:
     Loopback does not count, because many hosts resolve their own name to such an address.
     """
     probe = Probe(Viewpoint(run))
-    addresses = probe.viewpoint.resolve(url_host(url), TIMEOUT_SECONDS)
+    addresses = probe.viewpoint.resolve(url_host(url)).addresses
     if not addresses or any(map(is_loopback, addresses)) or not set(addresses) <= set(usable_addresses("/")):
         return False
     link = probe.url(url)

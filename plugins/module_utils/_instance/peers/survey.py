@@ -48,7 +48,7 @@ def leads_elsewhere(probe: Probe, process: ObservedProcess, url: str) -> bool:
     A connection that fails proves nothing, because a host behind NAT may not reach its own address.
     """
     parts, earlier = split_http_url(url), _read_incoming_sockets(process)
-    addresses = probe.viewpoint.resolve(parts.hostname or "", probe.timeout_seconds) if parts else None
+    addresses = probe.viewpoint.resolve(parts.hostname or "").addresses if parts else ()
     if parts is None or earlier is None or not addresses:
         return False
     try:
@@ -66,8 +66,7 @@ def leads_elsewhere(probe: Probe, process: ObservedProcess, url: str) -> bool:
 
 def _resolve_member(probe: Probe, member: Member) -> tuple[str, ...]:
     """Return the known addresses of a member's peer URLs."""
-    answers = (probe.viewpoint.resolve(url_host(url), probe.timeout_seconds) for url in member.peer_urls)
-    return tuple(address for answer in answers for address in answer or ())
+    return tuple(address for url in member.peer_urls for address in probe.viewpoint.resolve(url_host(url)).addresses)
 
 
 def _read_incoming_sockets(process: ObservedProcess) -> set[Socket] | None:

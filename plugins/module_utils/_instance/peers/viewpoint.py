@@ -13,13 +13,16 @@ import shutil
 import socket
 import tempfile
 
+from ..._client.name_lookup import LOOKUP_TIMEOUT_SECONDS, Lookup, look_up, reuse_if_slow
 from ..._core.address import is_host_name, is_loopback, parse_ip
+from ..._core.links import NO_ANSWER, NO_SUCH_HOST
 from ..._core.model import RunCommand
 from ..._machine import process as _process
-from ..._machine.waiting import call_with_timeout, start_in_thread
+from ..._machine.files import read_bytes
+from ..._machine.waiting import start_in_thread
 
 _NETWORK_NAMESPACE = 0x40000000  # CLONE_NEWNET
-_EXIT_UNKNOWN_NAME = 2  # of getent
+_PROBLEMS_BY_EXIT_STATUS = {2: NO_SUCH_HOST, 124: NO_ANSWER}  # of getent and timeout
 _RESOLVER_FILES = ("hosts", "resolv.conf")
 _MAX_FILE_BYTES = 1 << 20
 # Without the C library, as in etcd's releases, Go reads only /etc/hosts and asks DNS.
@@ -36,57 +39,57 @@ class Viewpoint:
     run: RunCommand
     pid: int = 0
 
-    def resolve(self, host: str, timeout_seconds: float) -> tuple[str, ...] | None:
-        """Return the addresses of a name or address, which are empty if the server would fail to resolve the name.
+    @property
+    def is_in_container(self) -> bool:
+        """Whether the server has its own resolver files."""
+        return bool(self.pid) and _process.in_container(self.pid)
 
-        Return ``None`` if that is unknown.
-        """
+    def resolve(self, host: str) -> Lookup:
+        """Resolve a name or address. If the result is unknown, it has neither addresses nor a problem."""
         address = parse_ip(host)
         if address is not None:
-            return (str(address),)
+            return Lookup((str(address),))
         try:
             if not self.pid or is_loopback(host) or not is_host_name(host):
-                return call_with_timeout(timeout_seconds, lambda: _ask_c_library(host))
-            if _process.in_container(self.pid):
-                return self._resolve_in_container(host, timeout_seconds)
+                return look_up(host)
+            if self.is_in_container:
+                return reuse_if_slow((self.pid, host), lambda: self._resolve_in_container(host))
             if _uses_c_library(self.pid) or shutil.which(_LOOKUP[0]) is None:
-                return call_with_timeout(timeout_seconds, lambda: _ask_c_library(host))
-            return self._look_up([], host, timeout_seconds)
+                return look_up(host)
+            return reuse_if_slow((self.pid, host), lambda: self._run_getent([], host))
         except OSError:
-            return None
+            return Lookup()
 
-    def open_socket(self, address: str) -> socket.socket | None:
-        """Return an unconnected TCP socket for an address, or ``None`` if the server's network cannot be entered."""
+    def read_resolver_file(self, name: str) -> bytes:
+        """Read a file in the server's ``/etc``.
+
+        :raises OSError: the file cannot be read.
+        """
+        return _read_container_file(self.pid, name) if self.is_in_container else read_bytes(f"/etc/{name}")
+
+    def open_socket(self, address: str, kind: socket.SocketKind = socket.SOCK_STREAM) -> socket.socket | None:
+        """Return an unconnected socket for an address, or ``None`` if the server's network cannot be entered."""
         family = socket.AF_INET6 if ":" in address else socket.AF_INET
         if not self.pid or not _process.has_own_network(self.pid):
-            return socket.socket(family)
+            return socket.socket(family, kind)
         # A thread has its own network namespace, and a socket stays in the namespace in which it was created.
-        return start_in_thread(lambda: socket.socket(family) if _enter_network(self.pid) else None).result()
+        return start_in_thread(lambda: socket.socket(family, kind) if _enter_network(self.pid) else None).result()
 
-    def _resolve_in_container(self, host: str, timeout_seconds: float) -> tuple[str, ...] | None:
+    def _resolve_in_container(self, host: str) -> Lookup:
         """Look up a name with the host's programs, but with the container's resolver files and network."""
         with tempfile.TemporaryDirectory() as directory:
             for name in _RESOLVER_FILES:
                 with open(os.path.join(directory, name), "wb") as copy:
-                    copy.write(_read_resolver_file(self.pid, name))
+                    copy.write(self.read_resolver_file(name))
             enter = ["nsenter", f"--net=/proc/{self.pid}/ns/net", "unshare", "--mount"]
-            return self._look_up([*enter, "sh", "-c", _WITH_OTHER_FILES, directory], host, timeout_seconds)
+            return self._run_getent([*enter, "sh", "-c", _WITH_OTHER_FILES, directory], host)
 
-    def _look_up(self, prefix: list[str], host: str, timeout_seconds: float) -> tuple[str, ...] | None:
-        """Run getent after the command ``prefix``, and return the addresses, or ``None`` if getent gave no verdict."""
-        status, output, _errors = self.run(["timeout", f"{timeout_seconds:g}", *prefix, *_LOOKUP, host])
-        if status not in (0, _EXIT_UNKNOWN_NAME):
-            return None
-        return tuple(dict.fromkeys(line.split()[0] for line in output.splitlines() if line.strip()))
-
-
-def _ask_c_library(host: str) -> tuple[str, ...]:
-    """Return the addresses that this host's resolver has for a name."""
-    try:
-        answers = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
-    except (socket.gaierror, UnicodeError):
-        return ()
-    return tuple(dict.fromkeys(str(answer[4][0]) for answer in answers))
+    def _run_getent(self, prefix: list[str], host: str) -> Lookup:
+        """Look up a name with getent, which runs after the command ``prefix``."""
+        status, output, _errors = self.run(["timeout", f"{LOOKUP_TIMEOUT_SECONDS:g}", *prefix, *_LOOKUP, host])
+        if status:
+            return Lookup(problem=_PROBLEMS_BY_EXIT_STATUS.get(status, ""))
+        return Lookup(tuple(dict.fromkeys(line.split()[0] for line in output.splitlines() if line.strip())))
 
 
 def _uses_c_library(pid: int) -> bool:
@@ -95,7 +98,7 @@ def _uses_c_library(pid: int) -> bool:
     return not mappings or b"/libc" in mappings
 
 
-def _read_resolver_file(pid: int, name: str) -> bytes:
+def _read_container_file(pid: int, name: str) -> bytes:
     """Read a file in a container's ``/etc``, without following links, which would lead to the host's files."""
     directory = os.open(f"/proc/{pid}/root/etc", os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
     try:

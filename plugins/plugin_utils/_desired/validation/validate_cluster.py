@@ -19,6 +19,7 @@ from ....module_utils._core.model import ObservedHost, ValidationError
 from ....module_utils._core.version import Version
 from ..datacenters import check_datacenters
 from ..errors import make_validation_error
+from ..host_addresses import list_peer_names
 from ..parse import variables_of_fields
 from ..settings import setting_rules
 from ..unit import LISTENING, host_warnings
@@ -157,6 +158,15 @@ def warnings(specs: t.Sequence[MemberSpec], members: int, *, is_new: bool = Fals
         defaults = role_settings(dataclasses.replace(spec, connections=Connections()))
         texts = (*setting_rules.warnings(spec.settings, version, defaults), *host_warnings(spec))
         yield from (f"{spec.host}: {text}" for text in texts)
+
+
+def note_single_dns_host(spec: MemberSpec, members: int, observed: t.Iterable[ObservedHost]) -> t.Iterator[str]:
+    """Yield a note in the run after which several members first depend on a single DNS host."""
+    if spec.bootstrap == "dns" and len(spec.dns_hosts) == 1 and members > 1 and len(list_peer_names(observed)) < 2:
+        yield (
+            f"{spec.dns_hosts[0]} is the only DNS host: while it is down, members cannot reconnect after a restart "
+            "(to avoid that, add a second DNS host)"
+        )
 
 
 def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:

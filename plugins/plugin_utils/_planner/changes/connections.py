@@ -12,7 +12,7 @@ import typing as t
 
 from ....module_utils._core.address import is_host_name, url_host
 from ....module_utils._core.choices import FAIL_UNLESS_CONNECTED, NO_PEER_CHECK, ROLL_BACK_UNLESS_CONNECTED
-from ....module_utils._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, link_remedy
+from ....module_utils._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ....module_utils._core.settings.certificate_names import is_managed
 from ....module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
@@ -41,7 +41,7 @@ def check_links(view: ClusterView, turns: t.Sequence[Turn], listed: t.Mapping[st
         if not all(end in hosts for end in link.ends) or link.attempt.fault == CLOSED:
             continue  # the quorum gate decides, when it can tell whether the other member runs
         source, target = (hosts[end] for end in link.ends)
-        problem, remedy = link.attempt.describe(source, target), link_remedy(link.attempt.fault)
+        problem, remedy = link.attempt.describe(source, target), link.attempt.remedy
         voters = [end for end in link.ends if not listed[hosts[end]].is_learner]
         # A member only has to prove its connections with voters.
         is_needed = any(end in restarted and set(voters) - {end} for end in link.ends)
@@ -101,7 +101,7 @@ def _check_untested_move(view: ClusterView, step: Step, observed_ids: t.Containe
         is_down = link.member_id in silent and link.fault != UNRESOLVED
         if link.fault and link.member_id in voters and link.member_id not in observed_ids and not is_down:
             problem = link.describe(step.host, voters[link.member_id])
-            yield Refusal.of("peer-unreachable/move", step.host, problem=problem, repair=link_remedy(link.fault))
+            yield Refusal.of("peer-unreachable/move", step.host, problem=problem, repair=link.remedy)
 
 
 def _with_peer_check(view: ClusterView, step: Step, member: Member | None, remaining: t.Sequence[Step]) -> Step:

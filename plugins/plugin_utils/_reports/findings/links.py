@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ....module_utils._core.finding import Finding, finding
@@ -57,12 +58,14 @@ def diagnose_links(failures: t.Iterable[FailedConnection], lacking_address: t.Co
 
     :param lacking_address: the names of the members whose TLS faults ``peer-address-missing`` already explains.
     """
-    clauses: dict[tuple[str, str], list[str]] = {}
+    groups: dict[tuple[str, str], list[FailedConnection]] = {}
     for failure in failures:
         if failure.link.fault != TLS or failure.source.name not in lacking_address:
             code = _CODES.get(failure.link.fault, "peer-unreachable")
-            clauses.setdefault((code, failure.source.name), []).append(str(failure))
-    return (finding(code, name, "; ".join(evidence)) for (code, name), evidence in clauses.items())
+            groups.setdefault((code, failure.source.name), []).append(failure)
+    for (code, name), group in groups.items():
+        found, link = finding(code, name, "; ".join(map(str, group))), group[0].link
+        yield dataclasses.replace(found, remedy=link.remedy) if link.fault == UNRESOLVED else found
 
 
 def explain_isolation(member_id: str, peers: t.Sequence[Peer], failures: t.Sequence[FailedConnection]) -> str:

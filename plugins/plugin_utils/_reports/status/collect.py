@@ -19,6 +19,7 @@ from ..._controller_state.tls.directory import Directory
 from ..._controller_state.tls.inspection import CaState, has_managed_certificates, inspect_cas
 from ..._desired.variables import MemberLocation, MemberSpec
 from ..._pipeline.site_hosts import DISCOVERY_GROUP
+from .machines import collect_machines
 from .status import ClusterStatus, ControllerFacts, cluster_status
 
 
@@ -40,7 +41,7 @@ def build_cluster_statuses(
     :param variables_of: returns the variables of a host. The default reads ``hostvars``.
     """
     clusters = group_selected_clusters(play_hosts(hosts, variables, variables_of, for_status=True), variables)
-    return tuple(build_status(name, members, variables, cas) for name, members in clusters.items())
+    return tuple(build_status(name, members, variables, cas, for_status=True) for name, members in clusters.items())
 
 
 def group_selected_clusters(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> dict[str, list[PlayHost]]:
@@ -53,7 +54,12 @@ def group_selected_clusters(hosts: t.Iterable[PlayHost], variables: t.Mapping[st
 
 
 def build_status(
-    name: str, members: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any], cas: CaAccess | None
+    name: str,
+    members: t.Sequence[PlayHost],
+    variables: t.Mapping[str, t.Any],
+    cas: CaAccess | None,
+    *,
+    for_status: bool = False,
 ) -> ClusterStatus:
     """Return the status of the hosts that share a cluster name."""
     accepted = {host.known.host: host.spec.get("accepted_findings") or () for host in members if host.spec}
@@ -69,6 +75,7 @@ def build_status(
             accepted,
             _inspect_cluster_cas(name, members, cas) if cas is not None else None,
             is_discovery_service=all(host.known.host in discovery_hosts for host in members),
+            machines=collect_machines(members, variables, for_status=for_status),
         ),
     )
 

@@ -39,6 +39,7 @@ from ..findings.diagnosis import NotChecked, Results, sort_results
 from ..findings.findings import APPLIED, Server, diagnose_cluster
 from ..findings.hosts import diagnose_hosts
 from ..findings.links import FailedConnection, Peer, diagnose_links, explain_isolation, find_failed_connections
+from ..findings.machines import Machines, diagnose_machines
 from ..findings.releases import diagnose_releases
 from .clients import summarize_clients
 from .rows import Row, find_member, is_empty, observed_row, unobserved_row, why_unobservable
@@ -83,6 +84,7 @@ class ControllerFacts:
     accepted: t.Mapping[str, t.Container[str]] = dataclasses.field(default_factory=dict)
     cas: CaState | None = None
     is_discovery_service: bool = False
+    machines: Machines = dataclasses.field(default_factory=Machines)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -371,6 +373,7 @@ def _single_cluster_status(
     diagnosis = sort_results(
         [
             *_diagnose_members(name, rows, observed, performance, failures, controller),
+            *diagnose_machines(name, rows, peers, observed, controller.machines),
             *diagnose_backups(name, evidence, repository),
         ],
         {member.name: controller.accepted.get(member.host, ()) for member in evidence.members},

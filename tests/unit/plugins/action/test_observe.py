@@ -111,6 +111,20 @@ def test_a_running_server_is_observed_once_in_a_run(
     assert result["spec"]["address"] == ("192.0.2.11" if again else "192.0.2.99")
 
 
+@pytest.mark.parametrize(
+    "failure",
+    [
+        {"links": [{"member_id": "2a", "url": "http://etcd2.test:2380", "fault": "unresolved"}]},
+        {"internal": {"nameservers": [{"address": "192.0.2.53", "problem": "timed out"}]}},
+    ],
+)
+def test_failed_lookups_are_repeated_after_the_plays_for_dns(failure: dict[str, t.Any]) -> None:
+    process = {"started": 0.0, "executable": "/opt/etcd", "environment": {}, "pid": 7}
+    earlier = {"server": {**shown("192.0.2.99")["server"], "process": process, **failure}}
+    _result, module = observe(OBSERVED, {"spec": "described", "service": "etcd", "earlier": earlier}, **VARIABLES)
+    assert module.called
+
+
 def test_the_discovery_service_is_observed_once_although_its_name_maps_to_loopback() -> None:
     server = shown("192.0.2.99")["server"]
     process = {"started": 0.0, "executable": "/opt/etcd", "environment": {}, "pid": 7}

@@ -114,7 +114,7 @@ def test_wrong_options_say_what_to_do(tmp_path: Path, capfd: pytest.CaptureFixtu
 def test_every_field_is_documented() -> None:
     """Types come from the data model, whose fields have no other texts than these."""
     documented = yaml.safe_load(server_info.RETURN)["server"]["contains"]
-    fields = {**_fields(ObservedHost), "performance": _shape(ObservedPerformance)}
+    fields = {**_fields(ObservedHost), "performance": _shape(ObservedPerformance), "internal": {"type": "dict"}}
     files = fields["files"]["contains"]
     files.update(definition=files["unit"], former=files["previous"])
     assert _documented(documented) == fields

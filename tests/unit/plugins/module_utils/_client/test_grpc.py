@@ -154,10 +154,10 @@ def test_remedies_for_grpc_errors(install: t.Callable[[], None]) -> None:
 
     def installed() -> None:
         install()
-        call("http://h:2379")
+        call("http://127.0.0.1:2379")
 
     tried(
-        lambda: call("http://h:2379"),
+        lambda: call("http://127.0.0.1:2379"),
         installed,
         mentions=["python3-etcd3", "pip install etcd3", "etcd_python_client"],
     )
@@ -169,8 +169,8 @@ def test_remedies_for_grpc_errors(install: t.Callable[[], None]) -> None:
     )
     for scheme in ("http", "https"):
         tried(
-            lambda url=f"{scheme}://h:8080": call(url),  # type: ignore[misc]
-            lambda url=f"{scheme}://h:2379": call(url),  # type: ignore[misc]
+            lambda url=f"{scheme}://127.0.0.1:8080": call(url),  # type: ignore[misc]
+            lambda url=f"{scheme}://127.0.0.1:2379": call(url),  # type: ignore[misc]
             mentions=["listen-client-http-urls"],
         )
 

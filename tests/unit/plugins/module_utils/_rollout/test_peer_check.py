@@ -12,6 +12,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import NAME_UNRESOLVED
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.connectivity import Survey
 from ansible_collections.quorum.etcd.plugins.module_utils._core.choices import (
     FAIL_UNLESS_CONNECTED,
@@ -190,7 +191,7 @@ def test_a_member_that_connects_the_others_is_not_stopped(network: Network) -> N
     ("problem", "activity", "runs"),
     [
         ("did not answer", {C: True}, True),
-        ("cannot be reached: [Errno -2] Name or service not known", {C: False}, True),
+        (f"cannot be reached: {NAME_UNRESOLVED}", {C: False}, True),
         ("cannot be reached: [Errno 111] Connection refused", {C: False}, False),
     ],
 )

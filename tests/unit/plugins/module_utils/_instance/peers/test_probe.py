@@ -142,7 +142,12 @@ def test_nothing_is_probed_for_a_server_with_a_proxy() -> None:
 
 @pytest.mark.parametrize(
     ("answer", "fault"),
-    [((2, ""), UNRESOLVED), ((0, "127.0.0.1 STREAM b\n127.0.0.1 DGRAM\n"), CLOSED), ((124, ""), None)],
+    [
+        ((2, ""), UNRESOLVED),
+        ((0, "127.0.0.1 STREAM b\n127.0.0.1 DGRAM\n"), CLOSED),
+        ((124, ""), UNRESOLVED),
+        ((1, ""), None),
+    ],
 )
 def test_a_static_server_resolves_names_only_with_files_and_dns(
     monkeypatch: pytest.MonkeyPatch, answer: tuple[int, str], fault: str | None

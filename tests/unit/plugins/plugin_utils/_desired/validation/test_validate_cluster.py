@@ -11,16 +11,18 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedFiles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import (
     check_cluster,
     check_conflicts_between_clusters,
     check_proxies,
+    note_single_dns_host,
     warnings,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, errors_of, simultaneous, spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status import observed_hosts
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
 
@@ -34,6 +36,28 @@ def test_two_clusters_cannot_share_records() -> None:
         check_conflicts_between_clusters([spec(1, **BY_DNS), dataclasses.replace(other, dns_service_name="other")])
         == {}
     )
+
+
+@pytest.mark.parametrize(
+    ("dns_hosts", "members", "present_hosts", "is_noted"),
+    [
+        (("dns1",), 3, [], True),
+        (("dns1",), 3, ["etcd1.test"], True),
+        (("dns1",), 2, ["192.0.2.1", "192.0.2.2"], True),
+        (("dns1",), 3, ["etcd1.test", "etcd2.test"], False),
+        (("dns1",), 1, [], False),
+        (("dns1", "dns2"), 3, [], False),
+        ((), 3, [], False),
+    ],
+)
+def test_a_single_dns_host_is_noted_once(
+    dns_hosts: tuple[str, ...], members: int, present_hosts: list[str], is_noted: bool
+) -> None:
+    listed = tuple(Member(name, name, (f"http://{name}:2380",)) for name in present_hosts)
+    notes = note_single_dns_host(
+        spec(1, **BY_DNS, dns_hosts=dns_hosts), members, [observed_hosts.host(1, members=listed)]
+    )
+    assert ["dns1" in note for note in notes] == [True] * is_noted
 
 
 def test_all_errors_are_reported_at_once() -> None:

@@ -1,0 +1,81 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test the nameservers that a server asks for the names of its peers."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+import secrets
+import socket
+import struct
+import typing as t
+
+from ..._core.address import is_loopback, parse_ip
+from ..._core.links import ObservedNameserver
+from ..._dns.resolver.resolv_conf_text import STUBS, parse
+from ..._dns.resolver.resolved import DROP_IN
+from ..._dns.resolver.resolved_text import parse_settings
+from ..._machine.files import read_text
+from ..._machine.waiting import map_in_parallel
+from .viewpoint import Viewpoint
+
+_PORT = 53
+_MAX_NAMESERVERS = 3  # resolvers ignore the rest of resolv.conf
+_ATTEMPTS = 3
+_ATTEMPT_TIMEOUT_SECONDS = 1.0
+_RECURSION_DESIRED = 0x0100
+_TYPE_A = _CLASS_INTERNET = 1
+
+
+def observe_nameservers(viewpoint: Viewpoint, names: t.Iterable[str]) -> tuple[ObservedNameserver, ...]:
+    """Ask each of the server's nameservers for one of the names, unless its ``/etc/hosts`` has all names."""
+    try:
+        hosts = viewpoint.read_resolver_file("hosts").decode(errors="replace")
+        resolv_conf = viewpoint.read_resolver_file("resolv.conf").decode(errors="replace")
+    except OSError:
+        return ()
+    listed = re.sub("#.*", "", hosts).lower().split()
+    unlisted = sorted({name.lower().rstrip(".") for name in names}.difference(listed))
+    if not unlisted:
+        return ()
+    answers = map_in_parallel(lambda address: _ask(viewpoint, address, unlisted[0]), _list_nameservers(resolv_conf))
+    return tuple(filter(None, answers))
+
+
+def _list_nameservers(resolv_conf: str) -> t.Sequence[str]:
+    """Return the nameservers that are meant to know the peers' names."""
+    addresses = list(filter(parse_ip, parse(resolv_conf).nameservers[:_MAX_NAMESERVERS]))
+    if not addresses or not is_loopback(addresses[0]):
+        return addresses
+    routed = parse_settings([read_text(DROP_IN)]).nameservers if addresses[0] in STUBS else ()
+    # The nameservers after a local nameserver are a fallback, which may be public, and must not learn the names.
+    return routed or addresses[:1]
+
+
+def _ask(viewpoint: Viewpoint, address: str, name: str) -> ObservedNameserver | None:
+    """Return whether a nameserver sends any response, or ``None`` if the server's network cannot be entered."""
+    try:
+        connection = viewpoint.open_socket(address, socket.SOCK_DGRAM)
+        if connection is None:
+            return None
+        with connection:
+            connection.settimeout(_ATTEMPT_TIMEOUT_SECONDS)
+            connection.connect((address, _PORT))
+            for _attempt in range(_ATTEMPTS):
+                connection.send(_encode_query(name))
+                with contextlib.suppress(socket.timeout):
+                    connection.recv(1)
+                    return ObservedNameserver(address)
+    except OSError as error:
+        return ObservedNameserver(address, error.strerror or str(error))
+    return ObservedNameserver(address, "timed out")
+
+
+def _encode_query(name: str) -> bytes:
+    """Encode a query for the address of a name (RFC 1035, section 4.1). Most members do not have dnspython."""
+    header = struct.pack("!6H", secrets.randbits(16), _RECURSION_DESIRED, 1, 0, 0, 0)
+    labels = b"".join(bytes([len(label)]) + label for label in f"{name}.".encode().split(b"."))
+    return header + labels + struct.pack("!2H", _TYPE_A, _CLASS_INTERNET)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import re
 import signal
 import typing as t
 
@@ -387,10 +388,13 @@ def test_logins_and_permissions_are_checked_and_tokens_are_renewed(
     anyone = to(server)
     root = to(server, user="root", password="secret-r")
     reader = to(server, user="reader", password="secret-u")
+    assert not anyone.is_auth_enabled()
+    failures = re.findall(r'grpc_server_handled_total{grpc_code="(?!OK).*} (\d+)', anyone.metrics())
+    assert set(failures) <= {"0"}, "etcd's standard alerts count failed requests"
     assert root.put(b"k", b"before"), "credentials are harmless while users are off"
     assert (anyone.is_auth_enabled(), root.is_auth_enabled()) == (False, False)
     _switch_users_on(anyone)
-    assert (anyone.is_auth_enabled(), root.is_auth_enabled()) == (True, True)
+    assert (anyone.is_auth_enabled(), reader.is_auth_enabled(), root.is_auth_enabled()) == (True, True, True)
 
     assert anyone.healthy() == (True, "")
     observed = check_endpoint(anyone)

@@ -149,6 +149,7 @@ class FakeTransport:
     def __init__(self, cluster: FakeCluster, endpoint: str, *, user: str = "", password: str = "") -> None:
         self.endpoint = endpoint
         self._cluster = cluster
+        self.is_anonymous = not user
         self._user = user
         self._password = password
         self._rpcs: dict[str, t.Callable[[FakeMember, Request], Answer]] = {

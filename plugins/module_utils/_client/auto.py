@@ -44,6 +44,11 @@ class AutoTransport:
         self._transport: Transport = GatewayTransport(endpoint, connection)
         self._settled = not connection.validate_certs and endpoint.startswith("https:")
 
+    @property
+    def is_anonymous(self) -> bool:
+        """Whether the calls of the current transport belong to no user."""
+        return self._transport.is_anonymous
+
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a call. If the gateway cannot serve it, switch to gRPC for good and repeat the call."""
         try:

@@ -14,10 +14,10 @@ import dataclasses
 import re
 import typing as t
 
-from .._core.errors import ClientError, InvalidInput, OtherCluster, Rejected
+from .._core.errors import ClientError, InvalidInput, OtherCluster, PermissionDenied, Rejected
 from .._core.model import Alarm, Member, Space, Status, Versions
 from .auto import AutoTransport, grpc_transport
-from .gateway import AUTHENTICATION_OFF, WRONG_PASSWORD, GatewayTransport, not_etcd_error, parse_json_object
+from .gateway import AUTHENTICATION_OFF, NO_USER, WRONG_PASSWORD, GatewayTransport, not_etcd_error, parse_json_object
 from .key_range import KeyRange
 from .transport import Connection, Transport
 
@@ -446,15 +446,23 @@ class Client:
     def is_auth_enabled(self, *, timeout: float = 6.0) -> bool:
         """Return whether authentication is enabled. This needs no credentials, and works with every etcd version.
 
-        :raises ClientError: the server cannot tell, for example because it is a learner.
+        A read decides if possible, because etcd's standard alerts count a login as a failure of the server while
+        authentication is off.
+
+        :raises ClientError: the server cannot tell.
         """
         try:
+            self.get_range(KeyRange(b"health"), keys_only=True, serializable=True, timeout=timeout)
+            if self._transport.is_anonymous:
+                return False
             self._read("Auth/Authenticate", {"name": "", "password": ""}, timeout)
+        except PermissionDenied:
+            return True
         except ClientError as error:
             reason = error.details.get("reason", "")
             if AUTHENTICATION_OFF in reason:
                 return False
-            if WRONG_PASSWORD not in reason:
+            if NO_USER not in reason and WRONG_PASSWORD not in reason:
                 raise
         return True
 

@@ -56,6 +56,7 @@ _MAX_LOGIN_RETRIES = 4
 # etcd's messages
 AUTHENTICATION_OFF = "authentication is not enabled"
 WRONG_PASSWORD = "authentication failed, invalid user ID or password"
+NO_USER = "user name is empty"
 NO_PASSWORD = "password was given for no password user"
 
 
@@ -72,7 +73,7 @@ _TOO_LARGE = (
     "on all members."
 )
 _ERROR_RULES = (
-    _ErrorRule("user name is empty", Unauthenticated, "Log in with a user and its password."),
+    _ErrorRule(NO_USER, Unauthenticated, "Log in with a user and its password."),
     _ErrorRule(WRONG_PASSWORD, Unauthenticated, "Check the user and password of the login."),
     _ErrorRule(
         NO_PASSWORD, Unauthenticated, "This user logs in by certificate only, over gRPC: set client_cert, not user."
@@ -275,6 +276,11 @@ class GatewayTransport:
         if connection.new_password is not None:
             self._passwords.append(connection.new_password)
         self._http = _make_http(endpoint, connection)
+
+    @property
+    def is_anonymous(self) -> bool:
+        """Whether calls have no login. The gateway never takes a certificate for a user."""
+        return self._connection.user is None
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a call, and return the decoded response.

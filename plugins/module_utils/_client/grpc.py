@@ -69,6 +69,11 @@ class GrpcTransport(GatewayTransport):
         self._messages = load_messages()
         self._channel: t.Any = None
 
+    @property
+    def is_anonymous(self) -> bool:
+        """Whether calls have neither a login nor a certificate, whose common name could name a user."""
+        return super().is_anonymous and (self._connection.client_cert is None or self.endpoint.startswith("http:"))
+
     def close(self) -> None:
         """Close both the HTTP connection and the gRPC channel. A later call opens them again."""
         super().close()

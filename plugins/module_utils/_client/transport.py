@@ -53,6 +53,10 @@ class Transport(t.Protocol):
 
     endpoint: str
 
+    @property
+    def is_anonymous(self) -> bool:
+        """Whether a server certainly cannot attribute the calls to one of its users."""
+
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a unary call such as ``Cluster/MemberList``, authenticated if a user is set, and return the response.
 

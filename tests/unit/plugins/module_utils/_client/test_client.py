@@ -94,6 +94,12 @@ def test_server_of_another_cluster_is_not_changed() -> None:
     tried(lambda: client.get(b"k"), lambda: right.get(b"k"))
 
 
+def test_no_login_is_needed_to_find_that_authentication_is_off() -> None:
+    cluster = FakeCluster()
+    assert not cluster.client("n1").is_auth_enabled()
+    assert [rpc for _member, rpc in cluster.asked] == ["KV/Range"]
+
+
 def test_a_downgrade_can_be_enabled_and_cancelled() -> None:
     client = FakeCluster().client("n1")
     client.downgrade("VALIDATE", "3.5")

@@ -1100,8 +1100,9 @@ server:
           sample: no such host
     disks:
       description:
-        - The file systems of the present data directory and WAL directory, and of O(data_dir) and O(wal_dir). A
-          directory that does not exist yet has the file system of its nearest ancestor.
+        - The file systems of the present data directory, WAL directory and release, and of O(data_dir), O(wal_dir),
+          O(config_dir), O(release_dir) and O(release_path).
+        - A directory that does not exist yet has the file system of its nearest ancestor.
         - A directory is left out if it cannot be read, or if its file system is configured but not mounted.
       type: list
       elements: dict
@@ -1211,7 +1212,8 @@ server:
           description:
             - The files and variables that differ from O(schedule_digests). V(null) without that option.
             - The list also has V(stopped) if a unit is not running or not enabled, V(host_tool) if the units run an
-              outdated host tool, and V(directory_owner) if O(backup_dir) must be given to root.
+              outdated host tool, V(directory_owner) if O(backup_dir) must be given to root, and V(secrets_exposed) if
+              other users have access to C(backup.env).
           type: list
           elements: str
           sample: [environment, environment.RESTIC_PASSWORD]

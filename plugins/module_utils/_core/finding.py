@@ -67,8 +67,8 @@ KINDS = {
         "the server would not start again", "Without a repair, the member stays down after its next stop."
     ),
     "data-in-memory": Kind(
-        "the data is not on a disk",
-        "Set etcd_data_dir, and any wal-dir in etcd_settings, to a directory on a disk, and run quorum.etcd.site.",
+        "its files are in temporary storage",
+        "Set etcd_data_dir, and any wal-dir in etcd_settings, to a permanent directory, and run quorum.etcd.site.",
     ),
     "disk-space-low": Kind(
         "disk space is low",

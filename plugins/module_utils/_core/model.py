@@ -437,7 +437,7 @@ class ObservedData:
 
 @dataclasses.dataclass(frozen=True)
 class ObservedDisk:
-    """The file system that holds the data directory or WAL directory ``path``, or that will hold that directory."""
+    """The file system that holds the instance's directory ``path``, or that will hold that directory."""
 
     path: str
     mount_point: str
@@ -645,7 +645,7 @@ class ObservedHost:
     internal: InternalObservations = dataclasses.field(default_factory=InternalObservations)
 
     def find_disk(self, directory: str) -> t.Optional[ObservedDisk]:
-        """Return the file system of a present or desired data directory or WAL directory, or ``None`` if unknown."""
+        """Return the file system of a present or desired directory of the instance, or ``None`` if unknown."""
         return next((disk for disk in self.disks if disk.path == posixpath.normpath(directory)), None)
 
     @property

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Judge whether the file systems of a member can hold its data. This module does no I/O."""
+"""Judge whether the file systems of a member can hold and keep its files. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -17,16 +17,18 @@ _DEFAULT_MAX_WALS = 5
 # Beyond max-wals, there is the file that etcd allocates in advance, and an old file that awaits the next purge.
 _EXTRA_WAL_FILES = 2
 _DATABASE_GROWTH_BYTES = 16 << 20  # the step by which bbolt enlarges its file
+_CLEARED_AT_BOOT = "/tmp/"  # noqa: S108 - only compared
 
 
 @dataclasses.dataclass(frozen=True)
 class Storage:
-    """The disks of a member's data directory and WAL directory, each of which is ``None`` if it is unknown.
+    """The disks of a member's directories, each of which is ``None`` if it is unknown.
 
     :ivar environment: the settings of the server.
     :ivar database_bytes: the size of the largest database in the cluster, which the leader may send to the member.
     :ivar has_database: whether the disk ``data`` already holds the member's database.
     :ivar wal_bytes: the space that the member's WAL already takes on the disk ``wal``.
+    :ivar is_service: whether the server should outlast a reboot, unlike a server that runs from a Procfile.
     """
 
     data: ObservedDisk | None
@@ -35,6 +37,9 @@ class Storage:
     database_bytes: int
     has_database: bool
     wal_bytes: int
+    binaries: ObservedDisk | None
+    configuration: ObservedDisk | None
+    is_service: bool
 
 
 class _Demand(t.NamedTuple):
@@ -46,16 +51,46 @@ class _Demand(t.NamedTuple):
 
 
 def diagnose_storage(subject: str, storage: Storage) -> t.Iterator[Finding]:
-    """Yield a finding for each of the member's file systems that is in memory or has too little free space."""
+    """Yield a finding for each of the member's file systems that a reboot erases, or that has too little free space."""
     for demands in _group_demands_by_device(storage):
         disk, needed_bytes = demands[0].disk, sum(demand.needed_bytes for demand in demands)
         contents = " and ".join(demand.content for demand in demands)
-        if disk.in_memory:
-            place = f"{disk.path} is on a file system in memory ({disk.file_system} at {disk.mount_point})"
-            yield finding("data-in-memory", subject, f"{place}, so a reboot erases {contents}")
+        erased = [demand for demand in demands if _is_erased(demand.disk, storage)]
+        if erased:
+            yield _report_erased(subject, erased[0].disk, " and ".join(demand.content for demand in erased))
         if disk.free is not None and disk.free < needed_bytes:
             supply = f"the file system of {disk.path} has {format_size(disk.free)} free"
             yield finding("disk-space-low", subject, f"{supply}, and needs {format_size(needed_bytes)} for {contents}")
+    if storage.is_service:
+        yield from _diagnose_installation(subject, storage)
+
+
+def _diagnose_installation(subject: str, storage: Storage) -> t.Iterator[Finding]:
+    """Yield a finding for each directory besides the data that a restart needs, and that a reboot erases."""
+    if storage.binaries is not None and _is_erased(storage.binaries, storage):
+        yield dataclasses.replace(
+            _report_erased(subject, storage.binaries, "etcd's binaries"),
+            remedy="Set etcd_release_dir, or etcd_release_path, to a permanent directory, and run quorum.etcd.site.",
+        )
+    if storage.configuration is not None and _is_erased(storage.configuration, storage):
+        yield dataclasses.replace(
+            _report_erased(subject, storage.configuration, "the configuration"),
+            remedy="A run cannot move etcd_config_dir. Copy its files to a disk, and mount that disk in its place.",
+        )
+
+
+def _is_erased(disk: ObservedDisk, storage: Storage) -> bool:
+    """Return whether a reboot usually erases a directory. The cleanup of ``/tmp`` skips the mounts below it."""
+    is_cleared = f"{disk.path}/".startswith(_CLEARED_AT_BOOT) and not disk.mount_point.startswith(_CLEARED_AT_BOOT)
+    return disk.in_memory or (is_cleared and storage.is_service)
+
+
+def _report_erased(subject: str, disk: ObservedDisk, contents: str) -> Finding:
+    """Return the finding for a directory that a reboot erases."""
+    if disk.in_memory:
+        place = f"{disk.path} is on a file system in memory ({disk.file_system} at {disk.mount_point})"
+        return finding("data-in-memory", subject, f"{place}, so a reboot erases {contents}")
+    return finding("data-in-memory", subject, f"{disk.path} is in /tmp, so a reboot usually erases {contents}")
 
 
 def _group_demands_by_device(storage: Storage) -> t.Iterable[list[_Demand]]:

@@ -270,7 +270,16 @@ def observe(
         wal_dir_problem=_find_wal_dir_problem(instance, wal_dir, owner),
         clients=_observe_clients(service, process, local, run) if process is not None else None,
         links=_with_dead_nameservers(links, nameservers),
-        disks=observe_disks([*data.places, *DataDirectories.of(instance.data_dir, wal_dir)]),
+        disks=observe_disks(
+            [
+                *data.places,
+                *DataDirectories.of(instance.data_dir, wal_dir),
+                instance.config_dir,
+                instance.release_dir,
+                release_path,
+                files.release or "",
+            ]
+        ),
         container_engines=tuple(filter(shutil.which, CONTAINER_ENGINES)),
         proxy=_observe_proxy(instance, run) if files.proxy else None,
         internal=InternalObservations(nameservers=nameservers),

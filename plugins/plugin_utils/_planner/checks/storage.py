@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Warn about data that will be in memory or on a disk with too little free space after a run."""
+"""Warn about files that will be in temporary storage or on a disk with too little free space after a run."""
 
 from __future__ import annotations
 
 import dataclasses
+import posixpath
 import typing as t
 
 from ....module_utils._core.finding import Finding
@@ -49,6 +50,10 @@ def _forecast_storage(desired: Desired, observed: ObservedHost, database_bytes: 
         database_bytes,
         has_database=keeps_data and _needs_no_copy(present_data, data),
         wal_bytes=present_wal.wal_size if has_wal and present_wal is not None else 0,
+        # If the plan has chosen the version, only the directory of all releases was observed.
+        binaries=observed.find_disk(desired.release) or observed.find_disk(posixpath.dirname(desired.release)),
+        configuration=observed.find_disk(desired.config_dir),
+        is_service=desired.deployment != "procfile",
     )
 
 

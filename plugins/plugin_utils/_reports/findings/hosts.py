@@ -14,6 +14,7 @@ from ....module_utils._core.finding import Finding, finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.settings.server_settings import ServerSettings
+from ....module_utils._core.settings.unit import parse_managed_unit
 from ....module_utils._core.storage import Storage, diagnose_storage
 from ..._controller_state.tls.source_addresses import rejected_source_addresses
 
@@ -45,7 +46,18 @@ def _diagnose_source_addresses(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t
 
 
 def _present_storage(host: ObservedHost, database_bytes: int) -> Storage:
-    """Return the storage of a member in the directories that now hold its data."""
+    """Return the storage of a member in the directories that now hold its files."""
     data, wal = host.find_disk(host.data.path), host.find_disk(host.data.wal_path)
     wal_bytes = wal.wal_size if wal is not None else 0
-    return Storage(data, wal, host.environment or {}, database_bytes, has_database=True, wal_bytes=wal_bytes)
+    unit = parse_managed_unit(host.files.unit)
+    return Storage(
+        data,
+        wal,
+        host.environment or {},
+        database_bytes,
+        has_database=True,
+        wal_bytes=wal_bytes,
+        binaries=host.find_disk(host.files.release or ""),
+        configuration=host.find_disk(unit.config_dir) if unit is not None else None,
+        is_service=unit is not None,
+    )

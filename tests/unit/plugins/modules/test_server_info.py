@@ -64,6 +64,8 @@ def test_the_disks_of_future_directories_are_observed(tmp_path: Path, capfd: pyt
     observed = decode(ObservedHost, call(capfd, wal_dir=str(tmp_path / "wal"), **options(tmp_path))["server"])
     assert observed.find_disk(f"{tmp_path}/m1/data") is not None
     assert observed.find_disk(f"{tmp_path}/wal/") is not None
+    for option in ("config_dir", "release_dir"):
+        assert observed.find_disk(options(tmp_path)[option]) is not None
 
 
 def test_the_module_supports_check_mode(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:

@@ -46,6 +46,27 @@ def test_hosts_with_data_in_memory_share_a_warning(formed: bool) -> None:
     assert bool(scene.plan().turns) is not formed
 
 
+@pytest.mark.parametrize("field", ["release", "config_dir", "data_dir"])
+@pytest.mark.parametrize(
+    ("path", "disk", "deployment", "is_erased"),
+    [
+        ("/run/etcd", MEMORY, "systemd", True),
+        ("/tmp/etcd", ROOT, "systemd", True),
+        ("/tmp/etcd", ROOT, "procfile", False),
+        ("/tmp/etcd", dataclasses.replace(SECOND, mount_point="/tmp/etcd"), "systemd", False),
+        ("/tmp2/etcd", ROOT, "systemd", False),
+        ("/var/tmp/etcd", ROOT, "systemd", False),
+    ],
+)
+def test_each_directory_that_a_restart_needs_is_judged(
+    field: str, path: str, disk: ObservedDisk, deployment: str, is_erased: bool
+) -> None:
+    directories: dict[str, t.Any] = {field: f"{path}/3.6.16" if field == "release" else path}
+    scene = Scene(formed=False).set_desired(2, deployment=deployment, **directories)
+    scene.change(2, disks=holding(disk, path))
+    assert warnings(scene.plan()) == ([("data-in-memory", ["etcd2"])] if is_erased else [])
+
+
 def test_a_move_is_judged_by_its_target() -> None:
     scene = Scene().set_desired(2, data_dir="/new")
     scene.change(2, disks=(*holding(ROOT), *holding(MEMORY, "/new")))

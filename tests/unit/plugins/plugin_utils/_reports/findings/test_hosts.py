@@ -66,6 +66,28 @@ def test_an_obstacle_is_reported_first_with_its_own_remedy() -> None:
     tried(lambda: check(obstacles=(obstacle,)), check, mentions=[obstacle.remedy])
 
 
+def check_installation(release: str, config_disk: ObservedDisk) -> None:
+    unit = "# etcd: etcd1. Written by quorum.etcd;\nEnvironmentFile=/etc/etcd/etcd.env\n"
+    disks = dataclasses.replace(ROOT, path=release), dataclasses.replace(config_disk, path="/etc/etcd")
+    check(files=dataclasses.replace(host(1).files, unit=unit, release=release), disks=disks)
+
+
+def test_remedy_for_binaries_that_a_reboot_erases() -> None:
+    tried(
+        lambda: check_installation("/tmp/etcd/3.6.18", ROOT),
+        lambda: check_installation("/opt/etcd/3.6.18", ROOT),
+        mentions=["etcd_release_dir", "etcd_release_path", "quorum.etcd.site"],
+    )
+
+
+def test_remedy_for_a_configuration_in_memory() -> None:
+    tried(
+        lambda: check_installation("/opt/etcd/3.6.18", MEMORY),
+        lambda: check_installation("/opt/etcd/3.6.18", SECOND),
+        mentions=["etcd_config_dir"],
+    )
+
+
 def test_remedy_for_data_in_memory() -> None:
     tried(
         lambda: check_with_separate_wal(holding(MEMORY), MEMORY),

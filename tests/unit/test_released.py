@@ -11,7 +11,14 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.quorum.etcd.tests.tools.released import RECORDS, RELEASES, VERSIONS_FILE, interface
+from ansible_collections.quorum.etcd.tests.tools.released import (
+    FROZEN_INTERNAL_PLUGINS,
+    INTERNAL_PLUGINS,
+    RECORDS,
+    RELEASES,
+    VERSIONS_FILE,
+    interface,
+)
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -57,3 +64,16 @@ def test_released_plugins_and_roles_require_no_new_options(today: set[str]) -> N
     parents = {line.partition(":")[0].rpartition(" ")[0] for line in before}
     required = [line for line in sorted(today - before) if line.endswith(", required")]
     assert [line for line in required if line.partition(":")[0].rpartition(" ")[0] in parents] == []
+
+
+def test_exactly_the_internal_plugins_are_marked() -> None:
+    paths = {f"{path.parent.name} {path.stem}": path for path in ROOT.glob("plugins/*/*.*") if path.suffix != ".pyc"}
+    marked = {name for name, path in paths.items() if "short_description: (internal) " in path.read_text()}
+    assert marked == {*INTERNAL_PLUGINS, *FROZEN_INTERNAL_PLUGINS}
+    assert {name for name, path in paths.items() if path.match("modules/*.yml")} <= marked
+
+
+def test_new_observations_are_not_promised(today: set[str]) -> None:
+    """See "Observe something new" in docs/architecture.md."""
+    added = {line for line in today - released(RELEASES[-1]) if line.startswith("modules server_info result server ")}
+    assert added <= {"modules server_info result server internal: dict"}

@@ -9,12 +9,10 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
 from .._core.errors import InvalidInput, QuorumError, Refused
 from .argspec import Result
 
-Act = t.Callable[[AnsibleModule], Result]
+Act = t.Callable[[t.Any], Result]
 
 
 def with_root_for_changes(act: Act, subject: str) -> Act:
@@ -23,7 +21,7 @@ def with_root_for_changes(act: Act, subject: str) -> Act:
     :param subject: what the module manages, for the message.
     """
 
-    def act_if_privileged(module: AnsibleModule) -> Result:
+    def act_if_privileged(module: t.Any) -> Result:
         if _is_root():
             return act(module)
         refusal = Refused(

@@ -12,7 +12,9 @@ import typing as t
 from ..module_utils._core.choices import CONTAINER_ENGINES
 from ..module_utils._core.errors import InvalidInput
 from ..module_utils._core.image_name import ImageName
+from ..module_utils._deployment.releases.desired import GO
 from ..plugin_utils._ansible.action import Result
+from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.transfer import CopyingAction
 from ..plugin_utils._desired.releases.etcd_releases import DEFAULT_RELEASE
 from ..plugin_utils._desired.releases.fallback import (
@@ -64,7 +66,17 @@ class ActionModule(CopyingAction):
         for release in releases:
             result = super().act(build_options(release, options), variables)
             availability[release["version"]] = judge_availability(result, release, is_image=is_image)
+            if _needs_build(result):
+                show(
+                    f"{variables['inventory_hostname']}: etcd {release['version']} must be built from source, "
+                    "which takes a few minutes"
+                )
         return availability
+
+
+def _needs_build(result: Result) -> bool:
+    """Return whether the module ``release`` would build the release, according to its result in check mode."""
+    return any(attempt.get("ok") and attempt.get("source") == GO for attempt in result.get("attempts") or ())
 
 
 def _release_options(release: Result, options: Result) -> Result:

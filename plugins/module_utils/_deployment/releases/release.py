@@ -181,11 +181,13 @@ def _make_trusted_parent(dest: str, service_user: str) -> None:
 
 
 def describe_progress(desired: DesiredRelease) -> str:
-    """Describe the size of the installation's temporary files, as ``installs etcd VERSION, SIZE so far``."""
+    """Describe a running installation by its temporary files, as in ``installs etcd VERSION, SIZE so far``."""
     size = 0
     with contextlib.suppress(OSError):  # the installation renames and removes files meanwhile
         for scratch in list_scratch_directories(desired.dest):
             for folder, _folders, files in os.walk(scratch):
+                if "go.mod" in files:
+                    return f"builds etcd {desired.version} from source, which takes a few minutes"
                 size += sum(os.path.getsize(os.path.join(folder, name)) for name in files)
     return f"installs etcd {desired.version}, {format_size(size)} so far"
 

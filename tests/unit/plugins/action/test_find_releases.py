@@ -38,7 +38,9 @@ def find_releases(options: Result, mirror: t.Container[str], *, check_mode: bool
     plugin = ActionModule(task, mock.Mock(), mock.Mock(), loader, Templar(loader), mock.Mock())
 
     def answer(_module: str, given: Result, _variables: Result) -> Result:
-        return {**would_install("mirror"), "warnings": ["unpinned"]} if given["version"] in mirror else {"failed": True}
+        if given["version"] in mirror:
+            return {**would_install("mirror"), "warnings": ["unpinned"]}
+        return would_install("go") if "go" in given["sources"] else {"failed": True}
 
     with mock.patch.object(plugin, "call", side_effect=answer) as call:
         return plugin.run(task_vars={"inventory_hostname": "proxy1"}), call
@@ -83,6 +85,15 @@ def test_a_new_proxy_gets_the_release_that_the_mirror_has(version: str) -> None:
     assert (result["changed"], result["version"]) == (False, version)
     assert len(result.get("warnings", ())) == (version != DEFAULT)
     assert "secret" not in str([result, *(arguments.args[1]["sources"] for arguments in call.call_args_list)])
+
+
+@pytest.mark.parametrize(("mirror", "announcements"), [({DEFAULT}, 0), (set(), 1)])
+def test_a_build_from_source_is_announced(mirror: set[str], announcements: int) -> None:
+    with mock.patch(f"{ActionModule.__module__}.show") as show:
+        result, _call = find_releases({"sources": ["https://mirror.test", "go"]}, mirror)
+
+    assert result["version"] == DEFAULT
+    assert show.call_count == announcements
 
 
 def test_remedy_for_a_proxy_that_gets_an_earlier_release() -> None:

@@ -832,3 +832,18 @@ def test_a_directory_that_forbids_execution_is_not_blamed_on_the_source(
         lambda: install(tmp_path / "other"),
         mentions=["dest"],
     )
+
+
+def test_the_progress_tells_a_build_from_a_download(place: Place) -> None:
+    desired = desired_release(version="3.6.16", dest=str(place.dest), sources=["go"], machine="x86_64")
+    activities = []
+
+    def build(version: Version, arch: str, workdir: str) -> dict[str, str]:
+        for name in ("archive", "go.mod"):
+            Path(workdir, name).touch()
+            activities.append(release.describe_progress(desired).split()[0])
+        return FakeBuilder()(version, arch, workdir)
+
+    place.ensure(FakeFetcher({}), sources=["go"], builder=build)
+
+    assert activities == ["installs", "builds"]

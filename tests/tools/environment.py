@@ -55,18 +55,22 @@ def _core_environment(version: str, *pythons: str) -> Environment:
     return Environment(CACHE / f"venv-{version}", f"tests/requirements/{version}.txt", pythons, optional=True)
 
 
-PLAIN = Environment(ROOT / ".venv", "requirements.txt", ("3.11", "3.12", "3.13"))
-MAIN = dataclasses.replace(PLAIN, requirements="tests/requirements/test.txt")
-PUBLISH = Environment(CACHE / "venv-publish", "tests/requirements/publish.txt", PLAIN.pythons)
-OLDEST = Environment(CACHE / "venv-3.8", "tests/unit/requirements.txt", ("3.8",), optional=True)
+_PYTHONS_OF_CORE_2_19 = ("3.11", "3.12", "3.13")
+
+# The version of Python decides which ansible-core these environments get, see requirements.in.
+MAIN = Environment(ROOT / ".venv", "tests/requirements/test.txt", (*_PYTHONS_OF_CORE_2_19, "3.14"))
+PLAIN = Environment(MAIN.path, "requirements.txt", (*MAIN.pythons, "3.10"))
+PUBLISH = Environment(CACHE / "venv-publish", "tests/requirements/publish.txt", MAIN.pythons)
+
+OLDEST = Environment(CACHE / "venv-3.8", "tests/requirements/python-3.8.txt", ("3.8",), optional=True)
 # ansible-rulebook requires its own version of ansible-core.
-RULEBOOK = Environment(CACHE / "venv-rulebook", "tests/requirements/rulebook.txt", PLAIN.pythons, optional=True)
+RULEBOOK = Environment(CACHE / "venv-rulebook", "tests/requirements/rulebook.txt", _PYTHONS_OF_CORE_2_19, optional=True)
 # The environments for each minor version of ansible-core.
 CORES = {
     "2.16": _core_environment("2.16", "3.11", "3.12", "3.10"),
     "2.17": _core_environment("2.17", "3.12", "3.11", "3.10"),
     "2.18": _core_environment("2.18", "3.13", "3.12", "3.11"),
-    "2.19": MAIN,
+    "2.19": _core_environment("2.19", *_PYTHONS_OF_CORE_2_19),
     "2.20": _core_environment("2.20", "3.12", "3.13", "3.14"),
     "2.21": _core_environment("2.21", "3.13", "3.14", "3.12"),
     "2.22": _core_environment("2.22", "3.13", "3.14"),
@@ -156,29 +160,28 @@ def create(environment: Environment) -> None:
     elif _can_import(python, "virtualenv"):
         _call(python, "-m", "virtualenv", "-q", directory)
     else:
-        _install_package(f"python{version_of(python)}-venv", python)
-        _call(python, "-m", "venv", directory)
+        raise SetupError(
+            f"{python} cannot create virtual environments, because it has neither ensurepip, pip nor virtualenv. "
+            f"On Debian and Ubuntu, run: apt-get install python{version_of(python)}-venv"
+        )
 
 
 def ensure(environment: Environment) -> None:
     """Create an environment and install its requirements, unless it is up to date."""
-    wanted = _digests(environment.requirements)
+    wanted = hashlib.sha256((ROOT / environment.requirements).read_bytes()).hexdigest()
     with lock(f"{environment.path.name.lstrip('.')}"):
         python = environment.program("python")
         if version_of(python) not in environment.pythons:
             create(environment)
-        elif (
-            not environment.upgrades
-            and _read_if_exists(_stamp_file(environment, environment.requirements)) == wanted[environment.requirements]
-        ):
+        elif not environment.upgrades and _read_if_exists(_stamp_file(environment)) == wanted:
             return
-        print(f"setup: {environment.requirements} -> {environment.path.relative_to(ROOT)}", flush=True)
+        print(f"setup: installing {environment.requirements} in {environment.path.relative_to(ROOT)}", flush=True)
         # Python compiles files on import, and the tests import only a small part of the packages.
-        options = ["-q", "--no-compile", "--disable-pip-version-check"]
-        options += ["--upgrade"] if environment.upgrades else []
+        options = ["-q", "--no-compile", "--use-pep517", "--disable-pip-version-check"]
+        # A lock file lists the indirect dependencies too.
+        options.append("--upgrade" if environment.upgrades else "--no-deps")
         subprocess.run([python, "-m", "pip", "install", *options, "-r", environment.requirements], cwd=ROOT, check=True)
-        for name, digest in wanted.items():
-            _stamp_file(environment, name).write_text(digest)
+        _stamp_file(environment).write_text(wanted)
 
 
 def link_collection() -> None:
@@ -214,21 +217,9 @@ def variables() -> dict[str, str]:
     }
 
 
-def _digests(requirements: str) -> dict[str, str]:
-    """Return the digests of a requirements file and its included files by path. A digest covers included files."""
-    path = ROOT / requirements
-    text = path.read_text()
-    found: dict[str, str] = {}
-    for line in text.splitlines():
-        if line.startswith("-r "):
-            found.update(_digests(os.path.relpath(path.parent / line.split()[1], ROOT)))
-    parts = [text, *(found[name] for name in sorted(found))]
-    return {**found, requirements: hashlib.sha256("\n".join(parts).encode()).hexdigest()}
-
-
-def _stamp_file(environment: Environment, requirements: str) -> Path:
+def _stamp_file(environment: Environment) -> Path:
     """Return the file in which an environment records the digest of its installed requirements."""
-    return environment.path / f".{requirements.replace('/', '-')}"
+    return environment.path / f".{environment.requirements.replace('/', '-')}"
 
 
 def _read_if_exists(path: Path) -> str:
@@ -242,25 +233,6 @@ def _can_import(python: str, *modules: str) -> bool:
 
 def _call(*command: str) -> None:
     subprocess.run(command, check=True)
-
-
-def _install_package(package: str, python: str) -> None:
-    """Install a Debian package.
-
-    :raises SetupError: there is no ``apt-get``, or the user is not root.
-    """
-    apt = shutil.which("apt-get")
-    if not apt or os.geteuid() != 0:
-        raise SetupError(
-            f"{python} cannot make virtual environments: it has neither ensurepip, pip nor virtualenv. "
-            f"Install one of them (Debian: apt-get install {package}), then run this again."
-        )
-    apt_get = [apt, "-qq", "-o", "DPkg::Lock::Timeout=300"]
-    variables = {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}
-    print(f"setup: installing {package}", flush=True)
-    subprocess.run([*apt_get, "update"], env=variables, check=False)
-    install = [*apt_get, "install", "--yes", "--no-install-recommends", package]
-    subprocess.run(install, env=variables, check=True, stdout=subprocess.DEVNULL)
 
 
 @contextlib.contextmanager

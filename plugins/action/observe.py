@@ -8,11 +8,17 @@ from __future__ import annotations
 
 from ..plugin_utils._ansible.action import Result
 from ..plugin_utils._ansible.arguments import VERSION, ValidatingAction
+from ..plugin_utils._ansible.host_tool_builder import collect_entries
+from ..plugin_utils._ansible.results import allowed_keys
 from ..plugin_utils._ansible.task_variables import make_variables_getter
 from ..plugin_utils._observation.observe_host import observe_host
 from ..plugin_utils._observation.observer import Observer
 from ..plugin_utils._observation.privileges import refuse_missing_privileges
 from ..plugin_utils._observation.request import read_request
+
+# Ansible loads this file before it forks a worker for each host and task, so all workers inherit the cached results.
+collect_entries()
+allowed_keys("server_info")
 
 
 class ActionModule(ValidatingAction):

@@ -26,11 +26,15 @@ _compile_source = zipimport._compile_source  # type: ignore[attr-defined]
 _code_by_path: dict[str, types.CodeType] = {}
 
 
+def cache_dataclass_methods() -> None:
+    import dataclasses
+
+    vars(dataclasses)["exec"] = _define_dataclass_methods
+
+
 def _compile_archived_file(path: str, source: bytes, *arguments: object) -> types.CodeType:
     if not _code_by_path:
-        import dataclasses
-
-        vars(dataclasses)["exec"] = _define_dataclass_methods
+        cache_dataclass_methods()
     if path not in _code_by_path:
         _code_by_path[path] = _load_or_compile(source, lambda: _compile_source(path, source, *arguments))
     return _code_by_path[path]

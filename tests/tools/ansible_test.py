@@ -13,7 +13,6 @@ from __future__ import annotations
 
 import json
 import os
-import shlex
 import shutil
 import subprocess
 import sys
@@ -24,6 +23,7 @@ from pathlib import Path
 from . import environment
 from .environment import CACHE, COLLECTION, CORES, OLDEST, ROOT
 from .etcd_versions import ETCD_3_5, ETCD_3_6
+from .runner import SKIPPED_EXIT_STATUS
 
 # The version of pip that ansible-test installs in its virtual environments. ansible-test would download a script from
 # a site that machines behind a package mirror cannot reach, so this module provides that pip from the package index.
@@ -42,6 +42,12 @@ HOST_PYTHONS = tuple(f"3.{minor}" for minor in range(8, 15))
 ETCD_FOR_TARGETS = CACHE / "releases" / "unpacked" / ETCD_3_6
 # The v2 discovery service needs an older etcd.
 ETCD_WITH_V2_API = CACHE / "releases" / "unpacked" / ETCD_3_5 / "etcd"
+
+_SETTINGS_OF_TARGETS = f"""
+[defaults]
+internal_poll_interval = 0.01
+vars_plugins = {ROOT}/tests/lab/target_plugins
+"""
 
 _GET_PIP = """\
 import runpy
@@ -98,19 +104,12 @@ def copy_tree(into: str) -> Path:
 
 
 def configure_targets(collection: Path, python: str) -> None:
-    """Write the variables of the integration targets in a copy of the checkout.
-
-    Modules use the bytecode cache of the other tests. ansible-test does not pass on environment variables, so a wrapper
-    around the interpreter sets them.
-    """
-    cache = CACHE / "lab" / "compiled"
-    cache.mkdir(parents=True, exist_ok=True)
-    command = ["env", f"PYTHONPATH={ROOT / 'tests/lab/startup'}", f"QUORUM_ETCD_BYTECODE_CACHE={cache}", python]
-    wrapper = collection / "tests" / "integration" / "python"
-    wrapper.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n')
-    wrapper.chmod(0o755)
-    variables = {"ansible_python_interpreter": str(wrapper), "setup_etcd_v2_binary": str(ETCD_WITH_V2_API)}
-    wrapper.with_name("integration_config.yml").write_text(json.dumps(variables))
+    """Write the variables and Ansible's settings for the integration targets in a copy of the checkout."""
+    directory = collection / "tests" / "integration"
+    variables = {"ansible_python_interpreter": python, "setup_etcd_v2_binary": str(ETCD_WITH_V2_API)}
+    (directory / "integration_config.yml").write_text(json.dumps(variables))
+    with (directory / "integration.cfg").open("a") as settings:
+        settings.write(_SETTINGS_OF_TARGETS)
 
 
 def speed_up_import_test(home: Path) -> None:
@@ -129,6 +128,11 @@ def find_python_directories() -> list[str]:
 def run(core: str, arguments: t.Sequence[str]) -> int:
     """Run ansible-test, and return its exit status. Only ``ALL_PYTHONS`` makes it use other interpreters."""
     virtualenv = CORES[core]
+    try:
+        environment.ensure(virtualenv)
+    except environment.Unavailable as error:
+        print(error)
+        return SKIPPED_EXIT_STATUS
     preferred_directories = [str(virtualenv.path / "bin")]
     if arguments[0] == "units":
         preferred_directories.append(str(OLDEST.path / "bin"))

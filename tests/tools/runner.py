@@ -44,6 +44,8 @@ _SUMMARIZED_FAILURES = 5
 _NAME_WIDTH = 19
 _FAILED_IN_PYTEST = ("FAILED ", "ERROR ")
 _SKIPPED_BY_PYTEST = re.compile(r"^SKIPPED \[(\d+)\] \S+: (.*)$", re.MULTILINE)
+_PROGRESS_OF_PYTEST = re.compile(r"^([.sxXFE]+) *(?:\[ *(\d+%)\])?$", re.MULTILINE)
+_PROGRESS_INTERVAL_SECONDS = 20.0
 
 Command = t.Tuple[str, ...]
 
@@ -112,10 +114,11 @@ class Runner:
                         self._record(stage, blocked)
                     elif _can_start(stage, running.values(), waiting):
                         waiting.remove(stage)
+                        print(f"{'started':8}{stage.name}", flush=True)
+                        stage.log.write_bytes(b"")
                         running[pool.submit(self._run_stage, stage)] = stage
                 if running:
-                    done, _pending = concurrent.futures.wait(running, return_when=concurrent.futures.FIRST_COMPLETED)
-                    for future in done:
+                    for future in _wait_with_progress(running):
                         self._record(running.pop(future), future.result())
         return self._outcomes
 
@@ -203,6 +206,29 @@ class Runner:
         print(line.rstrip(), flush=True)
         if outcome.status == FAILED and not outcome.reason:
             print(*(f"    {line}" for line in _explain_failure(stage)), sep="\n", flush=True)
+
+
+def _wait_with_progress(
+    running: t.Mapping[concurrent.futures.Future[Outcome], Stage],
+) -> set[concurrent.futures.Future[Outcome]]:
+    """Print the progress of the running stages at intervals until a stage ends, and return the finished futures."""
+    while True:
+        finished, _pending = concurrent.futures.wait(
+            running, _PROGRESS_INTERVAL_SECONDS, concurrent.futures.FIRST_COMPLETED
+        )
+        if finished:
+            return finished
+        print(f"{'running':8}{', '.join(map(_describe_progress, running.values()))}", flush=True)
+
+
+def _describe_progress(stage: Stage) -> str:
+    """Return the name of a running stage, with the number of its finished tests if the stage runs pytest."""
+    lines = _PROGRESS_OF_PYTEST.findall(_read_log(stage))
+    if not lines:
+        return stage.name
+    finished_tests = sum(len(results) for results, _share in lines)
+    last_share = next((f", {share}" for _results, share in reversed(lines) if share), "")
+    return f"{stage.name} ({finished_tests} done{last_share})"
 
 
 def _explain_failure(stage: Stage) -> list[str]:

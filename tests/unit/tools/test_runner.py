@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import subprocess
 from pathlib import Path
 
@@ -94,8 +95,18 @@ def test_the_summary_gives_the_reasons_for_skipped_stages_and_tests() -> None:
 def test_failed_tests_are_named_before_the_end_of_the_log(capfd: pytest.CaptureFixture[str]) -> None:
     failed_test = "FAILED tests/a.py::test_b - OSError"
     run_stages(Stage("unit", (("sh", "-c", f"echo {failed_test}; seq 100; echo 'SKIPPED [1] a.py: why'; exit 1"),)))
-    _outcome, first, *_details, last, _log_path = capfd.readouterr().out.splitlines()
+    first, *_details, last, _log_path = (line for line in capfd.readouterr().out.splitlines() if line.startswith(" "))
     assert (first.strip(), last.strip()) == (failed_test, "100")
+
+
+def test_a_running_stage_shows_its_progress(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    """The stage ends only after the runner has printed its progress."""
+    monkeypatch.setattr(runner, "_PROGRESS_INTERVAL_SECONDS", 0.01)
+    screen = tmp_path / "screen"
+    pytest_output = ("printf", r"..s. [ 40%%]\n.F\n")
+    stage = Stage("unit", (pytest_output, wait_until("grep", "-q", "unit.*6.*40%", str(screen))))
+    with screen.open("w") as output, contextlib.redirect_stdout(output):
+        assert run_stages(stage) == {"unit": PASSED}
 
 
 def test_a_stage_in_the_foreground_is_skipped(capfd: pytest.CaptureFixture[str]) -> None:

@@ -9,7 +9,7 @@ SOAK_PARTS = $(PYTHON) -m tests.tools.soak
 DEMO = $(PYTHON) -m tests.tools.demo
 
 .DEFAULT_GOAL := help
-.PHONY: help setup quick lint docsite unit units sanity integration system machines molecule bench test soak mutation demo demo-stop clean
+.PHONY: help setup lock quick lint docsite unit units sanity integration system machines molecule bench test test-all soak mutation demo demo-stop clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -18,6 +18,9 @@ help: ## list the targets
 
 setup: ## create .venv and .cache; the other targets do this when they need to
 	@$(STAGES) $@
+
+lock: ## update the lock files after a change of requirements.in or tests/requirements/*.in (needs uv)
+	@$(PYTHON) -m tests.tools.lock_files $(OPTIONS)
 
 quick: ## linters and unit tests, within a minute
 	@$(STAGES) $@
@@ -28,7 +31,7 @@ lint: ## ruff, mypy, yamllint, ansible-lint, and whether the collection can be p
 docsite: ## the documentation's site, in .cache/docsite/html
 	@$(STAGES) $@
 
-unit: ## unit tests, ansible-core 2.19
+unit: ## unit tests, with one version of ansible-core
 	@$(STAGES) $@
 
 units: ## unit tests, ansible-core 2.16, 2.19 and 2.22, and hosts' Python 3.8
@@ -38,7 +41,7 @@ sanity: ## ansible-test sanity, ansible-core 2.16 and 2.22
 	@$(STAGES) $@
 
 integration: ## modules and plans against real etcd on loopback, with pytest and ansible-test
-	@$(STAGES) releases $@ all-targets
+	@$(STAGES) build-etcd modules releases $@ all-targets
 
 system: ## whole clusters on test hosts (root; installs podman)
 	@$(STAGES) releases lab $@
@@ -53,8 +56,11 @@ bench: ## measure rollouts, backups and restores (root)
 	@$(STAGES) releases lab
 	@$(STAGES) $@
 
-test: ## all tests that this machine can run, except the soak test
+test: ## after every change: ruff, mypy, unit tests, modules against etcd 3.6, and a local cluster
 	@$(STAGES) $@
+
+test-all: test ## "make test", and all other tests except the soak test (as root, installs podman)
+	@$(STAGES) remaining
 
 soak: ## the tests before a release, which take hours; resumes after an interruption
 	@$(SOAK_PARTS) $(PART)

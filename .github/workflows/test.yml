@@ -25,4 +25,4 @@ jobs:
   test:
     uses: ./.github/workflows/make.yml
     with:
-      target: test
+      target: test-all

@@ -17,7 +17,7 @@ jobs:
   test:
     uses: ./.github/workflows/make.yml
     with:
-      target: test
+      target: test-all
 
   etcd-releases:
     runs-on: ubuntu-24.04

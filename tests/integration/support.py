@@ -37,6 +37,9 @@ T = t.TypeVar("T")
 _PORTS = range(13000, 32300)  # _taken_ports excludes the ports that examples/local uses in this range
 _taken_ports: set[int] = {22379, 22380}
 
+FRUGAL_GO_RUNTIME = {"GOMAXPROCS": "1", "GOGC": "400"}
+"""The environment variables that save a sixth of a server's CPU time."""
+
 _RUNNER = """#!/bin/sh
 [ "$1" = start ] || exit 2
 line=$(sed -n "s/^$2: *//p" Procfile)
@@ -159,9 +162,7 @@ class Server:
             # Keeps tests fast: no fsync, and cheap password hashing.
             "ETCD_UNSAFE_NO_FSYNC": "true",
             "ETCD_BCRYPT_COST": "4",
-            # Saves a sixth of the server's CPU time.
-            "GOMAXPROCS": "1",
-            "GOGC": "400",
+            **FRUGAL_GO_RUNTIME,
         }
         if version.startswith("3.4."):
             self.environment["ETCD_LOGGER"] = "zap"

@@ -18,6 +18,8 @@ import pytest
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
+pytestmark = pytest.mark.modules
+
 ROOT = Path(__file__).resolve().parents[2]
 
 

@@ -20,6 +20,8 @@ from ansible_collections.quorum.etcd.tests.integration.module_calls import run
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
+pytestmark = pytest.mark.modules
+
 VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
 BINARY = b"/app/\xff\x00\x1b[31m"
 

@@ -18,6 +18,8 @@ from ansible_collections.quorum.etcd.tests.integration.module_calls import run
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
+pytestmark = pytest.mark.modules
+
 VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
 
 Clusters = t.Callable[..., Cluster]
@@ -169,6 +171,7 @@ def test_only_root_adds_and_promotes_members_with_authentication(clusters: Clust
     assert eventually(lambda: as_root.status().leader_id)
 
 
+@pytest.mark.other_programs
 def test_debians_old_etcd_adds_voters_directly(clusters: Clusters) -> None:
     cluster = clusters(ETCD_3_4).bootstrap(1)
     joining = cluster.add_server("n2")

@@ -35,6 +35,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine import proces
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
+pytestmark = pytest.mark.modules
+
 _HONCHO = str(Path(sys.executable).parent / "honcho")
 _VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
 

@@ -29,6 +29,8 @@ from ansible_collections.quorum.etcd.tests.integration.module_process import Mod
 from ansible_collections.quorum.etcd.tests.integration.support import release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
+pytestmark = pytest.mark.modules
+
 CACHE = Path(__file__).resolve().parents[2] / ".cache"
 ARCH = upstream_arch(os.uname().machine)
 VERSION = ETCD_3_6
@@ -141,6 +143,7 @@ def test_a_killed_installation_is_completed_by_the_next_run(tmp_path: Path, serv
     assert sorted(path.name for path in tmp_path.iterdir()) == [".opt.lock", "opt"]
 
 
+@pytest.mark.other_programs
 def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) -> None:
     """Another version is installed into the same directory, while a process keeps running the old binary."""
     dest = tmp_path / "opt"
@@ -159,6 +162,7 @@ def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) 
     assert found.version == VERSION
 
 
+@pytest.mark.other_programs
 def test_a_release_that_was_built_with_go_is_cached(tmp_path: Path) -> None:
     cache = tmp_path / "cache"
     sources = [f"file://{tmp_path}/missing", "go"]

@@ -26,6 +26,8 @@ from ansible_collections.quorum.etcd.tests.integration.server_site import KILLED
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7
 
+pytestmark = pytest.mark.modules
+
 HONCHO = Path(sys.executable).with_name("honcho")
 
 

@@ -59,6 +59,8 @@ from ansible_collections.quorum.etcd.tests.integration.support import (
 )
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
+pytestmark = pytest.mark.modules
+
 VERSIONS = [ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7]
 SOAK = "SOAK" in os.environ
 
@@ -173,6 +175,7 @@ def test_a_slow_login_does_not_fail_a_snapshot(clusters: t.Callable[..., Cluster
     verify(str(tmp_path / "snapshot.db"))
 
 
+@pytest.mark.other_programs
 def test_restic_stores_snapshots_and_gives_them_back(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
     cluster = clusters(ETCD_3_6).bootstrap(1)
     cluster.client("n1").put(b"a", b"b")

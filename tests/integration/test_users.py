@@ -30,6 +30,8 @@ from ansible_collections.quorum.etcd.tests.integration.support import Cluster, e
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 
+pytestmark = pytest.mark.modules
+
 Clusters = t.Callable[..., Cluster]
 
 APP = {"name": "app", "password": "app-secret", "readwrite": ["/app/*"]}

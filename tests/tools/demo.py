@@ -24,12 +24,12 @@ from .environment import CACHE, PLAIN, ROOT
 INVENTORY = "examples/local/inventory.yml"
 DIRECTORY = CACHE / "demo" / "local"
 ENVIRONMENT = {"ETCD_LOCAL_DIR": str(DIRECTORY), "ANSIBLE_HOME": str(CACHE / "ansible")}
-ENDPOINTS = ",".join(f"http://127.0.0.1:{port}" for port in (12379, 22379, 32379))
+CLIENT_PORTS = (12379, 22379, 32379)
+ENDPOINTS = ",".join(f"http://127.0.0.1:{port}" for port in CLIENT_PORTS)
 
 NEXT_STEPS = """
 Talk to it:    {etcdctl} --endpoints={endpoints} put greeting hello
-Change it:     edit {inventory}, then run it again
-Run again:  make demo
+Change it:     edit {inventory}, and run "make demo" again
 Stop it:       make demo-stop
 """
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Define the stages of ``make test``, and run stages by name.
+"""Define the stages of ``make test`` and ``make test-all``, and run stages by name.
 
     python -m tests.tools.stages NAME...
 
@@ -104,6 +104,7 @@ _UNIT_TESTS_WITHOUT_ANSIBLE = (
     "tests/unit/tools",
 )
 _UNIT_TESTS_OF_HOSTS = ("tests/unit/plugins/module_utils", "tests/unit/plugins/modules")
+_MODULES_WITH_ONE_RELEASE = "modules and not other_programs"
 _WORKERS = f"--num-workers={runner.CORES_PER_STAGE}"
 _WITH_FEW_EXAMPLES = ("env", "HYPOTHESIS_PROFILE=quick")
 
@@ -146,7 +147,13 @@ def _sanity_stage(core: str, *options: str) -> Stage:
 
 
 def _targets_stage(name: str, *options: str) -> Stage:
-    return Stage(name, (_ansible_test("2.19", "integration", "--local", "--color=no", *options),), needs=("releases",))
+    command = _ansible_test("2.19", "integration", "--local", "--color=no", *options)
+    return Stage(name, (command,), needs=("releases",), environment=CORES["2.19"])
+
+
+def _integration_stage(name: str, markers: str, needed_stage: str) -> Stage:
+    command = (*PYTEST, "-n3", "--dist=worksteal", "-m", markers, "tests/integration")
+    return Stage(name, (command,), needs=(needed_stage,))
 
 
 def _unit_stage(core: str) -> Stage:
@@ -178,7 +185,6 @@ _STATIC_CHECKS = (
         ("antsibull-docs", "lint-collection-docs", "--plugin-docs", "--skip-rstcheck", "."),
         ("python", "-m", "tests.tools.docsite"),
     ),
-    Stage("mypy", (_tool("mypy", "--scripts-are-modules", *_TYPED_SOURCES),)),
     Stage("yamllint", (_tool("yamllint", "--strict", "."),)),
     # With the files of the tests, ansible-lint takes three times as long.
     Stage("roles-lint", (_tool("ansible-lint", "roles", "playbooks"),)),
@@ -189,15 +195,23 @@ _STATIC_CHECKS = (
 
 # The order of starting: first the stages that others need, then the longest, so that no stage runs alone at the end.
 _TEST_STAGES = (
+    Stage("ruff", (_tool("ruff", "check", ".", *_SCRIPTS), _tool("ruff", "format", "--check", ".", *_SCRIPTS))),
+    Stage("build-etcd", (("tests/lab/build-release", ETCD_3_6, RENUMBERED_RELEASE),)),
+    Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "-p", "tests.tools.remedies", "tests/unit"),)),
+    _integration_stage("modules", _MODULES_WITH_ONE_RELEASE, "build-etcd"),
+    Stage("molecule-local", (("tests/lab/molecule", "local"),), needs=("build-etcd",)),
+    Stage("mypy", (_tool("mypy", "--scripts-are-modules", *_TYPED_SOURCES),), has_low_priority=True),
+)
+
+# "make test-all" runs these stages after "make test".
+_REMAINING_STAGES = (
     Stage("releases", (("tests/lab/build-release", *RELEASES, RENUMBERED_RELEASE),)),
     Stage("lab", (("tests/lab/up", "trixie"),)),
-    Stage("ruff", (_tool("ruff", "check", ".", *_SCRIPTS), _tool("ruff", "format", "--check", ".", *_SCRIPTS))),
     _system_stage(),
-    Stage("integration", ((*PYTEST, "-n3", "--dist=worksteal", "tests/integration"),), needs=("releases",)),
-    Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker", "local"),), needs=TEST_HOSTS),
+    _integration_stage("integration", f"not ({_MODULES_WITH_ONE_RELEASE})", "releases"),
+    Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker"),), needs=TEST_HOSTS),
     Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
     _targets_stage("targets", "--skip-tags=soak", "--exclude=group/soak/"),
-    Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "-p", "tests.tools.remedies", "tests/unit"),)),
     Stage("unit-3.8", (_ansible_test("2.19", "units", "--local", "--python=3.8", _WORKERS),), environment=OLDEST),
     _unit_stage("2.22"),
     _unit_stage("2.16"),
@@ -214,6 +228,7 @@ _BENCHMARKS = ("rollout", "keys", "disk", "moments", "history", "backup", "repos
 STAGES = (
     *_QUICK_UNIT_STAGES,
     *_TEST_STAGES,
+    *_REMAINING_STAGES,
     Stage("ansible-lint", (_tool("ansible-lint"),)),
     # Most system tests also use a static cluster, and the integration tests also use a discovery service.
     Stage("more-scenarios", (("tests/lab/molecule", "default", "public"),), needs=TEST_HOSTS),
@@ -231,9 +246,10 @@ GROUPS = {
     "lint": ("ruff", "mypy", "yamllint", "ansible-lint", "licences", "changelog", "galaxy", "docsite"),
     "quick": ("ruff", *(stage.name for stage in _QUICK_UNIT_STAGES), "mypy", "yamllint"),
     "sanity": ("sanity-2.16", "sanity-2.22"),
-    "molecule": ("scenarios", "more-scenarios"),
+    "molecule": ("build-etcd", "molecule-local", "scenarios", "more-scenarios"),
     "units": ("unit", "unit-2.16", "unit-2.22", "unit-3.8"),
     "test": tuple(stage.name for stage in _TEST_STAGES),
+    "remaining": tuple(stage.name for stage in _REMAINING_STAGES),
 }
 
 

@@ -9,6 +9,11 @@ lab_directory: "{{ lookup('ansible.builtin.env', 'QUORUM_ETCD_LAB_HOME', default
 etcd_procfile_dir: "{{ lab_directory }}/local"
 etcd_procfile_runner: "{{ lab_checkout }}/.venv/bin/honcho"
 
+# The release that "make test" builds.
+etcd_version: "{{ lab_releases.minor_versions['3.6'].recommended }}"
+lab_releases: "{{ lookup('ansible.builtin.file', lab_releases_file) | from_yaml }}"
+lab_releases_file: "{{ lab_checkout }}/plugins/plugin_utils/_desired/releases/etcd_releases.yml"
+
 # The releases that other tests have built, followed by the example's sources.
 etcd_release_sources:
   - file://{{ lab_checkout | urlencode }}/.cache/mirror

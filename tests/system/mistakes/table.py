@@ -697,4 +697,4 @@ ROWS = (
 )
 
 SAMPLE = tuple(row for row in ROWS if row.id in ("etcd_peer_port-dropped", "etcd_listen_address-other_interface"))
-"""The rows that ``make test`` runs."""
+"""The rows that ``make test-all`` runs."""

@@ -55,7 +55,9 @@ def test_each_file_with_soak_tests_is_in_exactly_one_part() -> None:
 def test_each_stage_belongs_to_a_target() -> None:
     in_soak = [stage.name for part in soak.PARTS for stage in part.stages]
     assert len(in_soak) == len(set(in_soak))
-    others = {stage.name for stage in stages.STAGES} - {*in_soak, *stages.GROUPS["test"], *stages.GROUPS["quick"]}
+    in_test_all = [*stages.GROUPS["test"], *stages.GROUPS["remaining"]]
+    assert len(in_test_all) == len(set(in_test_all))
+    others = {stage.name for stage in stages.STAGES} - {*in_soak, *in_test_all, *stages.GROUPS["quick"]}
     assert others == {"bench"}
 
 

@@ -51,7 +51,8 @@ class PeerCheck:
         """
         request = self.request
         survey = self._survey(process, request.environment, request.unit, members, member_id, healthy)
-        faults = self._without_repairable(find_faults(survey, healthy), members, healthy)
+        faults = self._without_connected_peers(find_faults(survey, healthy), survey, member_id, healthy)
+        faults = self._without_repairable(faults, members, healthy)
         return _describe(faults, members, member_id, process) or self._find_separation(members, member_id, healthy)
 
     def before_reboot(
@@ -69,7 +70,7 @@ class PeerCheck:
         :param is_stopping: whether the machine shuts down anyway, so that only the other members are worth a wait.
         """
         survey = self._survey(process, process.environment, self._running_unit(), members, member_id, healthy)
-        faults = find_faults(survey, healthy)
+        faults = self._without_connected_peers(find_faults(survey, healthy), survey, member_id, healthy)
         # A fault with every peer is probably this machine's own, such as a firewall rule that the reboot removes.
         if len(faults.incoming) == len(healthy):
             faults = dataclasses.replace(faults, incoming=())
@@ -115,6 +116,7 @@ class PeerCheck:
         healthy = self._find_healthy(voter for voter in voters if voter.id in peers)
         peers = [peer for peer in peers if peer in healthy or _may_be_source(survey, peer)]
         faults = self._find_faults_since_start(process, survey, peers)
+        faults = self._without_connected_peers(faults, survey, member_id, healthy)
         rejection = self._find_rejection(process) if faults.incoming else ""
         return _describe(faults, members, member_id, process, rejection)
 
@@ -157,6 +159,22 @@ class PeerCheck:
     def _running_unit(self) -> str:
         """Return the unit on the host, which maps the paths of the running server."""
         return self.context.service.unit() or ""
+
+    def _without_connected_peers(
+        self, faults: Faults, survey: Survey, member_id: str, healthy: t.Mapping[str, str]
+    ) -> Faults:
+        """Return the faults without the missing peers whose own servers report that they can connect to the member.
+
+        Members at several addresses of one machine all connect from the same address.
+        """
+        if not any(map(survey.is_source, survey.addresses)):
+            return faults
+
+        def is_connected(peer: str) -> bool:
+            activity = self.servers.read_peer_activity(healthy[peer]) if peer in healthy else None
+            return activity is not None and activity.get(member_id, False)
+
+        return dataclasses.replace(faults, incoming=tuple(peer for peer in faults.incoming if not is_connected(peer)))
 
     def _without_repairable(self, faults: Faults, members: t.Sequence[Member], healthy: t.Sized) -> Faults:
         """Return the faults that this run does not expect to repair.
@@ -210,11 +228,15 @@ class PeerCheck:
         except (ClientError, InvalidInput):
             return ()
 
-    def _find_healthy(self, members: t.Iterable[Member]) -> set[str]:
-        """Return the IDs of the members that are healthy at one of their client URLs."""
+    def _find_healthy(self, members: t.Iterable[Member]) -> dict[str, str]:
+        """Return a client URL of each healthy member, by member ID."""
         clients = self.servers.usable_clients(url for member in members for url in member.client_urls)
         answers = self.context.check_endpoints(clients, CHECK_TIMEOUT_SECONDS)
-        return {answer.status.member_id for answer in answers if answer.healthy and answer.status is not None}
+        return {
+            answer.status.member_id: answer.endpoint
+            for answer in answers
+            if answer.healthy and answer.status is not None
+        }
 
 
 def _rejected_certificates(faults: Faults) -> Faults:

@@ -179,6 +179,17 @@ def test_a_fault_does_not_block_the_run_that_repairs_it(
     assert network.host.calls == ["restart"] * passes
 
 
+def test_a_peer_may_connect_from_the_address_of_another_member(network: Network) -> None:
+    network.sources, network.host.activity = ["10.0.0.2"], {C: {ME: False, B: True}}
+    for attempt in (network.restart, network.drain().begin):
+        with pytest.raises(Refused, match=f"{NAMES[C]}.*{OWN_URL}"):
+            attempt()
+    network.host.activity = {}
+    assert network.restart().changed
+    network.drain().begin()
+    assert network.host.process is None
+
+
 def test_a_member_that_connects_the_others_is_not_stopped(network: Network) -> None:
     network.host.activity = {B: {ME: True, C: False}, C: {ME: True}}
     with pytest.raises(Refused, match=f"{NAMES[B]} and {NAMES[C]}"):
@@ -350,6 +361,7 @@ def test_a_drain_is_refused_for_a_fault_unless_the_reboot_may_repair_it(
     network: Network, outgoing: dict[str, str], sources: list[str], stops: bool
 ) -> None:
     network.outgoing, network.sources = outgoing, sources
+    network.host.activity = {C: {ME: "10.0.0.3" in sources, B: True}}
     if stops:
         network.drain().begin()
     else:
@@ -367,6 +379,7 @@ def test_a_shutdown_only_waits_for_the_other_members(network: Network, monkeypat
 
     monkeypatch.setattr(Host, "observed", shutting_down)
     network.obstacles, network.outgoing, network.sources = (StartObstacle("no", "no"),), {B: TLS}, ["10.0.0.2"]
+    network.host.activity = {C: {ME: False, B: True}}
     began = network.host.clock.now
     network.host.on_sleep = lambda: network.sources.append("10.0.0.3")
     network.drain().begin()

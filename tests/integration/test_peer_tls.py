@@ -55,7 +55,7 @@ def test_peers_that_would_reject_each_other_after_a_restart_are_found(
     (peer,) = probe_peers([Member("1", "n1", (url,))], files, str)
     assert (peer.id, 0 < peer.round_trip < 1, abs(peer.ahead) < 1) == ("1", True, True)
     assert probe_peers([Member("1", "n1", (url,))], {}, str) == ()
-    assert "not trusted" in reasons(new.path, ours)["n1"]
+    assert "not accepted" in reasons(new.path, ours)["n1"]
     assert "rejects" in reasons(both, theirs)["n1"]
     assert reasons(previous.path, ours) == reasons(both, ours) == {}
 
@@ -70,7 +70,7 @@ def test_peers_that_would_reject_each_other_after_a_restart_are_found(
     for source, target in zip(new.issue("replaced"), (certificate, key)):
         shutil.copy(source, target)
     assert "rejects" in reasons(both, theirs)["n1"]
-    assert "not trusted" in reasons(previous.path, ours)["n1"]
+    assert "not accepted" in reasons(previous.path, ours)["n1"]
     assert reasons(both, ours) == {}
 
     server.stop()

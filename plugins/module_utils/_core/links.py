@@ -18,8 +18,15 @@ TLS = "tls"
 # The problems of a link whose name is UNRESOLVED.
 NO_SUCH_HOST = "no such host"
 NO_ANSWER = "no answer from the nameservers"
+NOT_IN_CONTAINER = "no such host in the container's network"
 
-NAMESERVER_REMEDY = "Repair or replace the nameservers before any member restarts."
+_REMEDIES_BY_PROBLEM = {
+    NO_ANSWER: "Repair or replace the nameservers before any member restarts.",
+    NOT_IN_CONTAINER: (
+        "Add the name to DNS, because a container with its own network may not get the host's /etc/hosts. Or first set "
+        "etcd_address to IP addresses, and change etcd_container_network in a second run."
+    ),
+}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -34,7 +41,7 @@ class ObservedLink:
     @property
     def remedy(self) -> str:
         """The sentence that says how to repair the link."""
-        return NAMESERVER_REMEDY if self.problem == NO_ANSWER else link_remedy(self.fault)
+        return _REMEDIES_BY_PROBLEM.get(self.problem) or link_remedy(self.fault)
 
     def describe(self, source: str, target: str) -> str:
         """Return a clause that says why the member or host ``source`` cannot connect to ``target``."""
@@ -48,6 +55,14 @@ class ObservedNameserver:
 
     address: str
     problem: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class HostsEntry:
+    """A name in ``/etc/hosts``, in lower case, with one of its addresses."""
+
+    name: str
+    address: str
 
 
 def link_remedy(fault: str) -> str:

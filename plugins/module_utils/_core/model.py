@@ -21,7 +21,7 @@ from .accounts import ObservedAccounts
 from .backup_schedule import ObservedSchedule, RepositoryProof
 from .clients import ObservedClients
 from .identity import Identity
-from .links import ObservedLink, ObservedNameserver
+from .links import HostsEntry, ObservedLink, ObservedNameserver
 from .settings.data_directories import DataDirectories
 from .version import Version
 
@@ -601,6 +601,8 @@ class InternalObservations:
     """The observations that ``server_info`` neither documents nor promises to keep. New observations belong here."""
 
     nameservers: t.Tuple[ObservedNameserver, ...] = ()
+    # What the host has added to /etc/hosts since the start of a container in the host's network.
+    missing_hosts_entries: t.Tuple[HostsEntry, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)

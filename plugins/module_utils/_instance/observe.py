@@ -23,6 +23,7 @@ import typing as t
 from .._backup.installed_schedule import InstalledSchedule
 from .._client.client import Client
 from .._client.cluster import check_endpoint
+from .._client.peers.viewpoint import Viewpoint
 from .._client.transport import local_url
 from .._core.address import is_host_name, is_loopback, url_host
 from .._core.backup_schedule import ObservedSchedule, RepositoryProof
@@ -31,7 +32,7 @@ from .._core.clients import ObservedClients
 from .._core.errors import DataError, QuorumError
 from .._core.identity import Identity
 from .._core.image_name import ImageName
-from .._core.links import NO_ANSWER, UNRESOLVED, ObservedLink, ObservedNameserver
+from .._core.links import NO_ANSWER, UNRESOLVED, HostsEntry, ObservedLink, ObservedNameserver
 from .._core.model import (
     MOUNT_POINT,
     DataMove,
@@ -88,7 +89,6 @@ from .instance import (
 )
 from .peers.probe import probe_as_server
 from .peers.tls_check import check_peer_tls
-from .peers.viewpoint import Viewpoint
 from .tls.certificates import Reader, observed_certificates
 from .tls.gateway_wait import check_after_reconnect
 
@@ -282,7 +282,12 @@ def observe(
         ),
         container_engines=tuple(filter(shutil.which, CONTAINER_ENGINES)),
         proxy=_observe_proxy(instance, run) if files.proxy else None,
-        internal=InternalObservations(nameservers=nameservers),
+        internal=InternalObservations(
+            nameservers=nameservers,
+            missing_hosts_entries=_find_missing_hosts_entries(process, run)
+            if verify_ports and engine and process
+            else (),
+        ),
     )
 
 
@@ -778,6 +783,13 @@ def _observe_nameservers(
     from .peers.nameservers import observe_nameservers
 
     return observe_nameservers(Viewpoint(run, process.pid), names)
+
+
+def _find_missing_hosts_entries(process: ObservedProcess, run: RunCommand) -> tuple[HostsEntry, ...]:
+    """Return the entries of ``/etc/hosts`` that a restart would give to a container."""
+    from .peers.hosts_entries import find_missing_entries
+
+    return () if _process.has_own_network(process.pid) else find_missing_entries(Viewpoint(run, process.pid))
 
 
 def _with_dead_nameservers(

@@ -9,12 +9,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .._client.peers.probe import Probe
+from .._client.peers.viewpoint import Viewpoint
 from .._core.address import split_http_url
 from .._core.errors import InvalidInput, Refused
 from .._core.links import CLOSED, UNRESOLVED, ObservedLink
 from .._core.model import RunCommand
-from .._instance.peers.probe import Probe
-from .._instance.peers.viewpoint import Viewpoint
 from .._machine.waiting import map_in_parallel, poll_until
 from .._module_support.argspec import check_timeout
 

@@ -15,8 +15,9 @@ import threading
 import typing as t
 from urllib.parse import urlsplit, urlunsplit
 
-from .._client.name_lookup import look_up
-from .._core.address import PEER_PORT, is_loopback, parse_url
+from .._client.peers.probe import Probe
+from .._core.address import is_loopback, parse_url
+from .._core.links import UNRESOLVED
 from .._machine.waiting import map_in_parallel
 
 # --- Check which peer URLs accept connections ---
@@ -29,21 +30,8 @@ def find_reachable_urls(urls: t.Iterable[str], timeout: float) -> frozenset[str]
     invalid URL counts as reachable too.
     """
     distinct = tuple(dict.fromkeys(urls))
-    results = map_in_parallel(lambda url: _counts_as_reachable(url, timeout), distinct)
-    return frozenset(url for url, is_reachable in zip(distinct, results) if is_reachable)
-
-
-def _counts_as_reachable(url: str, timeout: float) -> bool:
-    """Return whether a URL accepts a TCP connection, or cannot be tested from this machine."""
-    try:
-        parts = parse_url(url)
-        addresses, port = look_up(parts.host).addresses, parts.port or PEER_PORT
-    except ValueError:
-        return True
-    for address in addresses:
-        with contextlib.suppress(OSError), socket.create_connection((address, port), timeout):
-            return True
-    return not addresses
+    links = map_in_parallel(Probe(timeout_seconds=timeout).url, distinct)
+    return frozenset(url for url, link in zip(distinct, links) if link is None or link.fault in ("", UNRESOLVED))
 
 
 # --- An HTTP proxy on loopback that redirects old addresses to new ones ---

@@ -10,10 +10,10 @@ import contextlib
 import dataclasses
 import typing as t
 
-from ...module_utils._core.address import is_loopback, parse_ip, parse_url
+from ...module_utils._core.address import is_loopback, parse_ip, parse_url, url_host
 from ...module_utils._core.image_name import ImageName
 from ...module_utils._core.model import Desired, ObservedHost, dataclass_from_mapping
-from ...module_utils._core.settings.environment import STANDS_BY
+from ...module_utils._core.settings.environment import HOSTS_ENTRIES, STANDS_BY
 from ...module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
 from ...module_utils._core.settings.unit import DIGEST, digest, path_on_host
 from ...module_utils._core.version import Version
@@ -123,6 +123,27 @@ def with_newer_data(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
     return dataclasses.replace(spec, newer_data=has_setting or comes_from_newer)
 
 
+# --- Containers, which only get the host's /etc/hosts when they start ---
+
+
+def with_hosts_entries(spec: MemberSpec, specs: t.Iterable[MemberSpec], observed: ObservedHost) -> MemberSpec:
+    """Return the spec with new ``hosts_entries`` if its container needs a restart to resolve a peer.
+
+    Otherwise, the member keeps its present value, because removing the value would need a restart too.
+    """
+    if not spec.runs_in_container:
+        return spec
+    reached = {url_host(link.url) for link in observed.links if not link.fault}
+    needed = {other.address.lower().rstrip(".") for other in specs if other.host != spec.host} - reached
+    entries = sorted(
+        f"{entry.name}={entry.address}"
+        for entry in observed.internal.missing_hosts_entries
+        if entry.name in needed and parse_ip(entry.address)
+    )
+    present = (observed.environment or {}).get(HOSTS_ENTRIES, "")
+    return dataclasses.replace(spec, hosts_entries=",".join(entries) or present)
+
+
 # --- The desired member that follows from a host's variables ---
 
 
@@ -140,6 +161,8 @@ def desired_member(spec: MemberSpec) -> Desired:
         environment["ETCD_UNSUPPORTED_ARCH"] = spec.architecture  # 3.4 exits without it
     unit = render_unit(spec)
     environment[DIGEST] = digest(unit)
+    if spec.hosts_entries:
+        environment[HOSTS_ENTRIES] = spec.hosts_entries
     if spec.stands_by:
         environment[STANDS_BY] = spec.datacenter
     return dataclass_from_mapping(

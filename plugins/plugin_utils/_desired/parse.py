@@ -274,7 +274,7 @@ def _reader_for_field(name: str, annotation: object) -> _Reader:
 
 
 # Fields that do not come from a variable.
-_DERIVED_FIELDS = ("host", "machine", "connections", "newer_data", "stands_by", "had_learners")
+_DERIVED_FIELDS = ("host", "machine", "connections", "newer_data", "stands_by", "had_learners", "hosts_entries")
 _FIELD_READERS = {
     name: _reader_for_field(name, annotation)
     for name, annotation in t.get_type_hints(MemberSpec).items()

@@ -190,6 +190,7 @@ class MemberSpec:
     newer_data: bool = False
     stands_by: bool = False
     had_learners: bool = False
+    hosts_entries: str = ""  # the value of QUORUM_HOSTS_ENTRIES
 
     @property
     def manages_users(self) -> bool:

@@ -20,7 +20,7 @@ from .._ansible.hosts import PlayHost
 from .._ansible.inventory_dir import common_default_directory
 from .._desired.datacenters import with_standby_roles
 from .._desired.errors import make_fatal_error, make_validation_error
-from .._desired.member import default_member_version, joining_address, with_newer_data
+from .._desired.member import default_member_version, joining_address, with_hosts_entries, with_newer_data
 from .._desired.parse import parse_member_spec
 from .._desired.releases.etcd_releases import DEFAULT_RELEASE
 from .._desired.settings.former_settings import translate_settings
@@ -125,7 +125,8 @@ def build_specs(
         for version in (plan_upgrade_versions(specs, fallbacks) if in_steps else ())
     ]
     desired = [with_newer_data(spec, observed[spec.host]) for _host, spec in specs]
-    return [*steps, desired], tuple(errors)
+    stages = [[with_hosts_entries(spec, stage, observed[spec.host]) for spec in stage] for stage in (*steps, desired)]
+    return stages, tuple(errors)
 
 
 def plan_upgrade_versions(

@@ -12,7 +12,7 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.model import Change, Desired, ObservedHost
 from ...module_utils._core.settings.certificate_names import is_ca_file
-from ...module_utils._core.settings.environment import BOOTSTRAP, FILE_DIGEST, SECRETS, STANDS_BY
+from ...module_utils._core.settings.environment import BOOTSTRAP, FILE_DIGEST, HOSTS_ENTRIES, SECRETS, STANDS_BY
 from ...module_utils._core.settings.unit import DIGEST
 from .plan import Plan, Step, find_file_changes
 from .step_options import StartAfterReconnecting
@@ -86,6 +86,8 @@ def _is_digest(key: str) -> bool:
 
 def _make_readable(change: Change, ca_names: t.Mapping[str, str]) -> Change:
     """Replace the collection's own variables and hashed file names, and say that a secret changes."""
+    if change.key == HOSTS_ENTRIES and change.after:
+        return Change("/etc/hosts of the container", "outdated", f"with {change.after}")
     if change.key == STANDS_BY:
         return Change("standby in the data center", change.before, change.after)
     if change.key in SECRETS and change.before and change.after:

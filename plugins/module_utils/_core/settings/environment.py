@@ -23,6 +23,9 @@ UNMANAGED_VARIABLES = ("ETCD_UNSUPPORTED_ARCH",)
 # Prefix of the variables with digests of files, see ``startup_files``.
 FILE_DIGEST = "QUORUM_DIGEST_"
 
+# The entries of /etc/hosts for which a container was last restarted. A new value causes that restart.
+HOSTS_ENTRIES = "QUORUM_HOSTS_ENTRIES"
+
 STANDS_BY = "QUORUM_STANDS_BY"
 """The environment variable that marks a standby member.
 

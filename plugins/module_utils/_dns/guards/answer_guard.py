@@ -7,18 +7,18 @@
 from __future__ import annotations
 
 import functools
-import socket
 import typing as t
 
+from ..._client.peers.probe import Probe
 from ..._core.address import is_loopback
 from ..._core.errors import Refused
+from ..._core.links import CLOSED
 from ..._machine.waiting import map_in_parallel, poll_until
 from ..names.served_names import ServedName
 from ..names.usage import Usage
 from ..queries.resolver import DnsProblem, Resolver
 from .address_changes import AddressChange, Reply, choose_protected_names, cuts_member_off, find_address_changes
 
-_CONNECT_TIMEOUT_SECONDS = 2.0
 _QUERY_TIMEOUT_SECONDS = 2.0
 # dnsmasq accepts connections before it has read its hosts files, and an upstream nameserver may lose a query.
 _SETTLE_SECONDS = 2.0
@@ -125,14 +125,7 @@ def _resolve(resolver: Resolver, name: str) -> tuple[str, ...]:
 
 def probe_ports(address: str, ports: t.Iterable[int]) -> Reply:
     """Connect to the ports at an address, and return the best reply."""
-    reply = Reply.NONE
-    for port in ports:
-        try:
-            socket.create_connection((address, port), timeout=_CONNECT_TIMEOUT_SECONDS).close()
-        except ConnectionRefusedError:
-            reply = Reply.REFUSED
-        except OSError:
-            continue
-        else:
-            return Reply.ACCEPTED
-    return reply
+    faults = {link.fault for link in Probe().ports(address, ports)}
+    if "" in faults:
+        return Reply.ACCEPTED
+    return Reply.REFUSED if CLOSED in faults else Reply.NONE

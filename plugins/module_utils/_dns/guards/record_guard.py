@@ -7,10 +7,11 @@
 from __future__ import annotations
 
 import functools
-import socket
 import typing as t
 
+from ..._client.peers.probe import Probe
 from ..._core.errors import Refused
+from ..._core.links import CLOSED
 from ..._machine.waiting import map_in_parallel
 from ..names.served_names import ServedName, find_dropped, import_retained, parse_served_names
 from ..names.usage import Usage
@@ -156,13 +157,9 @@ def _probe(member: ServedName) -> _Probe:
     """Connect to a member's peer port. Any failure other than a refused connection may be caused by a firewall."""
     problem = ""
     for address in member.addresses or (member.name,):
-        for port in member.peer_ports:
-            try:
-                socket.create_connection((address, port), timeout=_CONNECT_TIMEOUT_SECONDS).close()
-            except ConnectionRefusedError:
-                continue
-            except OSError as error:
-                problem = error.strerror or str(error)
-            else:
+        for link in Probe(timeout_seconds=_CONNECT_TIMEOUT_SECONDS).ports(address, member.peer_ports):
+            if not link.fault:
                 return _Probe(member, is_running=True)
+            if link.fault != CLOSED:
+                problem = link.problem
     return _Probe(member, problem=problem)

@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import contextlib
-import re
 import secrets
 import socket
 import struct
 import typing as t
 
+from ..._client.peers.viewpoint import Viewpoint
 from ..._core.address import is_loopback, parse_ip
 from ..._core.links import ObservedNameserver
 from ..._dns.resolver.resolv_conf_text import STUBS, parse
@@ -20,7 +20,7 @@ from ..._dns.resolver.resolved import DROP_IN
 from ..._dns.resolver.resolved_text import parse_settings
 from ..._machine.files import read_text
 from ..._machine.waiting import map_in_parallel
-from .viewpoint import Viewpoint
+from .hosts_entries import parse_hosts_entries
 
 _PORT = 53
 _MAX_NAMESERVERS = 3  # resolvers ignore the rest of resolv.conf
@@ -33,11 +33,11 @@ _TYPE_A = _CLASS_INTERNET = 1
 def observe_nameservers(viewpoint: Viewpoint, names: t.Iterable[str]) -> tuple[ObservedNameserver, ...]:
     """Ask each of the server's nameservers for one of the names, unless its ``/etc/hosts`` has all names."""
     try:
-        hosts = viewpoint.read_resolver_file("hosts").decode(errors="replace")
+        hosts = viewpoint.read_resolver_file("hosts")
         resolv_conf = viewpoint.read_resolver_file("resolv.conf").decode(errors="replace")
     except OSError:
         return ()
-    listed = re.sub("#.*", "", hosts).lower().split()
+    listed = {entry.name for entry in parse_hosts_entries(hosts)}
     unlisted = sorted({name.lower().rstrip(".") for name in names}.difference(listed))
     if not unlisted:
         return ()

@@ -10,6 +10,7 @@ import dataclasses
 import time
 import typing as t
 
+from ..._client.peers.probe import Probe
 from ..._cluster.connectivity import Survey
 from ..._core.address import PEER_PORT, split_http_url, url_host
 from ..._core.model import Member, ObservedProcess
@@ -17,7 +18,6 @@ from ..._core.settings.listen_addresses import listen_addresses
 from ..._machine.connections import Socket, read_sockets
 from ..._machine.process import open_files
 from ..._machine.waiting import map_in_parallel, poll_until
-from .probe import Probe
 
 # A peer that is rejected connects again at once, but each of its connections only lasts for a handshake.
 _MIN_CONNECTION_SECONDS = 0.1

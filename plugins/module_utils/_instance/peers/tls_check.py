@@ -6,14 +6,15 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import os
 import typing as t
 
-from ..._client.client import connect
+from ..._client.gateway import tls_context
+from ..._client.peers.probe import CLOSED_AFTER_HANDSHAKE, Probe
 from ..._client.transport import Connection
-from ..._core.errors import ClientError, InvalidInput, Unauthenticated
+from ..._core.errors import InvalidInput
+from ..._core.links import TLS
 from ..._core.model import Member
 from ..._machine.waiting import map_in_parallel
 from ..tls.peer_connection import peer_connection
@@ -34,20 +35,16 @@ def check_peer_tls(
     connection = find_peer_tls_connection(environment, on_host)
     if not urls or connection is None:
         return {}
-    answers = map_in_parallel(lambda url: _tls_error(url, connection), urls)
-    return {name: answer for name, answer in zip(urls.values(), answers) if answer}
-
-
-def _tls_error(url: str, connection: Connection) -> str:
-    """Connect to a peer URL, and return the message of a certificate or authentication error, or an empty string."""
     try:
-        with contextlib.closing(connect(url, connection, transport="gateway")) as client:
-            client.versions()
-    except (InvalidInput, Unauthenticated) as error:
-        return error.message
-    except ClientError:
-        pass
-    return ""
+        probe = Probe(tls=tls_context(connection))
+    except InvalidInput as error:
+        return dict.fromkeys(urls.values(), error.message)
+    # After the handshake, a peer checks the source address, which may be another address for this host's server.
+    return {
+        urls[link.url]: f"TLS with {link.url} fails, because {link.problem}."
+        for link in filter(None, map_in_parallel(probe.url, urls))
+        if link.fault == TLS and link.problem != CLOSED_AFTER_HANDSHAKE
+    }
 
 
 def find_peer_tls_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection | None:

@@ -11,6 +11,7 @@ import typing as t
 
 from ....module_utils._core.address import unreachable_reason, url_host
 from ....module_utils._core.model import Desired, Member
+from ....module_utils._core.settings.environment import HOSTS_ENTRIES
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ..messages import Message, PlanWarning
 from ..plan import Step, Turn
@@ -162,7 +163,8 @@ def _must_restart_before_joins(view: ClusterView, desired: Desired, member: Memb
     """Return whether a member must restart before the ``joins``.
 
     New members could not connect to a member that is only listed with addresses such as loopback. A server with too low
-    a limit of learners would silently list fewer learners than its peers.
+    a limit of learners would silently list fewer learners than its peers. A leader that cannot resolve a new member
+    could not send it a snapshot.
     """
     if not joins:
         return False
@@ -170,7 +172,9 @@ def _must_restart_before_joins(view: ClusterView, desired: Desired, member: Memb
     adds_standbys = any(step.add == "learner" and not step.promote for step in joins)
     is_limited = process is not None and max_learners(process.environment) < max_learners(desired.environment)
     moves = set(desired.peer_urls) != set(member.peer_urls)
-    return (moves and _is_unreachable(member)) or (adds_standbys and is_limited)
+    entries = desired.environment.get(HOSTS_ENTRIES)
+    lacks_names = entries is not None and entries != view.observed[desired.host].running.get(HOSTS_ENTRIES)
+    return lacks_names or (moves and _is_unreachable(member)) or (adds_standbys and is_limited)
 
 
 def _is_unreachable(member: Member) -> bool:

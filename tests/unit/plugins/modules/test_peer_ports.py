@@ -10,13 +10,13 @@ import typing as t
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.etcd.plugins.module_utils._client.peers.probe import Probe
 from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
     CLOSED,
     UNREACHABLE,
     UNRESOLVED,
     ObservedLink,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.probe import Probe
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import WriteTimes
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import CpuTimes
 from ansible_collections.quorum.etcd.plugins.modules import peer_ports

@@ -13,8 +13,8 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._client.peers.viewpoint import Viewpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers import nameservers
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.viewpoint import Viewpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import start_in_thread
 
 # These addresses stand for other machines.

@@ -18,6 +18,10 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._client.peers import viewpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client.peers.probe import Probe
+from ansible_collections.quorum.etcd.plugins.module_utils._client.peers.viewpoint import Viewpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedProcess
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.listen_addresses import (
@@ -25,11 +29,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.listen_
     port_conflicts,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers import probe as probe_module
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers import viewpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.listener import start_listener, stop_listeners
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.probe import Probe, probe_as_server
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.probe import probe_as_server
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.survey import leads_elsewhere, survey_peers
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.viewpoint import Viewpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as process_module
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.process import listeners
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until, start_in_thread
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -159,6 +162,31 @@ def test_a_static_server_resolves_names_only_with_files_and_dns(
     monkeypatch.setattr(viewpoint, "_uses_c_library", lambda _pid: False)
     link = Probe(Viewpoint(getent, os.getpid())).url(f"http://b.local:{free_port()}")
     assert (link and link.fault) == fault
+
+
+def test_remedy_for_a_name_that_a_bridged_container_lacks(monkeypatch: pytest.MonkeyPatch) -> None:
+    def connect(host: str, answer: tuple[int, str, str]) -> None:
+        def getent(args: list[str], **_options: t.Any) -> tuple[int, str, str]:
+            assert args[-1] == host
+            return answer
+
+        link = Probe(Viewpoint(getent, os.getpid())).url(f"http://{host}:{server.getsockname()[1]}")
+        assert link is not None
+        if link.fault:
+            raise Refused(link.problem, remedy=link.remedy)
+
+    monkeypatch.setattr(process_module, "in_container", lambda _pid: True)
+    monkeypatch.setattr(process_module, "has_own_network", lambda _pid: True)
+    monkeypatch.setattr(viewpoint, "_enter_network", lambda _pid: True)
+    monkeypatch.setattr(viewpoint, "_read_container_file", lambda _pid, _name: b"")
+    unknown, known = (2, "", ""), (0, "127.0.0.1 STREAM", "")
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        tried(
+            lambda: connect("b.test", unknown),
+            lambda: connect("b.test", known),
+            lambda: connect("127.0.0.1", unknown),
+            mentions=["etcd_address", "etcd_container_network"],
+        )
 
 
 def test_the_survey_lists_the_sources_of_the_servers_incoming_connections() -> None:

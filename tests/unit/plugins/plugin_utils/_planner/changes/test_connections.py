@@ -13,12 +13,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.choices import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
     CLOSED,
+    NO_ANSWER,
+    NO_SUCH_HOST,
     TLS,
     UNREACHABLE,
     UNRESOLVED,
     ObservedLink,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFirewall
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import HOSTS_ENTRIES
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
     Scene,
@@ -93,6 +96,18 @@ def test_a_link_that_the_run_repairs_before_its_turns_is_no_refusal() -> None:
     scene = Scene().set_desired(1, settings=CHANGED, bootstrap="dns").cut(1, 2, UNRESOLVED)
     assert order(scene.plan(check_mode=True)) == ["etcd1"]
     assert scene.refusal() == {"peer-unreachable": ["etcd1"]}
+
+
+@pytest.mark.parametrize(("problem", "repairs"), [(NO_SUCH_HOST, True), (NO_ANSWER, False)])
+def test_a_restart_may_teach_a_container_a_name_unless_dns_is_down(problem: str, repairs: bool) -> None:
+    scene = Scene().set_desired(1, unit=CONTAINER, settings=CHANGED).change(1, "files", unit=CONTAINER)
+    scene.change(1, links=(ObservedLink(scene.ids[2], peer_url(2), UNRESOLVED, problem),))
+    assert step_of(scene.plan(), "etcd1").repairs_connections is repairs
+
+
+def test_a_container_learns_the_name_of_a_new_member_before_the_join() -> None:
+    scene = Scene().more(4).set_desired(1, settings={HOSTS_ENTRIES: "etcd4.test=10.0.0.4"})
+    assert order(scene.set_desired(2, settings=CHANGED).plan()) == ["etcd1", "etcd4", "etcd2"]
 
 
 def test_a_container_need_not_resolve_a_new_name_before_its_own_restart() -> None:

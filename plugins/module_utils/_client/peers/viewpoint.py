@@ -13,13 +13,13 @@ import shutil
 import socket
 import tempfile
 
-from ..._client.name_lookup import LOOKUP_TIMEOUT_SECONDS, Lookup, look_up, reuse_if_slow
 from ..._core.address import is_host_name, is_loopback, parse_ip
-from ..._core.links import NO_ANSWER, NO_SUCH_HOST
+from ..._core.links import NO_ANSWER, NO_SUCH_HOST, NOT_IN_CONTAINER
 from ..._core.model import RunCommand
 from ..._machine import process as _process
 from ..._machine.files import read_bytes
 from ..._machine.waiting import start_in_thread
+from ..name_lookup import LOOKUP_TIMEOUT_SECONDS, Lookup, look_up, reuse_if_slow
 
 _NETWORK_NAMESPACE = 0x40000000  # CLONE_NEWNET
 _PROBLEMS_BY_EXIT_STATUS = {2: NO_SUCH_HOST, 124: NO_ANSWER}  # of getent and timeout
@@ -36,7 +36,7 @@ _WITH_OTHER_FILES = (
 class Viewpoint:
     """The network as the server with the process ID ``pid`` sees it, or as this host sees it if ``pid`` is 0."""
 
-    run: RunCommand
+    run: RunCommand | None = None  # only needed with a process ID
     pid: int = 0
 
     @property
@@ -82,10 +82,14 @@ class Viewpoint:
                 with open(os.path.join(directory, name), "wb") as copy:
                     copy.write(self.read_resolver_file(name))
             enter = ["nsenter", f"--net=/proc/{self.pid}/ns/net", "unshare", "--mount"]
-            return self._run_getent([*enter, "sh", "-c", _WITH_OTHER_FILES, directory], host)
+            lookup = self._run_getent([*enter, "sh", "-c", _WITH_OTHER_FILES, directory], host)
+        is_unknown_in_own_network = lookup.problem == NO_SUCH_HOST and _process.has_own_network(self.pid)
+        return Lookup(problem=NOT_IN_CONTAINER) if is_unknown_in_own_network else lookup
 
     def _run_getent(self, prefix: list[str], host: str) -> Lookup:
         """Look up a name with getent, which runs after the command ``prefix``."""
+        if self.run is None:
+            return Lookup()
         status, output, _errors = self.run(["timeout", f"{LOOKUP_TIMEOUT_SECONDS:g}", *prefix, *_LOOKUP, host])
         if status:
             return Lookup(problem=_PROBLEMS_BY_EXIT_STATUS.get(status, ""))

@@ -18,6 +18,7 @@ import json
 import re
 import sys
 import typing as t
+import urllib.error
 import urllib.request
 from pathlib import Path
 
@@ -44,6 +45,8 @@ def _download(url: str) -> str:
         with urllib.request.urlopen(url, timeout=_TIMEOUT_SECONDS) as response:
             return str(response.read().decode(errors="replace"))
     except (OSError, http.client.HTTPException) as error:
+        if isinstance(error, urllib.error.HTTPError):
+            error.close()
         raise UpstreamError(f"{url} cannot be downloaded: {error}") from error
 
 

@@ -95,7 +95,7 @@ def unconverted(key: str, template: str) -> list[str]:
     return found
 
 
-@pytest.mark.filterwarnings("ignore:invalid escape sequence")
+@pytest.mark.filterwarnings("ignore:.*invalid escape sequence")
 @pytest.mark.parametrize("path", FILES, ids=lambda path: str(path.relative_to(ROOT)))
 def test_templates_convert_variables_before_using_them(path: Path) -> None:
     assert [(name, template) for key, template in read(path) for name in unconverted(key, template)] == []

@@ -16,9 +16,11 @@ from __future__ import annotations
 import typing as t
 
 try:
-    from ansible.module_utils.secrets import register_secrets  # type: ignore[import-not-found]
+    from ansible.module_utils.secrets import register_secrets  # type: ignore[import-not-found, unused-ignore]
 except ImportError:  # before ansible-core 2.22
-    register_secrets = None
+    _HAS_SECRETS = False
+else:
+    _HAS_SECRETS = True
 
 
 def mask(module: t.Any, secrets: t.Collection[str]) -> None:
@@ -26,13 +28,13 @@ def mask(module: t.Any, secrets: t.Collection[str]) -> None:
 
     This masks strings that are only a part of an option, such as the password in a URL.
     """
-    if register_secrets is None:
-        module.no_log_values.update(secrets)
-    else:
+    if _HAS_SECRETS:
         register_secrets(secrets)
+    else:
+        module.no_log_values.update(secrets)
 
 
 def unmask_in_result(module: t.Any, values: t.Iterable[str]) -> None:
     """Remove values from ``no_log_values``, so that the result shows them. Do nothing on ansible-core 2.22 or later."""
-    if register_secrets is None:
+    if not _HAS_SECRETS:
         module.no_log_values.difference_update(values)

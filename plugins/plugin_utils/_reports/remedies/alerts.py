@@ -9,6 +9,7 @@ from __future__ import annotations
 import datetime as dt
 import json
 import typing as t
+import urllib.error
 import urllib.parse
 
 from ansible.module_utils.urls import open_url
@@ -59,4 +60,8 @@ def send_notices(alertmanager: str, notices: t.Mapping[str, str]) -> None:
     if alerts:
         url = f"{alertmanager.rstrip('/')}/api/v2/alerts"
         headers = {"Content-Type": "application/json"}
-        open_url(url, data=json.dumps(alerts), headers=headers, method="POST", timeout=10, follow_redirects="none")
+        try:
+            open_url(url, data=json.dumps(alerts), headers=headers, method="POST", timeout=10, follow_redirects="none")
+        except urllib.error.HTTPError as error:
+            error.close()  # the error holds the open response
+            raise

@@ -65,7 +65,7 @@ class Action(CopyingAction):
     def _fixup_perms2(self, remote_paths: t.Iterable[str], remote_user: object = None, execute: bool = True) -> None:
         self.readable = sorted(Path(path).name for path in remote_paths)
 
-    def _low_level_execute_command(self, *arguments: t.Any, **_options: t.Any) -> dict[str, t.Any]:
+    def _low_level_execute_command(self, *arguments: t.Any, **_options: t.Any) -> t.Any:
         done = subprocess.run(arguments[0], shell=True, capture_output=True, text=True, check=False)
         return {"stdout": done.stdout, "stdout_lines": done.stdout.splitlines()}
 
@@ -191,7 +191,7 @@ def test_no_file_fills_the_disk_of_a_member(tmp_path: Path, monkeypatch: pytest.
     """That of Ansible's temporary directory on the host, for files to and from it. Members exit when it is full."""
 
     class Restore(Action, TransferringAction):
-        def _low_level_execute_command(self, *arguments: t.Any, **_options: t.Any) -> dict[str, t.Any]:
+        def _low_level_execute_command(self, *arguments: t.Any, **_options: t.Any) -> t.Any:
             shown = "Filesystem 1024-blocks Used Available Capacity Mounted on\n/dev/vda1 9000 8994 6 100% /\n"
             return (
                 {"stdout": shown} if arguments[0].startswith("df ") else super()._low_level_execute_command(*arguments)

@@ -757,7 +757,8 @@ def _count_ended(watchers: t.Iterable[t.Any]) -> int:
 class Writer:
     """A client that writes continuously, see ``tests/lab/writer.py``. Reading any of its results stops it."""
 
-    def __init__(self, cluster: Cluster, directory: Path) -> None:
+    def __init__(self, cluster: Cluster, directory: Path, pause_seconds: float = WRITER_PAUSE_SECONDS) -> None:
+        self._pause_seconds = pause_seconds
         self.max_gap_seconds = MAX_WRITE_GAP_SECONDS
         self._file = directory / "writes"
         self._urls = [cluster.client_url(host) for host in cluster.members]
@@ -773,7 +774,7 @@ class Writer:
     def _command(self, *words: str) -> list[str]:
         options = (
             f"--life={WRITER_LIFETIME_SECONDS}",
-            f"--pause={WRITER_PAUSE_SECONDS}",
+            f"--pause={self._pause_seconds}",
             f"--slowdown={self._initial_slowdown}",
         )
         return [str(LAB / "writer.py"), *words, *options, str(self._file), *self._urls]

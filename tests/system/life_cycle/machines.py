@@ -7,13 +7,27 @@
 from __future__ import annotations
 
 import itertools
+import socket
 import subprocess
 import typing as t
+from pathlib import Path
+
+import pytest
 
 from ..harness import LAB, Host, LabNetwork, eventually, ssh_directory
 
 ANSIBLE_SETTINGS = {"ANSIBLE_SSH_CONTROL_PATH": "%(directory)s/ansible-%%h"}
 """Names Ansible's SSH control sockets by address, so that they can be closed when a machine loses power."""
+
+_KILL_SERVICES = "set -- 'etcd*' '*dnsmasq*' 'ssh*'; systemctl kill --signal=KILL \"$@\"; systemctl stop \"$@\""
+# The machine still answers ARP requests, like a router in front of a dead machine, so that clients get no error.
+_DROP_REPLIES = """set -e
+sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth0.rp_filter=0
+ip route add blackhole {prefix}.0/25
+ip route add blackhole {prefix}.128/25
+"""
+_SSH_PORT = 22
+_PROBE_TIMEOUT_SECONDS = 1.0
 
 
 class Machines:
@@ -25,6 +39,7 @@ class Machines:
     def __init__(self, network: LabNetwork, volumes: t.Sequence[str], image: str) -> None:
         self.running: list[Host] = []
         self._lab = network.name
+        self._prefix = network.prefix
         self._options = [f"--image={image}", *(f"--volume={volume}" for volume in volumes)]
         self._names = (f"machine{number}" for number in itertools.count(1))
         self._addresses = (f"{network.prefix}.{number}" for number in range(11, 255))
@@ -51,11 +66,28 @@ class Machines:
         if not hosts:
             return
         for host in hosts:
-            self.running.remove(host)
-            # A shared SSH connection to a dead machine would hang.
-            for control in ssh_directory(self._lab).glob(f"*-{host.address}"):
-                subprocess.run(["ssh", f"-oControlPath={control}", "-Oexit", "host"], capture_output=True, check=False)
+            self._disconnect(host)
         _podman("stop", "--time=0", *map(_container, hosts))
+
+    def crash(self, host: Host, *, is_silent: bool) -> None:
+        """Kill the services of a machine, which then refuses all connections, or does not answer at all."""
+        self._disconnect(host)
+        if is_silent:
+            _podman("exec", _container(host), "sh", "-c", _DROP_REPLIES.format(prefix=self._prefix))
+        _podman("exec", _container(host), "sh", "-c", _KILL_SERVICES)
+        with pytest.raises(TimeoutError if is_silent else ConnectionRefusedError):
+            socket.create_connection((host.address, _SSH_PORT), _PROBE_TIMEOUT_SECONDS).close()
+
+    def _disconnect(self, host: Host) -> None:
+        self.running.remove(host)
+        # A shared SSH connection to a dead machine would hang.
+        for control in ssh_directory(self._lab).glob(f"*-{host.address}"):
+            subprocess.run(["ssh", f"-oControlPath={control}", "-Oexit", "host"], capture_output=True, check=False)
+
+    def save_journals(self, directory: Path) -> None:
+        for host in self.running:
+            journal = host.run("journalctl --unit='etcd*' --output=short-precise", check=False)
+            (directory / f"journal-{host.address}").write_text(journal)
 
     def power_on(self, hosts: t.Sequence[Host]) -> None:
         """Start machines, and wait until they have booted."""

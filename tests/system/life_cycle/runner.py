@@ -44,7 +44,7 @@ class Runner:
             except Exception as error:  # noqa: BLE001 - every failure must name its step and the sequence
                 traceback.print_exc()
                 self._record(error)
-                _save_journals(world)
+                world.machines.save_journals(world.directory)
         self._report(f"finished with {len(self._failures)} failures")
         return self._failures
 
@@ -103,9 +103,3 @@ class Runner:
         print(line, flush=True)
         with (self._directory / "progress").open("a") as progress:
             progress.write(f"{line}\n")
-
-
-def _save_journals(world: World) -> None:
-    for host in world.machines.running:
-        journal = host.run("journalctl --unit='etcd*' --output=short-precise", check=False)
-        (world.directory / f"journal-{host.address}").write_text(journal)

@@ -236,6 +236,7 @@ PARTS = (
         ("tests/lab/build-release", "--cross=arm64", RELEASES[0]),
         _pytest("tests/machines/test_arm64.py"),
     ),
+    _system_part("losses", "dead members, DNS hosts, discovery services and proxies", ["life_cycle_losses"]),
     *_sliced_parts("mistakes", "mistakes in the inventory, and plans", 4, "tests/system/test_mistakes.py", TEST_HOSTS),
     *_sliced_parts("life-cycle", "sequences of the life-cycle test", 5, "tests/system/test_life_cycle.py", TEST_HOSTS),
 )

@@ -61,17 +61,9 @@
           register: __site_marker
           when: inventory_hostname in __site_dns.has_records
 
-        - name: Serve the names that other DNS hosts retain
-          ansible.builtin.import_tasks: tasks/_dns_records.yml
-
-        - name: Use the nameservers
-          ansible.builtin.import_tasks: tasks/_dns_resolvers.yml
-
-        - name: Check that DNS is set up
-          quorum.etcd.dns_plan:
-            stage: ready
-          register: __site_dns
-          run_once: true
+        - name: Copy retained names, and configure the other members' resolvers
+          ansible.builtin.include_tasks: tasks/_dns_complete.yml
+          when: __site_dns.servers | length + __site_dns.clients | length > 0
       always:
         - name: Summarize the run if it ends here
           quorum.etcd.summary:

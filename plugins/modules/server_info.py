@@ -1849,6 +1849,7 @@ from ..module_utils._instance.instance import (
 )
 from ..module_utils._instance.observe import BackupQuery, observe
 from ..module_utils._machine.config_file_exchange import with_controller_parser
+from ..module_utils._machine.process import is_program_running
 from ..module_utils._machine.unresponsive import require_responsive
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
@@ -1898,6 +1899,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
         obstacles = observe_obstacles(instance, observed, run, tests_engine=params["check_start"])
         observed = dataclasses.replace(observed, obstacles=obstacles)
+    if params["performance"]:
+        internal = dataclasses.replace(observed.internal, runs_dnsmasq=is_program_running("dnsmasq"))
+        observed = dataclasses.replace(observed, internal=internal)
     if params["users"] is not None:
         observed = dataclasses.replace(observed, accounts=read_users(module, instance, observed))
     warnings = []

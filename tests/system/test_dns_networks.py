@@ -143,6 +143,8 @@ def test_members_keep_the_doubled_names_of_a_release(cluster: Cluster, monkeypat
     add_members(cluster, monkeypatch, members)
     cluster.variables.update(BY_DNS)
     cluster.inventory["dns"] = {"hosts": {"NODE_2": None, "ns": {"ansible_host": spare.address}}}
+    for host in (first, third):  # otherwise, the first run adds a timeout
+        host.run("echo options timeout:1 >> /etc/resolv.conf")
     create_with_release(cluster, monkeypatch)
     urls = sorted(f"https://{name.lower()}.{DOMAIN}:2380" for name in members)
     assert peer_urls(cluster) == urls

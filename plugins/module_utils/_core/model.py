@@ -603,6 +603,7 @@ class InternalObservations:
     nameservers: t.Tuple[ObservedNameserver, ...] = ()
     # What the host has added to /etc/hosts since the start of a container in the host's network.
     missing_hosts_entries: t.Tuple[HostsEntry, ...] = ()
+    runs_dnsmasq: t.Optional[bool] = None  # only observed for the status
 
 
 @dataclasses.dataclass(frozen=True)

@@ -282,6 +282,13 @@ def listeners(*, root: str = "/proc") -> tuple[Listener, ...]:
     return tuple(found.values())
 
 
+def is_program_running(name: str) -> bool | None:
+    """Return whether any process has this name, or ``None`` for other users than root, who may not see it."""
+    if os.geteuid():
+        return None
+    return any(read_or_empty(f"/proc/{pid}/comm").strip() == name.encode() for pid in all_pids())
+
+
 def has_wal_open(pid: int, *, root: str = "/proc") -> bool:
     """Return whether a process has a WAL file open that has not been deleted, even if the file has been moved.
 

@@ -27,11 +27,13 @@ class Machines:
 
     :ivar unreachable: the hosts of the cluster and of its services that Ansible has failed to reach.
     :ivar dns_hosts: the known addresses of each DNS host.
+    :ivar without_dnsmasq: the DNS hosts on which dnsmasq should run, but does not.
     :ivar discovery_hosts: the observation, if any, of each host of the discovery service.
     """
 
     unreachable: t.Collection[str] = ()
     dns_hosts: t.Mapping[str, t.Collection[str]] = dataclasses.field(default_factory=dict)
+    without_dnsmasq: t.Collection[str] = ()
     discovery_hosts: t.Mapping[str, ObservedHost | None] = dataclasses.field(default_factory=dict)
 
 
@@ -63,17 +65,21 @@ def _describe_lost_host(row: Row, peers: t.Sequence[Peer], observed: t.Mapping[s
     if not any(host.local is not None and host.local.members for host in observed.values()):
         return "no other host confirms that the cluster has a quorum"
     lost = next((peer for peer in peers if peer.host == row.host), None)
-    if lost is None:
+    if lost is None and all(peer.host for peer in peers):
         return "it has no member, so the quorum is not affected, but clients may have lost a proxy there"
+    if lost is None:
+        return f"it is unknown whether it has a member; {_describe_quorum(peers)}"
     if _is_running(lost, peers):
         return "its member is still running, but no run can manage it"
     state = "its member is down" if _is_down(lost, peers) else "its member may be down"
-    if lost.is_learner:
-        return f"{state}, but has no vote"
+    return f"{state}, but has no vote" if lost.is_learner else f"{state}; {_describe_quorum(peers)}"
+
+
+def _describe_quorum(peers: t.Sequence[Peer]) -> str:
     voters = [peer for peer in peers if not peer.is_learner]
     running, needed = sum(_is_running(voter, peers) for voter in voters), quorum(len(voters))
     risk = ", so one more failure can stop all writes" if running <= needed else ""
-    return f"{state}; {running} of {len(voters)} voters are known to run, and the quorum needs {needed}{risk}"
+    return f"{running} of {len(voters)} voters are known to run, and the quorum needs {needed}{risk}"
 
 
 def _list_faults_towards(member: Peer, peers: t.Sequence[Peer]) -> set[str]:
@@ -101,7 +107,10 @@ def _diagnose_proxy(row: Row, observed: ObservedHost) -> Results:
 def _diagnose_nameservers(cluster: str, peers: t.Sequence[Peer], machines: Machines) -> t.Iterator[Finding]:
     """Yield one finding for each DNS host or other nameserver, however many members ask it."""
     owners = {address: host for host, addresses in machines.dns_hosts.items() for address in addresses}
-    by_host: dict[str, list[_FailedQuery]] = {host: [] for host in machines.dns_hosts if host in machines.unreachable}
+    causes = {host: _UNREACHABLE_CLAUSE for host in machines.dns_hosts if host in machines.unreachable}
+    if peers:  # dnsmasq is only installed together with the cluster
+        causes.update(dict.fromkeys(machines.without_dnsmasq, "dnsmasq is not running"))
+    by_host: dict[str, list[_FailedQuery]] = {host: [] for host in causes}
     by_address: dict[str, list[_FailedQuery]] = {}
     answering = set()
     for peer in peers:
@@ -116,17 +125,16 @@ def _diagnose_nameservers(cluster: str, peers: t.Sequence[Peer], machines: Machi
                 by_address.setdefault(query.address, []).append(query)
     for host, queries in by_host.items():
         if queries or host not in answering:
-            yield finding("dns-host-down", host, _describe_dead_nameserver(queries, peers))
-        else:
+            yield finding("dns-host-down", host, _describe_dead_nameserver(queries, peers, causes.get(host, "")))
+        elif host in machines.unreachable:
             yield finding("host-unreachable", host, "it still serves DNS, but no run can update its records")
     for queries in by_address.values():
         yield finding("nameserver-down", cluster, _describe_dead_nameserver(queries, peers))
 
 
-def _describe_dead_nameserver(queries: t.Sequence[_FailedQuery], peers: t.Sequence[Peer]) -> str:
-    """Return the evidence and the consequence. ``queries`` is empty for a DNS host that only Ansible has missed."""
+def _describe_dead_nameserver(queries: t.Sequence[_FailedQuery], peers: t.Sequence[Peer], evidence: str = "") -> str:
+    """Return the evidence and the consequence. Failed queries replace the given ``evidence``."""
     askers = [query.member for query in queries]
-    evidence = _UNREACHABLE_CLAUSE
     if queries:
         evidence = f"{queries[0].address} does not answer {', '.join(askers)} ({queries[0].problem})"
     tested = [peer for peer in peers if peer.links and (peer.name in askers or not askers)]

@@ -31,11 +31,17 @@ def collect_machines(members: t.Sequence[PlayHost], variables: t.Mapping[str, t.
     ]
     observed = read_observations(discovery_hosts, hostvars)
     lost = in_play.intersection([*own, *dns_hosts, *discovery_hosts]).difference(variables["ansible_play_hosts"])
+    without_dnsmasq = [
+        host
+        for host, dns_host in read_observations(filter(in_play.__contains__, dns_hosts), hostvars).items()
+        if dns_host.internal.runs_dnsmasq is False and hostvars[host].get("dnsmasq_state") != "absent"
+    ]
     return Machines(
         unreachable={
             host for host in lost if (read_trusted_variables(hostvars, host).get(OBSERVED) or {}).get("unreachable")
         },
-        dns_hosts=_find_addresses(dns_hosts, members, variables, has_lost_hosts=bool(lost)),
+        dns_hosts=_find_addresses(dns_hosts, members, variables, has_lost_hosts=bool(lost or without_dnsmasq)),
+        without_dnsmasq=without_dnsmasq,
         discovery_hosts={host: observed.get(host) for host in discovery_hosts},
     )
 

@@ -30,10 +30,15 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.protection im
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.counted_play import HostVars
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import host, stopped
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
+    MEMBERS,
+    host,
+    stopped,
+)
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 DNS_ADDRESS = "192.0.2.53"
+WITHOUT_DNSMASQ = dataclasses.replace(stopped(5, data="absent"), internal=InternalObservations(runs_dnsmasq=False))
 # ``None`` stands for an unreachable host.
 Hosts = t.Mapping[str, t.Optional[ObservedHost]]
 
@@ -75,6 +80,7 @@ def status_with(bootstrap: str, changes: Hosts, excluded: str = "") -> ClusterSt
         ("discovery", {"etcd4": proxy(running=False)}, "proxy-down", "etcd4"),
         ("discovery", {"registry1": None}, "discovery-service-down", "registry1"),
         ("discovery", {"registry1": stopped(6)}, "discovery-service-down", "registry1"),
+        ("dns", {"dns1": WITHOUT_DNSMASQ, "etcd1": host(1), "etcd2": host(2)}, "dns-host-down", "dns1"),
         ("dns", {"dns1": None}, "host-unreachable", "dns1"),
         ("dns", {"dns1": None, "etcd1": host(1), "etcd2": host(2)}, "dns-host-down", "dns1"),
         ("dns", {"etcd2": member(2, dead_nameserver=DNS_ADDRESS)}, "dns-host-down", "dns1"),
@@ -115,3 +121,10 @@ def test_an_unreachable_host_only_costs_a_vote_if_its_peers_miss_it_too(fault: s
 def test_a_dead_dns_host_only_threatens_a_restart_if_names_do_not_resolve(fault: str) -> None:
     finding = status_with("dns", {"etcd2": member(2, dead_nameserver=DNS_ADDRESS, fault=fault)}).findings[0]
     assert ("restart" in finding.reason) is bool(fault)
+
+
+def test_an_unreachable_host_may_have_a_member_with_another_name() -> None:
+    members = (*MEMBERS[:2], dataclasses.replace(MEMBERS[2], name="renamed"))
+    changes = {"etcd1": host(1, members=members), "etcd2": host(2, members=members), "etcd3": None}
+    (finding,) = status_with("static", changes).findings
+    assert "2 of 3" in finding.reason

@@ -21,6 +21,7 @@
             rolespec_validate: false
             tasks_from: observe
           vars:
+            __etcd_operation: "{{ __site_operation | default('converge') }}"
             __etcd_installs_client: "{{ __site_operation is not defined }}"
           when: etcd_bootstrap | default('static') == 'dns'
       always:

@@ -235,6 +235,13 @@ retained_names:
   elements: dict
   version_added: 1.4.0
   sample: [{name: etcd1.example.com, addresses: [192.0.2.11], service: _etcd-server._tcp.example.com, peer_port: 2380}]
+protected_names:
+  description: The names that a restore or a failover would have taken from another cluster.
+  returned: if that is the cause of the failure
+  type: list
+  elements: str
+  version_added: 1.4.0
+  sample: [etcd1.example.com]
 missing:
   description: The requirement that is not installed on the host, V(dnsmasq) or V(dnspython).
   returned: if that is the cause of the failure

@@ -114,7 +114,7 @@ def test_a_recovery_has_plays_for_dns_only_with_a_group_for_dns(name: str, group
     assert evaluated(chosen["ansible.builtin.import_playbook"], groups) == f"_{name}{suffix}.yml"
 
 
-def plan_resolvers(directory: Path, member: dict[str, t.Any]) -> DnsPlan:
+def plan_resolvers(directory: Path, member: dict[str, t.Any], *, is_lost: bool = False) -> DnsPlan:
     """Plan the resolvers for an inventory with a DNS host, and with a member that has these variables."""
     hosts = {"etcd1": member, "ns1": {"ansible_host": "192.0.2.53", "second_address": "192.0.2.54"}}
     (directory / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": hosts}}))
@@ -126,8 +126,17 @@ def plan_resolvers(directory: Path, member: dict[str, t.Any]) -> DnsPlan:
     def variables_of(host: str) -> TaskVariables:
         return TaskVariables(Templar(loader), manager.get_vars(host=inventory.get_host(host)))
 
-    variables = {"hostvars": hostvars, "groups": {"etcd": ["etcd1"]}, "ansible_play_hosts": list(hosts)}
-    return plan_dns(RESOLVERS, read_view(variables, variables_of, ["ns1"], is_recovery=False, check_mode=False))
+    variables = {
+        "hostvars": hostvars,
+        "groups": {"etcd": ["etcd1"]},
+        "ansible_play_hosts": ["ns1"] if is_lost else list(hosts),
+    }
+    return plan_dns(RESOLVERS, read_view(variables, variables_of, ["ns1"], is_recovery=is_lost, check_mode=False))
+
+
+def test_a_recovery_needs_no_facts_of_a_lost_host(tmp_path: Path) -> None:
+    member = {"etcd_bootstrap": "dns", "etcd_dns_domain": "etcd.test", "etcd_address": "{{ ansible_facts.fqdn }}"}
+    assert plan_resolvers(tmp_path, member, is_lost=True).intent.absent_names == ()
 
 
 def test_an_invalid_dns_variable_is_named(tmp_path: Path) -> None:

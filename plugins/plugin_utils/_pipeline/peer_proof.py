@@ -67,6 +67,7 @@ class PeerProof:
             return {
                 "resolves": uses_host_resolver(self.desired[spec.host]),
                 "resolve_timeout": spec.dns_timeout if spec.bootstrap == "dns" else 0,
+                "listening": [other.host for other in self.specs if other.host != spec.host and self.listen_at(other)],
                 "names_only": [spec.host],
             }
         if not urls or not self._is_witness(spec.host):
@@ -91,7 +92,7 @@ class PeerProof:
 
     def listen_at(self, spec: MemberSpec) -> tuple[str, ...]:
         """Return each ``HOST:PORT`` at which the member's host must answer the tests of the other hosts."""
-        if spec.host not in self._find_hosts_to_prove() or self._is_published_by_engine(spec) or len(self.specs) < 2:
+        if not self._needs_listener(spec) or len(self.specs) < 2:
             return ()
         desired = self.desired[spec.host]
         names = ["ETCD_LISTEN_PEER_URLS", *(["ETCD_LISTEN_CLIENT_URLS"] if self._find_client_url_change(spec) else [])]
@@ -106,6 +107,15 @@ class PeerProof:
         A server with lost or damaged data can exit at any time. A server that the plan keeps must be able to restart.
         """
         return any(step.host == spec.host and step.decommission for turn in self.plan.turns for step in turn.steps)
+
+    def _needs_listener(self, spec: MemberSpec) -> bool:
+        """Return whether the other hosts must connect to a listener to prove the member's peer URL."""
+        if self.plan.kind != RESTORE:
+            return spec.host in self._find_hosts_to_prove() and not self._is_published_by_engine(spec)
+        # A name may still lead to the previous machine, which refuses connections just as a blank machine does.
+        is_tested = any(spec.host in self._list_restored_names(other) for other in self.specs)
+        is_bridged = spec.runs_in_container and spec.container_network != "host"
+        return is_tested and not is_bridged and self.observed[spec.host].process is None
 
     def _list_restored_names(self, spec: MemberSpec) -> dict[str, str]:
         """Return the peer URLs, by host, whose names a restored member must resolve."""

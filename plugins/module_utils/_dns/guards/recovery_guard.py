@@ -17,7 +17,7 @@ from ..._core.errors import Refused
 from ..._machine.waiting import map_in_parallel
 from ..names.served_names import ServedName, parse_served_names, render_hosts_lines, render_retained
 from ..names.usage import Usage
-from .address_changes import AddressChange, Reply
+from .address_changes import Reply
 from .answer_guard import Answers, probe_ports
 from .record_guard import Served
 from .retention import clusters_of
@@ -29,32 +29,37 @@ def choose_recovered_names(
     """Return the desired names that this host lacks, or that must lead to another machine.
 
     :param resolve: asks this host's dnsmasq, which may get a name from its upstream nameservers.
-    :raises Refused: a member still answers at the present address of a name that must lead to another machine.
+    :raises Refused: a name would be taken from a cluster that still runs, or a copy would take over a name.
     """
     before = parse_served_names(served.config, served.hosts)
     wanted = [member for member in desired.values() if member.addresses]
     present = {name: records.addresses for name, records in before.items() if records.addresses}
     forwarded = resolve([member.name for member in wanted if member.name not in present])
     present.update((name, addresses) for name, addresses in forwarded.items() if not all(map(is_loopback, addresses)))
-    moves = [
-        AddressChange(
-            member.name,
-            present[member.name],
-            member.addresses,
-            tuple(sorted(member.peer_ports | before.get(member.name, member).peer_ports)),
+    moved = {
+        member.name: ServedName(
+            member.name, present[member.name], member.targets + before.get(member.name, member).targets
         )
         for member in wanted
         if member.name in present and _has_moved(member, present[member.name], usage)
-    ]
-    answering = [str(move) for move, answers in zip(moves, map_in_parallel(_still_answers, moves)) if answers]
-    if answering:
+    }
+    taken = [name for name in moved if name in before]
+    if taken and usage.intent.is_copy:
         raise Refused(
-            "The DNS records were not changed, because members still answer at the present addresses of these names: "
-            f"{', '.join(answering)}.",
-            remedy="To replace these members, stop them first. For a copy of the cluster, set another etcd_dns_domain.",
+            f"The DNS records were not changed, because the copy has the names of other machines: {', '.join(taken)}.",
+            remedy="Give the copy another etcd_dns_domain.",
+            protected_names=taken,
         )
-    moved_names = {move.name for move in moves}
-    return [member for member in wanted if member.name not in present or member.name in moved_names]
+    # A member may only be restarting, so its peers outside this inventory also show that its cluster is in use.
+    clusters = clusters_of(moved.values())
+    own_addresses = {address for host in usage.hosts for address in host.addresses}
+    peers = [
+        peer
+        for peer in before.values()
+        if peer.clusters & clusters and peer.name not in desired and own_addresses.isdisjoint(peer.addresses)
+    ]
+    _refuse_running_members([*moved.values(), *peers], list(moved))
+    return [member for member in wanted if member.name not in present or member.name in moved]
 
 
 def add_recovered_names(served: Served, recovered: t.Sequence[ServedName]) -> Served:
@@ -87,6 +92,23 @@ def _has_moved(member: ServedName, present: t.Sequence[str], usage: Usage) -> bo
     return on_machine.isdisjoint(present)
 
 
-def _still_answers(move: AddressChange) -> bool:
-    """Return whether a peer port accepts connections at a previous address of the name."""
-    return any(probe_ports(address, move.peer_ports) is Reply.ACCEPTED for address in move.before)
+def _refuse_running_members(members: t.Sequence[ServedName], moved_names: list[str]) -> None:
+    """Raise ``Refused`` if any of the members accepts connections."""
+    running = [
+        f"{member.name} ({', '.join(member.addresses)})"
+        for member, answers in zip(members, map_in_parallel(_answers, members))
+        if answers
+    ]
+    if running:
+        raise Refused(
+            "The DNS records were not changed, because names would be taken from a cluster whose members still "
+            f"answer: {', '.join(running)}.",
+            remedy="To replace these members, stop them first. For a copy of the cluster, set another etcd_dns_domain.",
+            protected_names=moved_names,
+        )
+
+
+def _answers(member: ServedName) -> bool:
+    """Return whether a member accepts connections at its peer port or its client port."""
+    ports = sorted({target.port for target in member.targets})
+    return any(probe_ports(address, ports) is Reply.ACCEPTED for address in member.addresses)

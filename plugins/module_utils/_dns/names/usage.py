@@ -95,6 +95,7 @@ class RunIntent:
     :param retained_names: the names that any DNS host retains, and that all DNS hosts should serve.
     :param is_recovery: whether the run is a restore or a failover, which never removes a record.
     :param absent_names: the names of the members whose hosts the recovery leaves out.
+    :param is_copy: whether the recovery makes a copy, which never takes over a name.
     """
 
     leaving_names: t.Tuple[str, ...] = ()
@@ -102,6 +103,7 @@ class RunIntent:
     retained_names: t.Tuple[RetainedName, ...] = ()
     is_recovery: bool = False
     absent_names: t.Tuple[str, ...] = ()
+    is_copy: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

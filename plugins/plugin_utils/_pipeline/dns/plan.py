@@ -76,6 +76,7 @@ class DnsView:
     failed_hosts: tuple[str, ...] = ()
     absent_names: tuple[str, ...] = ()
     is_recovery: bool = False
+    is_copy: bool = False
     check_mode: bool = False
 
     @property
@@ -159,7 +160,8 @@ def _plan_resolvers(view: DnsView) -> DnsPlan:
         servers={host.name: _list_domains(host, view) for host in lacking if host.state != "absent"},
         clients={host.name: _plan_resolver(host, view) for host in view.clients},
         intent=dataclasses.replace(_describe_intent(view), retained_names=shared),
-        has_records=_plan_markers(view).has_records,
+        # Only the cleanup removes a marker, because its play selects the hosts by their markers.
+        has_records={host: True for host, has_records in _plan_markers(view).has_records.items() if has_records},
     )
 
 
@@ -175,7 +177,7 @@ def _plan_review(view: DnsView) -> DnsPlan:
     has_deferred = any(host.report.deferred for host in view.participants)
     changed = [host for host in view.participants if host.name in view.changed_hosts]
     return DnsPlan(
-        needs_cleanup=has_deferred or bool(view.changed_hosts),
+        needs_cleanup=has_deferred or bool(view.changed_hosts) or not all(_plan_markers(view).has_records.values()),
         hosts_to_observe=tuple(host.name for host in changed if host.bootstraps_by_dns or has_deferred),
     )
 
@@ -204,7 +206,7 @@ def _plan_markers(view: DnsView) -> DnsPlan:
         host.name: host.report.deferred or (host.state == "present" and bool(_list_domains(host, view)))
         for host in view.servers
     }
-    return DnsPlan(has_records={host: value for host, value in has_records.items() if value or not view.is_recovery})
+    return DnsPlan(has_records=has_records)
 
 
 def _plan_resolver(host: Participant, view: DnsView) -> ResolverPlan:
@@ -216,7 +218,7 @@ def _plan_resolver(host: Participant, view: DnsView) -> ResolverPlan:
 def _describe_intent(view: DnsView) -> RunIntent:
     """Return what the guards must know about the changes to the members."""
     leaving_names = tuple(sorted(find_leaving_names(view.members)))
-    return RunIntent(leaving_names, is_recovery=view.is_recovery, absent_names=view.absent_names)
+    return RunIntent(leaving_names, is_recovery=view.is_recovery, absent_names=view.absent_names, is_copy=view.is_copy)
 
 
 def _list_domains(host: Participant, view: DnsView) -> tuple[t.Any, ...]:

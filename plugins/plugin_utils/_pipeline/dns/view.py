@@ -12,16 +12,18 @@ import typing as t
 from ansible.errors import AnsibleUndefinedVariable
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ....module_utils._core.branches import COPY
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import decode
 from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import OBSERVED, VariablesOf
 from ..._ansible.injected_facts import read_trusted_hosts, read_trusted_variables
 from ..._desired.dns_records import MISSING_FACTS, build_domain_records
-from ..._desired.host_addresses import dns_name, list_nameservers
+from ..._desired.host_addresses import list_nameservers
 from ..._desired.parse import to_list
 from .inventory import Variables, read_members
 from .plan import DnsView, HostReport, Participant
+from .shared_names import list_desired_addresses
 
 # The results of the role dnsmasq. The role registers the first result only if it had to install packages.
 _MODULE_RESULTS = ("__dnsmasq_served", "__dnsmasq_result")
@@ -49,16 +51,18 @@ def read_view(
         changed_hosts=tuple(host for host in member_hosts if _has_turns(registered[host])),
         failed_hosts=tuple(host for host in registered if host not in active and _has_failed(registered[host])),
         is_recovery=is_recovery,
+        is_copy=is_recovery and any(variables_of(host).get("etcd_restore_as") == COPY for host in active),
         check_mode=check_mode,
     )
     if not view.servers and not view.clients:  # the records may need facts of hosts that the run excludes
         return view
+    absent = {host: _read_names(host, hostvars) for host in member_hosts if is_recovery and host not in active}
+    with_records = [host for host in member_hosts if host not in absent or absent[host]]
     try:
-        domains = build_domain_records(read_trusted_hosts(member_hosts, hostvars))
+        domains = build_domain_records(read_trusted_hosts(with_records, hostvars))
     except AnsibleUndefinedVariable as error:
         raise InvalidInput(MISSING_FACTS.format(error=error)) from None
     serving = read_trusted_hosts(dns_hosts, hostvars)
-    absent = [host for host in member_hosts if is_recovery and host not in active]
     return dataclasses.replace(
         view,
         nameservers=tuple(list_nameservers(serving, without_absent=True)),
@@ -66,10 +70,16 @@ def read_view(
         other_records=tuple(
             line for host, own in serving if view.clients for line in _read_list(host, own, "dnsmasq_records")
         ),
-        absent_names=tuple(
-            dns_name(host, hostvars[host]) for host in absent if hostvars[host].get("etcd_bootstrap") == "dns"
-        ),
+        absent_names=tuple(name for names in absent.values() for name in names),
     )
+
+
+def _read_names(host: str, hostvars: t.Any) -> list[str]:
+    """Return the names in an absent host's records, which are unknown if they need that host's facts."""
+    try:
+        return list(list_desired_addresses(build_domain_records([(host, hostvars[host])])))
+    except (AnsibleUndefinedVariable, InvalidInput):
+        return []
 
 
 def _read_participant(host: str, variables: Variables, hostvars: t.Any, *, is_dns_host: bool) -> Participant:

@@ -15,15 +15,19 @@ from ..._ansible.hosts import OBSERVED
 from ..._ansible.output import playbook_command
 from ..._pipeline.changes.planned_work import PREPARATION, Work
 from ..._pipeline.dns.changes import DNS_PLAN, decode_changes
-from ..._planner.plan import FAILOVER
+from ..._planner.plan import CONVERGE, FAILOVER
 from .collect import Variables, collect_summaries, list_failures, read_play_hosts
 from .failures import find_failed_result, read_failure
-from .judge import ClusterState, Failure
+from .judge import ClusterState
 from .text import Summary, format_summaries
 
 SETUP, BEFORE_CLEANUP, CLEANUP = "setup", "before-cleanup", "cleanup"
 
 _REGISTERED = "__etcd_summary"
+_REPLACE_DNS_HOST = (
+    "Make the DNS host {host} reachable for Ansible, or replace it in the inventory. Then run quorum.etcd.site."
+)
+_SKIP_DNS = "If the members already resolve their names, you can run again with -e etcd_dns_group=none instead."
 _PHRASES = {
     "dns-start": "set up dnsmasq on {}",
     "dns-records": "change the records on {}",
@@ -72,10 +76,18 @@ def _summarize_dns(operation: str, variables: Variables, *, check_mode: bool) ->
         for host in change.hosts
     )
     failures = {failure.host: failure for failure in list_failures(read_play_hosts(variables), variables)}
-    for host in plan.get("dns_hosts", ()):
+    dns_hosts = plan.get("dns_hosts", ())
+    for host in dict.fromkeys((*dns_hosts, *failures)):
         own = raw_variables(variables["hostvars"], host)
-        if find_failed_result(own)[0].startswith("__dnsmasq_"):
-            failures[host] = _advise_on_dns_host(read_failure(host, own))
+        name, result = find_failed_result(own)
+        if not name.startswith(("__dnsmasq_", DNS_PLAN)):
+            continue
+        failure = read_failure(host, own)
+        if failure.is_unreachable and host in dns_hosts:
+            failure = dataclasses.replace(failure, remedies=(_REPLACE_DNS_HOST.format(host=host),))
+        elif operation != CONVERGE and not failure.is_unreachable and "protected_names" not in result:
+            failure = dataclasses.replace(failure, remedies=(*failure.remedies, _SKIP_DNS))
+        failures[host] = failure
     if operation == FAILOVER:  # the members of the lost data center are expected to be unreachable
         for host, own in read_play_hosts(variables).items():
             if own.get(OBSERVED, {}).get("unreachable"):
@@ -84,15 +96,6 @@ def _summarize_dns(operation: str, variables: Variables, *, check_mode: bool) ->
     return Summary(
         "DNS", operation, failures=tuple(failures.values()), check_mode=check_mode, command=command, dns_work=work
     )
-
-
-def _advise_on_dns_host(failure: Failure) -> Failure:
-    """Say how to do without a DNS host that is unreachable."""
-    advice = (
-        f"Make the DNS host {failure.host} reachable for Ansible, or replace it in the inventory. Then run "
-        "quorum.etcd.site."
-    )
-    return dataclasses.replace(failure, remedies=(advice,)) if failure.is_unreachable else failure
 
 
 def _combine(clusters: t.Sequence[Summary], dns: Summary) -> list[Summary]:

@@ -542,6 +542,7 @@ def test_the_members_of_a_restore_test_only_urls_with_names() -> None:
     restore = Plan("etcd", "restore", (Turn(steps, "together"),))
     part = host_part(desired_member(cluster.specs[0]), restore, cluster, at_once=True)
     assert (part["new_peers"], part["peer_proof"]["resolves"]) == ({"etcd3": "http://etcd3.example.test:2380"}, True)
+    assert part["peer_proof"]["listening"] == ["etcd3"]
     assert part["steps"][0]["needs"] == ["etcd2", "etcd3"]
 
 

@@ -141,3 +141,8 @@ def test_the_resolvers_are_read_before_a_dns_host_is_removed() -> None:
     cleanup = plan(CLEANUP, MEMBER, reporting(leaving, deferred=True), NEW)
     assert (list(cleanup.servers), cleanup.resolvers_to_read) == (["old"], ("etcd2",))
     assert plan(DONE, leaving, NEW).has_records == {"old": False, "new": True}
+
+
+def test_a_dns_host_without_records_stays_in_the_run_until_the_cleanup() -> None:
+    assert not plan(RESOLVERS, domains=()).has_records
+    assert plan(REVIEW, domains=()).needs_cleanup

@@ -12,6 +12,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards import recovery_guard
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards.record_guard import Served
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards.recovery_guard import (
     add_recovered_names,
@@ -56,11 +57,13 @@ def test_a_name_stays_with_a_member_that_answers(member: socket.socket) -> None:
     tried(restore, lambda: restore("etcd1.drill.test"), stop_member, mentions=["etcd_dns_domain"])
 
 
-def test_a_name_from_an_upstream_nameserver_is_protected(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(socket, "create_connection", lambda *_args, **_options: socket.socket())
-    desired = parse_served_names(records(NAME, 2380, NEW))
+def test_a_name_from_an_upstream_nameserver_is_protected(
+    member: socket.socket, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(recovery_guard, "is_loopback", lambda _address: False)
+    desired = parse_served_names(records(NAME, member.getsockname()[1], NEW))
     with pytest.raises(Refused, match=NAME):
-        choose_recovered_names(Served("", ""), desired, Usage(), lambda _names: {NAME: ("192.0.2.1",)})
+        choose_recovered_names(Served("", ""), desired, Usage(), lambda _names: {NAME: (OLD,)})
 
 
 @pytest.mark.parametrize(("name", "has_srv_record"), [("etcd1.drill.test", True), ("drill.one.test", False)])
@@ -83,3 +86,19 @@ def test_a_copy_changes_no_record_of_its_original(name: str, has_srv_record: boo
 def test_a_name_keeps_its_address_unless_the_member_moves(member: socket.socket, usage: Usage) -> None:
     port = member.getsockname()[1]
     assert recover(records(NAME, port), records(NAME, port, NEW), usage).config == records(NAME, port)
+
+
+def test_a_copy_takes_no_name_from_a_member_that_is_down(member: socket.socket) -> None:
+    port, copy = member.getsockname()[1], Usage(intent=RunIntent(is_copy=True))
+    member.close()
+    tried(
+        lambda: recover(records(NAME, port), records(NAME, port, NEW), copy),
+        lambda: recover(records(NAME, port), records("etcd1.drill.test", port, NEW), copy),
+        mentions=["etcd_dns_domain"],
+    )
+
+
+def test_a_running_peer_outside_the_inventory_protects_a_name(member: socket.socket) -> None:
+    port = member.getsockname()[1]
+    with pytest.raises(Refused, match="etcd2"):
+        recover(records(NAME, port, "127.0.0.3") + records("etcd2.one.test", port), records(NAME, port, NEW))

@@ -105,4 +105,7 @@ def reword_for_role(module: str, failure: t.Mapping[str, t.Any], roles: t.Contai
         reworded = pattern.sub(lambda found: phrases[found[0]], text)
         return reworded.replace("etcd_release_", "proxy_release_") if has_proxy_variables else reworded
 
-    return {**failure, **{key: reword(str(failure[key])) for key in ("msg", "remedy") if key in failure}}
+    result = {**failure, **{key: reword(str(failure[key])) for key in ("msg", "remedy") if key in failure}}
+    if result.get("msg") != failure.get("msg"):
+        result.pop("exception", None)  # ansible-core 2.19 and newer would print the original message from there
+    return result

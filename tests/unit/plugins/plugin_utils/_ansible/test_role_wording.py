@@ -48,9 +48,10 @@ ONLY_FOR_DIRECT_CALLS = {
 def test_a_remedy_names_what_the_caller_can_set(variables: dict[str, t.Any], name: str) -> None:
     failure = {"failed": True, "msg": "Denied. Choose another dest.", "remedy": "Choose another dest."}
     plugin = make_plugin({}, variables, Connection())
-    with mock.patch.object(plugin, "_execute_module", return_value=failure):
+    with mock.patch.object(plugin, "_execute_module", return_value={**failure, "exception": failure["msg"]}):
         result = plugin.call("release", {"version": "3.6.18"}, variables)
     assert (result["msg"], result["remedy"]) == (f"Denied. Choose another {name}.", f"Choose another {name}.")
+    assert ("dest" in str(result)) == (name == "dest")
 
 
 @pytest.mark.parametrize("text", ["/etc/ssl/client_key", "client_key.pem", "ca_path/ca.crt", "etcd_connect_ca_path"])

@@ -30,7 +30,9 @@ def observe_obstacles(
         release = build_files(instance, run).release() or process.release
     except DataError:  # only root may read the instance's files
         return ()
-    starts = [NextStart(process.environment, unit, release, process, after_reboot=True)]
+    starts = [
+        NextStart(process.environment, unit, release, process, after_reboot=True, version=str(observed.version or ""))
+    ]
     if tests_engine and in_container(unit) and observed.files.environment is not None:
         # A reboot may repair the container engine, but a restart after a crash needs the engine as it is now.
         starts.append(dataclasses.replace(starts[0], after_reboot=False))

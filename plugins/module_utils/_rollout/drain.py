@@ -161,15 +161,17 @@ class Drain:
     def _check_next_start(self, process: ObservedProcess) -> None:
         """Raise ``Refused`` if a healthy server could not start again, for a reason that outlasts a reboot."""
         context, request = self._context, self._request
+        local = self._servers.observe(local_url(process.environment))
         start = NextStart(
             request.environment or process.environment,
             context.service.unit() or "",
             context.files.release() or "",
             process,
             after_reboot=True,
+            version=local.versions.server if local.versions is not None else "",
         )
         obstacles = context.start_obstacles(start)
-        if obstacles and self._servers.observe(local_url(process.environment)).may_be_healthy:
+        if obstacles and local.may_be_healthy:
             refuse_start_obstacles(request.gate.name, obstacles)
 
     def _verify_connections(self, process: ObservedProcess, member_id: str) -> None:

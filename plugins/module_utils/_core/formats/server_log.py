@@ -79,7 +79,11 @@ def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:
 
 def summarize_failure(lines: t.Sequence[str]) -> str:
     """Return the message that best explains a failure, or an empty string if no line qualifies."""
-    causes = [line for line in lines if any(cause in parse_line(line).error for cause in ROOT_CAUSES)]
+    causes = [
+        line
+        for line in lines
+        if any(cause in (parse_line(line).error or parse_line(line).message) for cause in ROOT_CAUSES)
+    ]
     repetitions = {f"panic: {parse_line(line).message}" for line in lines if parse_line(line).level == "panic"}
     severe = [line for line in lines if _is_severe(line) and _RECOVERED.sub("", line.strip()) not in repetitions]
     # etcd logs invalid settings as warnings before it exits.

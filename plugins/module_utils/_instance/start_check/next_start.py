@@ -20,20 +20,20 @@ class NextStart:
     :param unit: the text of the unit, or the Procfile entry.
     :param release: the directory of the binary, or the image.
     :param process: the running server.
+    :param version: the version of etcd, or an empty string if it is unknown.
     :param after_reboot: whether the machine reboots before the start, and no update runs. The unit may then be
         unmanaged, and ``environment`` has the settings of the process.
     :param is_dry_run: whether the earlier steps of the run, which provide certificates, releases and images, were
         left out.
-    :param version: the version of etcd, or an empty string if it is unknown.
     """
 
     environment: t.Mapping[str, str]
     unit: str
     release: str
     process: ObservedProcess
+    version: str
     after_reboot: bool = False
     is_dry_run: bool = False
-    version: str = ""
 
 
 @dataclasses.dataclass(frozen=True)

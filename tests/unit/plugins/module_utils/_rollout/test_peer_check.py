@@ -136,6 +136,7 @@ def test_a_server_that_could_not_start_again_is_not_stopped(network: Network) ->
         ("1", False),
         (None, True),
     ]
+    assert [start.version for start in network.starts] == ["3.6.14", "3.6.14"]
 
 
 def test_nothing_keeps_an_unhealthy_server_from_restarting(network: Network) -> None:

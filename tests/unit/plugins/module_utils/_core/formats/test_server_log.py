@@ -37,6 +37,9 @@ def test_secrets_are_left_out() -> None:
     ("lines", "text"),
     [
         ([], ""),
+        (["2026-12-21 14:00:00 E | etcdserver: the member has been permanently removed from the cluster",
+          "2026-12-21 14:00:01 E | etcdserver: publish error: etcdserver: request cancelled"],
+         "etcdserver: the member has been permanently removed from the cluster"),
         (["one", "two."], "two"),
         (["Error: unknown flag: --x", "See 'podman run --help'"], "Error: unknown flag: --x"),
         (["unknown flag: --x", "", "Usage:  docker run [OPTIONS]", "", "Run 'docker run --help' for more"],

@@ -143,13 +143,14 @@ class SourceSearch:
                 result = use(get)
             except ReleaseError as error:
                 attempts.append(Attempt(source, False, error.message))
-                remedies += filter(None, [error.remedy])
+                if source != self._desired.cache:
+                    remedies.append(error.remedy or _MISSING_RELEASE_REMEDY)
                 continue
             return result, (*attempts, Attempt(source, True, ""))
         raise ReleaseError(
             f"No source provided etcd {self._desired.version} for linux-{self._desired.arch}. "
             + " ".join(f"{attempt.source}: {attempt.reason}." for attempt in attempts),
-            remedy=" ".join(dict.fromkeys(remedies)) if remedies else _MISSING_RELEASE_REMEDY,
+            remedy=" ".join(dict.fromkeys(remedies)),
             attempts=[attempt._asdict() for attempt in attempts],
         )
 

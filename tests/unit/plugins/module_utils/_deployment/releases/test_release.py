@@ -639,6 +639,14 @@ def test_remedy_for_a_private_mirror(place: Place, error: Exception, advice: str
     tried(attempt, lambda: place.ensure(FakeFetcher(mirror(content)), checksums=checksums), mentions=[advice])
 
 
+@pytest.mark.parametrize("sources", [[MIRROR], [MIRROR, OTHER]])
+def test_each_source_except_the_cache_adds_its_remedy(place: Place, sources: list[str]) -> None:
+    fetcher = FakeFetcher(dict.fromkeys(mirror(archive()), ReleaseError("answered HTTP 401", remedy="Log in.")))
+    with pytest.raises(ReleaseError, match="Log in") as raised:
+        place.ensure(fetcher, sources=sources, cache=str(place.cache))
+    assert ("etcd_release_checksums" in raised.value.remedy) == (OTHER in sources)
+
+
 @pytest.mark.parametrize(("code", "advice"), [(errno.EACCES, "--become"), (errno.EROFS, "writable")])
 def test_remedy_for_a_directory_that_cannot_be_written(
     place: Place, monkeypatch: pytest.MonkeyPatch, code: int, advice: str

@@ -136,9 +136,11 @@ def test_the_members_reject_cbc_and_old_tls_versions(
 
 def test_a_run_without_changes_runs_one_module_on_each_host(reader: Reader, tmp_path: Path) -> None:
     record = f"RECORD_FILE={tmp_path}/results ANSIBLE_CALLBACKS_ENABLED=record ANSIBLE_CALLBACK_PLUGINS={LAB}/callbacks"
+    cluster_records = read_cluster_records(reader.project)
     output = reader.run(f"{record} ansible-playbook -i inventory.yml -vvv quorum.etcd.site")
     results = map(json.loads, (tmp_path / "results").read_text().splitlines())
     assert "cluster etcd: nothing to do" in output
+    assert read_cluster_records(reader.project) == cluster_records
     assert sorted(result["host"] for result in results if result["remote"]) == ["etcd1", "etcd2", "etcd3"]
     assert re.findall(r"(?m)^Using module file .*/(\w+)\.py$", output) == ["server_info"] * 3
 

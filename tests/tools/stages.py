@@ -38,6 +38,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "adopt_docker_volume",
     "adopt_refused",
     "alerts",
+    "become",
     "ca_replacement",
     "certificates",
     "changed_addresses",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the commands and the files of ``docs/tutorial.md``, and of the pages that continue it."""
+"""Read the commands and the files of the README, of ``docs/tutorial.md``, and of the pages that continue it."""
 
 from __future__ import annotations
 
@@ -13,10 +13,13 @@ import typing as t
 from pathlib import Path
 
 PAGE = Path(__file__).resolve().parents[3] / "docs" / "tutorial.md"
+README = PAGE.parents[1] / "README.md"
 VALUES_STEP = 1
 
 _ASSIGNMENT = re.compile(r"^(\w+)=(\S+)", re.MULTILINE)
 _BASH_BLOCK = re.compile(r"^```bash\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+_YAML_BLOCK = re.compile(r"^```yaml\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+_PROMPTED_COMMAND = re.compile(r"^ *\$ (.+)$", re.MULTILINE)
 _FAILING_COMMAND = re.compile(r"^(.+?) +# fails\b.*$", re.MULTILINE)
 _WRITTEN_FILE = re.compile(r"^cat > (\S+) <<EOF\n(.*?)^EOF$", re.MULTILINE | re.DOTALL)
 
@@ -29,9 +32,23 @@ def read_steps() -> dict[int, list[str]]:
 
 def read_sections(name: str) -> dict[str, list[str]]:
     """Return the Bash blocks of another page by heading, for the sections that have any."""
-    _introduction, *parts = re.split(r"(?m)^## (.+)$", PAGE.with_name(name).read_text())
-    sections = {heading: _BASH_BLOCK.findall(text) for heading, text in zip(parts[::2], parts[1::2])}
-    return {heading: blocks for heading, blocks in sections.items() if blocks}
+    return _find_by_heading(PAGE.with_name(name), _BASH_BLOCK)
+
+
+def read_readme_commands() -> dict[str, list[str]]:
+    """Return the README's commands without their prompts, by heading."""
+    return _find_by_heading(README, _PROMPTED_COMMAND)
+
+
+def read_readme_files() -> dict[str, list[str]]:
+    """Return the README's YAML blocks by heading."""
+    return _find_by_heading(README, _YAML_BLOCK)
+
+
+def _find_by_heading(path: Path, pattern: re.Pattern[str]) -> dict[str, list[str]]:
+    introduction, *parts = re.split(r"(?m)^## (.+)$", path.read_text())
+    sections = {"": introduction, **dict(zip(parts[::2], parts[1::2]))}
+    return {heading: pattern.findall(text) for heading, text in sections.items() if pattern.search(text)}
 
 
 def read_example_values() -> dict[str, str]:
@@ -47,11 +64,11 @@ def read_example_files() -> dict[str, str]:
 
 
 def build_script(block: str, values: t.Mapping[str, str]) -> str:
-    """Return a script that sets the reader's values and runs a block.
+    """Return a script that sets the reader's values, if any, and runs a block.
 
     The script stops at the first error. A command with the comment "fails" is an error if it succeeds.
     """
-    (values_block,) = read_steps()[VALUES_STEP]
+    (values_block,) = read_steps()[VALUES_STEP] if values else [""]
     assignments = _ASSIGNMENT.sub(lambda found: f"{found[1]}={shlex.quote(values[found[1]])}", values_block)
     commands = _FAILING_COMMAND.sub(r"if \1; then exit 1; fi", block)
     return f"set -euo pipefail\n{assignments}{commands}"

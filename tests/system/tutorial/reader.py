@@ -33,7 +33,7 @@ S3_SECRET_KEY = s3_server.secret_key(s3_server.FULL_ACCESS)
 
 @dataclasses.dataclass(frozen=True)
 class Reader:
-    """A person who pastes the tutorial's blocks into a shell."""
+    """A person who pastes commands from the documentation into a shell."""
 
     values: t.Mapping[str, str]
     """The values for the tutorial's first step."""
@@ -67,15 +67,9 @@ class Reader:
 
 
 def prepare_reader(machines: t.Sequence[Host], s3: s3_server.S3Server, directory: Path) -> Reader:
-    """Create the login on three machines, and a home directory and an empty project in ``directory``."""
+    """Create the login on three machines, and a controller in ``directory``."""
     for machine in machines:
         _create_login(machine)
-    home, project = directory / "home", directory / "home" / "etcd"
-    project.mkdir(parents=True)
-    (home / ".gitconfig").write_text(
-        "[user]\nname = Reader\nemail = reader@example.com\n[init]\ndefaultBranch = main\n"
-    )
-    _write_ssh_command(directory / "bin", machines[0].lab)
     values = {
         **{f"ETCD{number}": machine.address for number, machine in enumerate(machines, start=1)},
         "LOGIN": LOGIN,
@@ -83,16 +77,27 @@ def prepare_reader(machines: t.Sequence[Host], s3: s3_server.S3Server, directory
         "REPOSITORY": s3.restic_variables()["RESTIC_REPOSITORY"],
         "S3_ACCESS_KEY": s3_server.FULL_ACCESS,
     }
+    return dataclasses.replace(prepare_controller(machines[0], directory), values=values)
+
+
+def prepare_controller(machine: Host, directory: Path) -> Reader:
+    """Create a home directory and an empty project in ``directory``, with access to the lab of ``machine``."""
+    home, project = directory / "home", directory / "home" / "etcd"
+    project.mkdir(parents=True)
+    (home / ".gitconfig").write_text(
+        "[user]\nname = Reader\nemail = reader@example.com\n[init]\ndefaultBranch = main\n"
+    )
+    _write_ssh_command(directory / "bin", machine.lab)
     environment = {
         "HOME": str(home),
         "LANG": "C.UTF-8",
         "PATH": os.pathsep.join([str(directory / "bin"), str(Path(sys.executable).parent), os.defpath]),
-        "ANSIBLE_SSH_CONTROL_PATH_DIR": str(ssh_directory(machines[0].lab)),
+        "ANSIBLE_SSH_CONTROL_PATH_DIR": str(ssh_directory(machine.lab)),
         "ANSIBLE_TIMEOUT": "60",  # to connect; busy machines take more than the default of 10 s
         "ANSIBLE_VARS_PLUGINS": str(Path(__file__).resolve().with_name("vars_plugins")),
-        "TUTORIAL_MIRROR_VARIABLES": json.dumps(_mirror_variables(machines[0])),
+        "TUTORIAL_MIRROR_VARIABLES": json.dumps(_mirror_variables(machine)),
     }
-    return Reader(values, environment, project)
+    return Reader({}, environment, project)
 
 
 def _create_login(machine: Host) -> None:
@@ -114,8 +119,10 @@ def _write_ssh_command(directory: Path, lab: str) -> None:
 
 
 def _mirror_variables(machine: Host) -> dict[str, t.Any]:
+    """Return the variables that select the lab's mirror, without hiding the warning about an unpinned release."""
+    is_pinned = VERSION in json.loads((ROOT / "plugins" / "plugin_utils" / "_checksums.json").read_text())
     checksum = (ROOT / ".cache" / "mirror" / f"v{VERSION}" / "SHA256SUMS").read_text().split()[0]
     return {
         "etcd_release_sources": [f"http://{machine.address.rpartition('.')[0]}.2"],
-        "etcd_release_checksums": {VERSION: {"amd64": checksum}},
+        "etcd_release_checksums": {VERSION: {"amd64": checksum}} if is_pinned else {},
     }

@@ -1,0 +1,100 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run the commands of the README as they are printed, on fresh machines, and read their output.
+
+Only the hosts' addresses and the repository's URL are replaced. The hosts download etcd from the lab's mirror.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Host, MakeCluster
+from ansible_collections.quorum.etcd.tests.system.tutorial import page
+from ansible_collections.quorum.etcd.tests.system.tutorial.reader import Reader, prepare_controller
+
+INSTALL, CREATE, WITHOUT_HOSTS = "Install", "Create a cluster", "Try it without hosts"
+BUILD_COMMAND = "ansible-galaxy collection build"
+# Matches a warning, a note, a "not checked" line, and the code at the end of a finding.
+REMARK = re.compile(r"(?i:warning|\bnote:|not checked)|^ .*\[[a-z]+(-[a-z0-9]+)+\]")
+EXPECTED_REMARKS = {
+    "has no pinned checksum": "docs/releases.md says that the collection has no official checksum for this release",
+    "note: to use the cluster from here": "the user needs this command to connect",
+    "keep it secret, and keep a copy": "the run has created CA keys, and the README sets no vault password",
+    "DSA is deprecated": "ansible-core causes this warning with some versions of cryptography, in every command",
+    **dict.fromkeys(
+        ("[disk-slow]", "[processors-busy]", "[network-slow]", "[leader-unstable]"),
+        "the test hosts share one disk and a few CPUs with other tests",
+    ),
+}
+
+
+@pytest.fixture(scope="module")
+def machines(make_cluster: MakeCluster) -> list[Host]:
+    return list(make_cluster(rolled_out=False).hosts.values())
+
+
+@pytest.fixture(scope="module")
+def reader(machines: list[Host], tmp_path_factory: pytest.TempPathFactory) -> Reader:
+    return prepare_controller(machines[0], tmp_path_factory.mktemp("controller"))
+
+
+@pytest.fixture(scope="module")
+def checkout(reader: Reader) -> Path:
+    """Return a repository with the files of this checkout, including their uncommitted changes."""
+    copy = reader.project.with_name("checkout")
+    shutil.copytree(ROOT, copy, symlinks=True, ignore=shutil.ignore_patterns(".cache", ".git", ".venv", "__pycache__"))
+    reader.run(f"cd {copy} && git init --quiet && git add . && git commit --quiet --message Copy")
+    return copy
+
+
+def find_unexpected_remarks(output: str) -> list[str]:
+    remarks = filter(REMARK.search, output.splitlines())
+    return [line for line in remarks if not any(expected in line for expected in EXPECTED_REMARKS)]
+
+
+def test_no_command_is_left_out() -> None:
+    commands = page.read_readme_commands()
+    assert list(commands) == [INSTALL, CREATE, WITHOUT_HOSTS]
+    # Other stages of the test suite run these programs.
+    assert {command.split()[0] for command in commands[WITHOUT_HOSTS]} <= {"make", "molecule"}
+
+    text = page.README.read_text()
+    assert set(re.findall(r"```(\w+)", text)) == {"console", "yaml"}
+    assert re.findall(r"`(ansible[\w-]* [^`]+)`", text) == [BUILD_COMMAND]
+
+
+def test_the_commands_lead_to_a_healthy_cluster(reader: Reader, checkout: Path, machines: list[Host]) -> None:
+    commands = page.read_readme_commands()
+    outputs = [reader.run(f"cd {checkout}\n{BUILD_COMMAND}")]
+    collection = Path(reader.environment["HOME"], ".ansible/collections/ansible_collections/quorum/etcd")
+    for command in commands[INSTALL]:
+        shutil.rmtree(collection, ignore_errors=True)  # the commands are alternatives
+        outputs.append(reader.run(f"cd {checkout}\n{command.replace('<REPOSITORY_URL>', checkout.as_uri())}"))
+        assert (collection / "playbooks/site.yml").is_file()
+
+    (inventory,) = page.read_readme_files()[CREATE]
+    addresses = [machine.address for machine in machines]
+    inventory = re.sub(r"(?<=ansible_host: )[^,}\s]+", lambda _example: addresses.pop(0), inventory)
+    assert not addresses
+    (reader.project / "inventory.yml").write_text(inventory)
+
+    dry_run, create, status = commands[CREATE]
+    outputs.append(reader.run(dry_run))
+    assert [path.name for path in reader.project.iterdir()] == ["inventory.yml"]
+
+    outputs.append(reader.run(create))
+    written = json.loads(machines[0].run("etcdctl put greeting hello --write-out=json"))
+    record = json.loads((reader.project / ".etcd/pki/etcd/cluster.json").read_text())
+    assert record["ids"] == [f"{written['header']['cluster_id']:x}"]
+
+    outputs.append(reader.run(status))
+    assert "3 of 3" in outputs[-1]
+    assert find_unexpected_remarks("".join(outputs)) == []

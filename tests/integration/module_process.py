@@ -89,6 +89,8 @@ class ModuleProcess:
         self.wait()
         assert self.output, self.errors
         result: dict[str, t.Any] = json.loads(self.output.splitlines()[-1])
+        # ansible-core takes its own keys out of the result, such as the secrets that the module has registered.
+        result = {key: value for key, value in result.items() if not key.startswith("_ansible_")}
         assert result.keys() <= allowed_keys(self._module), "the controller drops keys that RETURN does not document"
         return result
 

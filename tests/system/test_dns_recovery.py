@@ -28,9 +28,9 @@ UNREACHABLE_EXIT_STATUS = 4
 def make_hosts(make_cluster: MakeCluster, **options: t.Any) -> Cluster:
     """Return a cluster that is not deployed yet, whose hosts send no DNS query out of the test network."""
     cluster = make_cluster(**options, **BY_DNS)
-    for host in cluster.hosts.values():
-        host.run(f"{APT} dnsmasq-base python3-dnspython")
-        host.write("/etc/resolv.conf", "nameserver 127.0.0.9\n")
+    prepare = f"set -e; {APT} dnsmasq-base python3-dnspython; echo nameserver 127.0.0.9 >/etc/resolv.conf"
+    for process in [host.start(prepare) for host in cluster.hosts.values()]:
+        assert process.wait() == 0
     return cluster
 
 

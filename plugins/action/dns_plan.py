@@ -37,18 +37,15 @@ class ActionModule(Action):
         )
         plan = plan_dns(arguments["stage"], view)
         result = {
-            **encode(plan),
             "changed": False,
             "operation": context["operation"],
             "dns_hosts": list(view.dns_hosts),
-            "domains": list(view.domains),
-            "other_records": list(view.other_records),
             "changes": encode_changes("", self._report_changes(previous, variables)),
         }
         if plan.blocking_hosts:
             message = f"No etcd server was changed, because DNS was not set up on {name_hosts(plan.blocking_hosts)}."
-            result.update(failed=True, left=True, msg=message)
-        return result
+            return {**result, "failed": True, "left": True, "msg": message}
+        return {**result, **encode(plan), "domains": list(view.domains), "other_records": list(view.other_records)}
 
     def _report_changes(self, previous: Result, variables: Result) -> list[PlannedChange]:
         """Print the changes of the previous stage, and return the changes of all stages."""

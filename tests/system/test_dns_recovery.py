@@ -105,11 +105,11 @@ def test_one_command_restores_a_cluster_onto_blank_machines(make_cluster: MakeCl
 def test_a_restore_takes_over_a_name_only_after_its_member_has_stopped(make_cluster: MakeCluster) -> None:
     cluster = make_hosts(make_cluster, members=1, spares=2)
     use_dns_hosts(cluster, "etcd3")
-    cluster.variables["dnsmasq_records"] = [f"txt-record={DOMAIN},kept"]
+    cluster.inventory["dns"]["vars"] = {"dnsmasq_records": [f"txt-record={DOMAIN},kept"]}
     snapshot = back_up(cluster)
     nameserver = cluster.hosts["etcd3"]
     config = nameserver.run(CONFIG)
-    del cluster.members["etcd1"], cluster.variables["dnsmasq_records"]
+    del cluster.members["etcd1"], cluster.inventory["dns"]["vars"]
     cluster.add("etcd2", etcd_name="etcd1")
 
     drill = cluster.play(RESTORE, fails=True, etcd_restore=snapshot)

@@ -1,8 +1,8 @@
 ---
 minor_changes:
   - restore, failover - set up dnsmasq and the members' resolvers if the inventory has DNS hosts, and test the members'
-    names before any server stops or starts. A cluster with ``etcd_bootstrap=dns`` is restored onto blank machines in one
-    run.
+    names before any server stops or starts. A cluster with ``etcd_bootstrap=dns`` is restored onto blank machines in
+    one run.
   - site - a new DNS host also serves the names that other DNS hosts retain for members.
   - dnsmasq - add the return value ``retained_names``.
 bugfixes:

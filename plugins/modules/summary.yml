@@ -22,7 +22,7 @@ DOCUMENTATION:
       default: converge
     dns:
       description:
-        - The position of the task in a playbook that has plays for DNS. Such a run prints one summary, in its last play.
+        - The position of the task in a playbook with plays for DNS. Such a run prints one summary, in its last play.
         - V(setup) is in the plays that set up DNS, and V(cleanup) is in the play that cleans up.
         - V(before-cleanup) and V(after-setup) are in the play for the clusters, with and without a later cleanup.
       type: str

@@ -53,7 +53,9 @@ def summarize_with_dns(position: str, operation: str, variables: Variables, *, c
         return {"msg": "" if continues else format_summaries([dns])}
     if position == CLEANUP:
         # The cleanup observes the members again, after which their plans can no longer be judged.
-        earlier = next((own[_REGISTERED] for own in hosts.values() if "clusters" in own.get(_REGISTERED, ())), {})
+        earlier: Variables = next(
+            (own[_REGISTERED] for own in hosts.values() if "clusters" in own.get(_REGISTERED, ())), {}
+        )
         text = format_summaries(_combine([_decode_summary(data) for data in earlier.get("clusters", ())], dns))
         return {"msg": "" if text == earlier.get("msg") else text}
     clusters = collect_summaries(operation, variables, check_mode=check_mode)

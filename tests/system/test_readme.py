@@ -28,7 +28,6 @@ EXPECTED_REMARKS = {
     "has no pinned checksum": "docs/releases.md says that the collection has no official checksum for this release",
     "note: to use the cluster from here": "the user needs this command to connect",
     "keep it secret, and keep a copy": "the run has created CA keys, and the README sets no vault password",
-    "DSA is deprecated": "ansible-core causes this warning with some versions of cryptography, in every command",
     **dict.fromkeys(
         ("[disk-slow]", "[processors-busy]", "[network-slow]", "[leader-unstable]"),
         "the test hosts share one disk and a few CPUs with other tests",

@@ -176,6 +176,10 @@ def without_old_machines() -> Scene:
     return scene.change(1, local=local)
 
 
+def return_old_machines_to_inventory(scene: Scene) -> None:
+    vars(scene).update(vars(Scene()))
+
+
 def start_old_machines(scene: Scene) -> None:
     scene.observed["etcd1"] = Scene().observed["etcd1"]
 
@@ -851,7 +855,7 @@ CASES: dict[str, Case] = {
     "quorum-lost/not-in-inventory": Case(
         without_old_machines,
         {
-            "start the voters, and add their hosts to the inventory": lambda scene: vars(scene).update(vars(Scene())),
+            "start the voters, and add their hosts to the inventory": return_old_machines_to_inventory,
             "start the voters, and remove them with `-e etcd_remove_members=etcd2,etcd3`": start_old_machines,
         },
     ),

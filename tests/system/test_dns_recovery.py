@@ -132,8 +132,13 @@ def test_a_restore_takes_over_a_name_only_after_its_member_has_stopped(make_clus
 
 def test_a_failover_sets_up_a_dns_host_in_the_surviving_data_center(make_cluster: MakeCluster) -> None:
     cluster = make_hosts(make_cluster, members=2, spares=1)
-    cluster.members["etcd1"]["etcd_datacenter"] = "fra"
-    cluster.members["etcd2"]["etcd_datacenter"] = "ams"
+    # Two data centers need the static bootstrap, so the inventory lists the records.
+    cluster.variables["etcd_bootstrap"] = "static"
+    del cluster.variables["etcd_dns_domain"]
+    servers = [{"name": name, "addresses": [cluster.hosts[name].address]} for name in cluster.members]
+    cluster.variables["dnsmasq_etcd_domains"] = [{"domain": DOMAIN, "servers": servers}]
+    for name, datacenter in (("etcd1", "fra"), ("etcd2", "ams")):
+        cluster.members[name].update(etcd_datacenter=datacenter, etcd_address=f"{name}.{DOMAIN}")
     use_dns_hosts(cluster, "etcd1")
     back_up(cluster)
     cluster.hosts["etcd1"].run("systemctl stop etcd dnsmasq")

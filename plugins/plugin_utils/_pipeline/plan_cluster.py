@@ -64,6 +64,7 @@ from .changes.list_changes import PlannedCluster, list_changes
 from .changes.planned_work import PlanRecord, list_work
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
+from .dns.changes import DNS_PLAN, decode_changes
 from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
 from .inputs.backup_directory import with_own_backup_directory
 from .inputs.plan_options import plan_options
@@ -275,10 +276,14 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     cluster = cluster._replace(specs=specs)
     raise_if_invalid(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
     voters = count_voters_after_run(cluster, cluster_plan.proxies)
+    changes_resolvers = any(
+        change.code == "dns-resolver" and not cluster.observed.keys().isdisjoint(change.hosts)
+        for change in decode_changes(run.variables.get(DNS_PLAN))
+    )
     notes = [
         *note_unread_variable_files(cluster, run),
         *warnings(specs, voters, is_new=cluster_plan.kind == "bootstrap"),
-        *note_single_dns_host(specs[0], voters, cluster.observed.values()),
+        *note_single_dns_host(specs[0], voters, cluster.observed.values(), changes_resolvers=changes_resolvers),
         *secured.notes,
         *filter(None, [authorities_note]),
         *cluster_plan.warnings,

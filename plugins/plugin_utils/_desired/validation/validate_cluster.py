@@ -160,9 +160,13 @@ def warnings(specs: t.Sequence[MemberSpec], members: int, *, is_new: bool = Fals
         yield from (f"{spec.host}: {text}" for text in texts)
 
 
-def note_single_dns_host(spec: MemberSpec, members: int, observed: t.Iterable[ObservedHost]) -> t.Iterator[str]:
+def note_single_dns_host(
+    spec: MemberSpec, members: int, observed: t.Iterable[ObservedHost], *, changes_resolvers: bool = False
+) -> t.Iterator[str]:
     """Yield a note in the run after which several members first depend on a single DNS host."""
-    if spec.bootstrap == "dns" and len(spec.dns_hosts) == 1 and members > 1 and len(list_peer_names(observed)) < 2:
+    if spec.bootstrap != "dns" or len(spec.dns_hosts) != 1 or members < 2:
+        return
+    if changes_resolvers or len(list_peer_names(observed)) < 2:
         yield (
             f"{spec.dns_hosts[0]} is the only DNS host: while it is down, members cannot reconnect after a restart "
             "(to avoid that, add a second DNS host)"

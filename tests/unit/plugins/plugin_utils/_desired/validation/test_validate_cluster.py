@@ -60,6 +60,14 @@ def test_a_single_dns_host_is_noted_once(
     assert ["dns1" in note for note in notes] == [True] * is_noted
 
 
+def test_a_single_dns_host_is_noted_when_running_members_lose_their_second_nameserver() -> None:
+    listed = tuple(Member(name, name, (f"http://{name}:2380",)) for name in ("etcd1.test", "etcd2.test"))
+    (note,) = note_single_dns_host(
+        spec(1, **BY_DNS, dns_hosts=("dns1",)), 2, [observed_hosts.host(1, members=listed)], changes_resolvers=True
+    )
+    assert "dns1" in note
+
+
 def test_all_errors_are_reported_at_once() -> None:
     found = errors_of(
         spec(1, version="3.6", settings={"nonsense": 1}),

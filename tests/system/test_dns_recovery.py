@@ -137,6 +137,7 @@ def test_a_failover_sets_up_a_dns_host_in_the_surviving_data_center(make_cluster
     del cluster.variables["etcd_dns_domain"]
     servers = [{"name": name, "addresses": [cluster.hosts[name].address]} for name in cluster.members]
     cluster.variables["dnsmasq_etcd_domains"] = [{"domain": DOMAIN, "servers": servers}]
+    cluster.variables["dnsmasq_prove"] = [f"etcd2.{DOMAIN}"]  # the DNS hosts have no upstream nameserver
     for name, datacenter in (("etcd1", "fra"), ("etcd2", "ams")):
         cluster.members[name].update(etcd_datacenter=datacenter, etcd_address=f"{name}.{DOMAIN}")
     use_dns_hosts(cluster, "etcd1")

@@ -20,6 +20,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import RepositoryProof
 from ansible_collections.quorum.etcd.tests.system.harness import (
+    APT,
     LAB,
     Cluster,
     Host,
@@ -109,3 +110,13 @@ def wait_for_stored_writes(cluster: Cluster) -> None:
         return proof.restorable_until > max(written, proof.snapshot_time)
 
     eventually(lambda: any(map(has_stored_writes, cluster.members)), "the repository has all writes", within=600)
+
+
+def keep_test_names_in_lab(cluster: Cluster) -> None:
+    """Make the last spare host the upstream nameserver, which forwards no query for the domains of the tests."""
+    *others, upstream = cluster.hosts.values()
+    cluster.hosts = {host.name: host for host in others}
+    upstream.run(f"{APT} dnsmasq-base")
+    upstream.run("dnsmasq --no-hosts --domain-needed --bogus-priv --local=/test/example.com/")
+    for host in others:
+        host.write("/etc/resolv.conf", f"nameserver {upstream.address}\n")

@@ -13,6 +13,7 @@ import dns.query
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, eventually, role_play, soak
+from ansible_collections.quorum.etcd.tests.system.steps import keep_test_names_in_lab
 
 DOMAIN = "one.test"
 NEW_DOMAIN = "two.test"
@@ -40,13 +41,14 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     """
     made = make_cluster(
         members=3,
-        spares=1,
+        spares=2,
         rolled_out=False,
         etcd_bootstrap="dns",
         etcd_dns_domain=DOMAIN,
         etcd_dns_timeout=2,
         etcd_tls=True,
     )
+    keep_test_names_in_lab(made)
     made.hosts["etcd4"].run(RESOLVED)
     made.hosts["etcd2"].run(f"echo '127.0.1.1 etcd2.{DOMAIN} etcd2' >>/etc/hosts")
     for number, host in enumerate(made.hosts.values(), 1):
@@ -223,12 +225,14 @@ def test_a_cluster_leaves_dns_and_removes_it_in_one_run(cluster: Cluster) -> Non
 @soak
 def test_members_restart_after_a_change_of_the_domain_has_stopped(make_cluster: MakeCluster) -> None:
     made = make_cluster(
+        spares=1,
         rolled_out=False,
         etcd_bootstrap="dns",
         etcd_dns_domain=DOMAIN,
         etcd_gate_timeout=5,
         dnsmasq_manage_resolv_conf=True,
     )
+    keep_test_names_in_lab(made)
     made.inventory["dns"] = {"hosts": dict.fromkeys(made.members)}
     made.site()
     made.hosts["etcd3"].run("systemctl stop etcd")

@@ -7,11 +7,13 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster, soak
+from ansible_collections.quorum.etcd.tests.system.steps import keep_test_names_in_lab
 
 
 @soak
 def test_the_group_dns_is_used_only_while_records_are_needed(make_cluster: MakeCluster) -> None:
-    cluster = make_cluster(members=1, spares=1, rolled_out=False, etcd_data_dir="/var/lib/etcd/")
+    cluster = make_cluster(members=1, spares=2, rolled_out=False, etcd_data_dir="/var/lib/etcd/")
+    keep_test_names_in_lab(cluster)
     cluster.inventory_file = cluster.directory / "inventory.json"  # the controller keeps its notes next to this file
     nameserver = cluster.hosts["etcd2"]
     cluster.inventory["dns"] = {"hosts": {"etcd2": {"ansible_host": nameserver.address}}}

@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     restarted,
     role_play,
 )
+from ansible_collections.quorum.etcd.tests.system.steps import keep_test_names_in_lab
 from ansible_collections.quorum.etcd.tests.tools.released import checkout
 
 DOMAIN = "one.test"
@@ -36,7 +37,9 @@ SSH_PORT = 2222
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    return make_cluster(spares=2, rolled_out=False)
+    made = make_cluster(spares=3, rolled_out=False)
+    keep_test_names_in_lab(made)
+    return made
 
 
 @pytest.fixture(autouse=True)

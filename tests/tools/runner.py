@@ -115,7 +115,7 @@ class Runner:
                     elif _can_start(stage, running.values(), waiting):
                         waiting.remove(stage)
                         print(f"{'started':8}{stage.name}", flush=True)
-                        stage.log.write_bytes(b"")
+                        stage.log.write_bytes(b"")  # the progress must not count the tests of an earlier run
                         running[pool.submit(self._run_stage, stage)] = stage
                 if running:
                     for future in _wait_with_progress(running):

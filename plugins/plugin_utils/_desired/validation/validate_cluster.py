@@ -163,7 +163,7 @@ def warnings(specs: t.Sequence[MemberSpec], members: int, *, is_new: bool = Fals
 def note_single_dns_host(
     spec: MemberSpec, members: int, observed: t.Iterable[ObservedHost], *, changes_resolvers: bool = False
 ) -> t.Iterator[str]:
-    """Yield a note in the run after which several members first depend on a single DNS host."""
+    """Yield a note if several members begin to depend on a single DNS host, or this run changes their resolvers."""
     if spec.bootstrap != "dns" or len(spec.dns_hosts) != 1 or members < 2:
         return
     if changes_resolvers or len(list_peer_names(observed)) < 2:

@@ -4,7 +4,7 @@ releases:
   1.0.0:
     changes:
       release_summary: "The first stable release. If you used a development version\
-        \ (0.1.0), read ``docs/upgrading-the-collection.md``.\n\n* ``quorum.etcd.site``\
+        \ (0.1.0), read ``docs/guides/upgrading-the-collection.md``.\n\n* ``quorum.etcd.site``\
         \ creates, changes, upgrades and downgrades clusters of etcd 3.4 to 3.7, and\
         \ adopts\n  existing clusters.\n* Members run under systemd, in Docker or\
         \ Podman, or from a Procfile. They bootstrap from the inventory, DNS or\n\
@@ -92,7 +92,7 @@ releases:
           which hosts need a reboot.
       release_summary: This release adds point-in-time recovery, standby data centers,
         rolling reboots and inventory generation for existing clusters. It also fixes
-        several security problems. Read ``docs/upgrading-the-collection.md`` before
+        several security problems. Read ``docs/guides/upgrading-the-collection.md`` before
         you upgrade.
       security_fixes:
         - auth, release - passwords of users and mirrors no longer appear in results
@@ -169,7 +169,7 @@ releases:
         - site playbook - add ``etcd_dns_group``, and work with systemd-resolved.
       release_summary: This release corrects recovery from damaged data, and after
         restores, drills and failovers. It also adds a tutorial and a production example.
-        Read ``docs/upgrading-the-collection.md`` before you upgrade, because some
+        Read ``docs/guides/upgrading-the-collection.md`` before you upgrade, because some
         unsafe configurations are now refused.
       security_fixes:
         - adopt playbook, backups, server_info - do not reveal values from encrypted
@@ -275,7 +275,7 @@ releases:
       release_summary: This release verifies that a member can start and reach its
         peers before it stops the member, and that a stored backup can be restored.
         The plan lists more kinds of changes, and each run ends with a summary. Read
-        ``docs/upgrading-the-collection.md`` before you upgrade.
+        ``docs/guides/upgrading-the-collection.md`` before you upgrade.
       security_fixes:
         - backups - the commands for append-only repositories use ``--keep-within``.
           With ``--keep-last``, a forged entry could displace the real WAL archives.

@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A temporary cluster for a restore drill, see step 8 of docs/tutorial.md. It only listens on loopback, without TLS.
+# A temporary cluster for a restore drill, see step 8 of docs/guides/tutorial.md.
+# It only listens on loopback, without TLS.
 etcd:
   hosts:
     # When the database has grown, use a spare machine instead of a member's host.

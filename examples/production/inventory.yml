@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# A production cluster. Step 2 of docs/tutorial.md creates group_vars/all/vault.yml, with the vault_* variables.
+# A production cluster. Step 2 of docs/guides/tutorial.md creates group_vars/all/vault.yml, with the vault_* variables.
 all:
   vars:
     ansible_become: true

@@ -38,7 +38,7 @@ from ansible_collections.quorum.etcd.tests.system.steps import MIB, TLS, expired
 from ansible_collections.quorum.etcd.tests.tools.environment import RULEBOOK
 
 RULES = Path(__file__).resolve().parents[2] / "playbooks" / "files" / "etcd.rules.yml"
-MANUAL = Path(__file__).resolve().parents[2] / "docs" / "alerts.md"
+MANUAL = Path(__file__).resolve().parents[2] / "docs" / "guides" / "alerts.md"
 TOKEN = "for-alerts"
 HEALED = 600.0
 """Seconds within which a fault is repaired, even if the machine is busy."""

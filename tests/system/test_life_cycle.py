@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs sequences of changes, failures and recoveries on one cluster. See "Life-cycle test" in docs/testing.md."""
+"""Runs sequences of changes, failures and recoveries on one cluster.
+
+See "Life-cycle test" in docs/development/testing.md.
+"""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Loses each kind of machine in turn while a client writes. See "Lost machines" in docs/testing.md."""
+"""Loses each kind of machine in turn while a client writes. See "Lost machines" in docs/development/testing.md."""
 
 from __future__ import annotations
 

@@ -4,7 +4,7 @@
 
 """Test that no single mistake in the inventory takes a running cluster down, and that plans are complete.
 
-See docs/testing.md.
+See docs/development/testing.md.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The code blocks of ``docs/operations.md`` work as they are written."""
+"""The code blocks of ``docs/guides/operations.md`` work as they are written."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import re
 
 from ansible_collections.quorum.etcd.tests.system.harness import BAD_SETTINGS, ROOT, Cluster, KillPoint, Writer, kill_at
 
-GUIDE = (ROOT / "docs" / "operations.md").read_text()
+GUIDE = (ROOT / "docs" / "guides" / "operations.md").read_text()
 
 
 def code_block(heading: str, language: str) -> str:

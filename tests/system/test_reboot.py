@@ -38,7 +38,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
 
 REBOOT = "quorum.etcd.reboot"
 HOOKS = ("input", "output")
-GUIDE = (ROOT / "docs" / "reboots.md").read_text()
+GUIDE = (ROOT / "docs" / "guides" / "reboots.md").read_text()
 BOOT_ID = """\
 [Unit]
 DefaultDependencies=no

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The collection in jobs of ansible-runner, set up as docs/schedule.md describes for AWX.
+"""The collection in jobs of ansible-runner, set up as docs/guides/schedule.md describes for AWX.
 
 As in AWX, a job passes through ``transmit``, ``worker`` and ``process``, so it runs in a copy of the project that is
 deleted afterwards. Unlike in AWX, the worker does not start a container.
@@ -153,8 +153,8 @@ class Controller:
 
 
 def variables_of_the_manual(exposed: Path) -> dict[str, str]:
-    """Return the inventory variables that docs/schedule.md gives for AWX, with ``exposed`` in place of /srv/etcd."""
-    lines = (ROOT / "docs" / "schedule.md").read_text().splitlines()
+    """Return the variables that docs/guides/schedule.md gives for AWX, with ``exposed`` in place of /srv/etcd."""
+    lines = (ROOT / "docs" / "guides" / "schedule.md").read_text().splitlines()
     text = "\n".join(line.strip() for line in lines if "{{ awx_inventory_id }}" in line)
     return dict(yaml.safe_load(text.replace("/srv/etcd", str(exposed))))
 

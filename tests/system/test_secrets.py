@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Follow ``docs/secrets.md`` on the tutorial's project, and try everything that a former colleague has kept.
+"""Follow ``docs/guides/secrets.md`` on the tutorial's project, and try everything that a former colleague has kept.
 
 The tests continue each other's work, so they only pass together and in this order.
 """

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Follow ``docs/tutorial.md`` on fresh machines, with the page's own commands, and check the effect of each step.
+"""Follow ``docs/guides/tutorial.md`` on fresh machines, with its own commands, and check the effect of each step.
 
 The tests continue each other's work, so they only pass together and in this order.
 """

@@ -25,6 +25,10 @@ from .pages import repository_url, with_links
 SITE = CACHE / "docsite"
 SOURCE = SITE / "source"
 SETTINGS = ROOT / "docs" / "docsite"
+PICTURE = ROOT / "docs" / "run.svg"
+
+# The site has all these pages in one directory, so a page keeps its URL when it moves to another folder.
+MANUAL = [page for page in ROOT.glob("docs/*/*.md") if page.parent != SETTINGS]
 
 # Replaces a reference to a label that exists only in Ansible's own documentation.
 CALLBACKS = "`its documentation <https://docs.ansible.com/ansible/latest/plugins/callback.html>`__"
@@ -40,7 +44,7 @@ NAMES = {"README.md": "index.md", "docs/README.md": "guides.md", "CHANGELOG.md":
 def _site_url(path: PurePosixPath) -> str | None:
     if path.parent == PurePosixPath("plugins/modules"):
         return f"reference/{path.stem}_module.rst"
-    if str(path) in NAMES or path.parent == PurePosixPath("docs"):
+    if str(path) in NAMES or ROOT / path in (*MANUAL, PICTURE):
         return NAMES.get(str(path), path.name)
     return repository_url(path)
 
@@ -57,10 +61,10 @@ def write_sources() -> None:
         page.write_text(_DIRECTIVE_WITHOUT_BUTTONS.sub("", text))
     for page in (SOURCE / "reference").glob("*_callback.rst"):
         page.write_text(page.read_text().replace(":ref:`callback_plugins`", CALLBACKS))
-    for page in [*(ROOT / "docs").glob("*.md"), ROOT / "README.md", ROOT / "CHANGELOG.md"]:
+    for page in [*MANUAL, *(ROOT / path for path in NAMES)]:
         name = NAMES.get(page.relative_to(ROOT).as_posix(), page.name)
         (SOURCE / name).write_text(with_links(page, _site_url))
-    shutil.copy(ROOT / "docs" / "run.svg", SOURCE)
+    shutil.copy(PICTURE, SOURCE)
     with (SOURCE / "index.md").open("a") as start:
         start.write(f"\n{(SETTINGS / 'navigation.md').read_text()}")
 

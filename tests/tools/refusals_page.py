@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write ``docs/refusals.md`` from the texts of the refusals.
+"""Write ``docs/reference/refusals.md`` from the texts of the refusals.
 
 .venv/bin/python tests/tools/refusals_page.py
 """
@@ -14,7 +14,7 @@ from pathlib import Path
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs" / "refusals.md"
+PAGE = ROOT / "docs" / "reference" / "refusals.md"
 TEXTS = ROOT / "plugins" / "plugin_utils" / "_planner" / "refusals.yml"
 
 INTRODUCTION = """\

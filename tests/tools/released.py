@@ -157,8 +157,7 @@ def interface(collection: Path) -> set[str]:
     for kind in ("modules", "filter", "lookup", "inventory", "callback"):
         for path in (collection / "plugins" / kind).glob("*.*"):
             lines.update(_plugin(path))
-    refusals = collection / "docs" / "refusals.md"
-    if refusals.exists():
+    for refusals in (collection / "docs").rglob("refusals.md"):  # The folder depends on the release.
         lines |= {f"refusal {code}" for code in re.findall(r"(?m)^### (\S+)$", refusals.read_text())}
     return lines
 

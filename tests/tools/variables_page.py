@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write ``docs/variables.md`` from the roles' argument specifications.
+"""Write ``docs/reference/variables.md`` from the roles' argument specifications.
 
 .venv/bin/python tests/tools/variables_page.py
 """
@@ -17,7 +17,7 @@ from pathlib import Path
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs" / "variables.md"
+PAGE = ROOT / "docs" / "reference" / "variables.md"
 ROLES = ("etcd", "proxy", "dnsmasq")
 
 INTRODUCTION = """\
@@ -29,7 +29,7 @@ This page summarizes the variables of the collection's roles. For the full descr
 By default, the collection's playbooks run on the hosts in the inventory group `etcd`. To use another group, pass
 `-e etcd_inventory_group=GROUP`. The variable does not work in the inventory. With another group, `site` changes neither
 the DNS hosts nor the discovery service, and refuses members that need records from the DNS hosts. To
-[choose the DNS hosts](dns.md#choose-the-dns-hosts), pass `-e etcd_dns_group=GROUP`.
+[choose the DNS hosts](../guides/dns.md#choose-the-dns-hosts), pass `-e etcd_dns_group=GROUP`.
 
 The playbooks warn about a variable whose name differs from a name on this page by one character, or by two swapped
 characters. `etcd_version` may begin with `v`, and a directory may end with a slash. Adding or removing either does not
@@ -60,13 +60,13 @@ GROUPS = {
 
 # The variables whose values a guide explains. The page links to the guide instead of repeating the values.
 GUIDES = {
-    "etcd_accepted_findings": "protection.md#accept-a-finding",
-    "etcd_discovery_protocol": "discovery.md",
-    "etcd_install": "releases.md#use-an-installed-binary-or-a-package",
-    "etcd_proxy_kind": "../roles/proxy/README.md",
-    "etcd_python_client": "transports.md#install-the-python-library-etcd3",
-    "etcd_restore": "disaster.md#choose-the-backup",
-    "proxy_kind": "../roles/proxy/README.md",
+    "etcd_accepted_findings": "../guides/protection.md#accept-a-finding",
+    "etcd_discovery_protocol": "../guides/discovery.md",
+    "etcd_install": "../guides/releases.md#use-an-installed-binary-or-a-package",
+    "etcd_proxy_kind": "../../roles/proxy/README.md",
+    "etcd_python_client": "../explanations/transports.md#install-the-python-library-etcd3",
+    "etcd_restore": "../guides/disaster.md#choose-the-backup",
+    "proxy_kind": "../../roles/proxy/README.md",
 }
 
 # Ansible's markup for options, values, code, files, modules and plugins: O(name), P(name#role)

@@ -32,7 +32,8 @@ MODULES = sorted((ROOT / "plugins" / "modules").glob("*.*"))
 ROLES = sorted(path.parent for path in ROOT.glob("roles/*/defaults"))
 MARKED_UP = [*MODULES, *sorted(ROOT.glob("plugins/doc_fragments/*.py")), *sorted(ROOT.glob("roles/*/meta/*_specs.yml"))]
 TOOL = ROOT / "tests" / "tools" / "variables_page.py"
-PAGES = [*sorted(ROOT.glob("*.md")), *sorted(ROOT.glob("docs/*.md")), *sorted(ROOT.glob("roles/*/README.md"))]
+MANUAL = sorted(page for page in ROOT.glob("docs/*/*.md") if page.parent.name != "docsite")
+PAGES = [*sorted(ROOT.glob("*.md")), *sorted(ROOT.glob("docs/**/*.md")), *sorted(ROOT.glob("roles/*/README.md"))]
 
 Json = t.Dict[str, t.Any]
 
@@ -188,14 +189,14 @@ def test_role_variables_are_all_described(role: Path) -> None:
 def test_the_page_of_variables_matches_the_roles() -> None:
     from ansible_collections.quorum.etcd.tests.tools.variables_page import page
 
-    assert (ROOT / "docs" / "variables.md").read_text() == page(), f"Run {TOOL.relative_to(ROOT)}"
+    assert (ROOT / "docs" / "reference" / "variables.md").read_text() == page(), f"Run {TOOL.relative_to(ROOT)}"
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
 def test_the_page_of_refusals_has_their_texts() -> None:
     from ansible_collections.quorum.etcd.tests.tools.refusals_page import page
 
-    assert (ROOT / "docs" / "refusals.md").read_text() == page(), "Run tests/tools/refusals_page.py"
+    assert (ROOT / "docs" / "reference" / "refusals.md").read_text() == page(), "Run tests/tools/refusals_page.py"
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
@@ -203,7 +204,7 @@ def test_the_manual_lists_the_codes_of_all_changes() -> None:
     from ansible_collections.quorum.etcd.tests.tools.change_codes_table import HEADER, page
 
     assert HEADER in page()
-    assert (ROOT / "docs" / "plan.md").read_text() == page(), "Run tests/tools/change_codes_table.py"
+    assert (ROOT / "docs" / "explanations" / "plan.md").read_text() == page(), "Run tests/tools/change_codes_table.py"
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
@@ -213,13 +214,14 @@ def test_the_manual_names_the_tested_versions() -> None:
     files = [ROOT / "requirements.txt", *ROOT.glob("tests/requirements/*.txt")]
     pins = "".join(path.read_text() for path in files)
     versions = [*re.findall(r"ansible-core==(\d+\.\d+)", pins), *(release.rpartition(".")[0] for release in RELEASES)]
-    page = (ROOT / "docs" / "testing.md").read_text()
+    page = (ROOT / "docs" / "development" / "testing.md").read_text()
     assert [version for version in versions if version not in page] == []
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
 def test_every_page_is_in_the_navigation_of_the_site() -> None:
-    pages = {path.stem for path in ROOT.glob("docs/*.md")} - {"README"}
+    pages = {path.stem for path in MANUAL}
+    assert len(pages) == len(MANUAL), "The site needs a unique name for each page"
     assert pages <= set((ROOT / "docs" / "docsite" / "navigation.md").read_text().split())
 
 
@@ -265,6 +267,22 @@ def test_links_are_valid(page: Path) -> None:
 
 
 @pytest.mark.skipif(not GALAXY, reason="needs a checkout")
+def test_pages_that_the_collection_names_exist() -> None:
+    """Check the paths in messages, comments and examples, which are not Markdown links."""
+    folders = ("changelogs", "examples", "extensions", "molecule", "playbooks", "plugins", "roles")
+    files = [path for folder in folders for path in (ROOT / folder).rglob("*.*") if path.suffix != ".pyc"]
+    mentions = [
+        (path, page, anchor)
+        for path in filter(Path.is_file, [*files, *PAGES])
+        for page, anchor in re.findall(r"(?<![\w/])(docs/[\w/-]+\.md)(?:#([\w-]+))?", path.read_text(errors="replace"))
+    ]
+    assert mentions
+    for path, page, anchor in mentions:
+        assert (ROOT / page).is_file(), f"{path} names {page}"
+        assert not anchor or anchor in headings(ROOT / page), f"{path} names {page}#{anchor}"
+
+
+@pytest.mark.skipif(not GALAXY, reason="needs a checkout")
 def test_links_of_the_archive_lead_to_the_repository() -> None:
     """Relative links do not work on Ansible Galaxy, so the archive for Galaxy needs absolute links."""
     from ansible_collections.quorum.etcd.tests.tools.pages import repository_url, with_links
@@ -281,7 +299,7 @@ def test_links_of_the_archive_lead_to_the_repository() -> None:
 def test_links_become_paths_without_a_repository() -> None:
     from ansible_collections.quorum.etcd.tests.tools.pages import repository_url, with_links
 
-    text = with_links(ROOT / "docs" / "dns.md", lambda path: repository_url(path, ""))
+    text = with_links(ROOT / "docs" / "guides" / "dns.md", lambda path: repository_url(path, ""))
     assert "the DNS example (`examples/dns/inventory.yml`)" in text
 
 

@@ -196,7 +196,7 @@ def problems(path: Path, source: str) -> list[str]:
         allowed: tuple[str, ...] = ()
     else:
         assert layer in LAYERS, (
-            f"{layer} has no place yet: add it to LAYERS here and to the table in docs/architecture.md"
+            f"{layer} has no place yet: add it to LAYERS here and to the table in docs/development/architecture.md"
         )
         allowed = LAYERS[: LAYERS.index(layer) + 1]
     found = []
@@ -346,7 +346,7 @@ def test_each_layer_exists() -> None:
 
 
 def test_the_page_lists_the_layers_in_order() -> None:
-    page = (PLUGINS.parent / "docs" / "architecture.md").read_text()
+    page = (PLUGINS.parent / "docs" / "development" / "architecture.md").read_text()
     assert re.findall(r"(?m)^\| `((?:module|plugin)_utils/\w+)` \|", page) == list(PACKAGES)
 
 

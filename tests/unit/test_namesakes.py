@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test two clusters that have the same name, in each shared place that docs/files.md lists."""
+"""Test two clusters that have the same name, in each shared place that docs/reference/files.md lists."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.deci
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.inventory import Inventory
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
-PAGE = Path(__file__).parents[2] / "docs" / "files.md"
+PAGE = Path(__file__).parents[2] / "docs" / "reference" / "files.md"
 PRODUCTION = NamedCluster(("a1",), ("10.0.0.1:2380",), ("n1",), "etcd", ("prod.yml",))
 STAGING = NamedCluster(("b1",), ("10.0.1.1:2380",), ("n1",), "etcd", ("staging.yml",))
 BOTH = (PRODUCTION, STAGING)

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs" / "architecture.md"
+PAGE = ROOT / "docs" / "development" / "architecture.md"
 TOOL = "tests/tools/variables_page.py"
 
 SPEC = "plugins/plugin_utils/_desired/variables.py"
@@ -82,5 +82,5 @@ def test_new_variables_reach_the_server(tmp_path: Path) -> None:
     assert profiling == "true"
     assert "\nLimitNOFILE=1024\n" in unit
     run(copy / TOOL)
-    page = (copy / "docs" / "variables.md").read_text()
+    page = (copy / "docs" / "reference" / "variables.md").read_text()
     assert "| `etcd_profiling` | bool | `false` | Serve profiles. |" in page

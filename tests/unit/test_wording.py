@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that messages, task names, descriptions and pages use the terms in docs/glossary.md."""
+"""Test that messages, task names, descriptions and pages use the terms in docs/reference/glossary.md."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ READ = sorted(
     path
     for pattern in (
         "*.md",
-        "docs/*.md",
+        "docs/**/*.md",
         "roles/*/README.md",
         "roles/**/*.yml",
         "playbooks/*.yml",
@@ -89,7 +89,7 @@ READ = sorted(
 
 
 def test_the_glossary_has_the_terms_that_replace_others() -> None:
-    glossary = (ROOT / "docs" / "glossary.md").read_text()
+    glossary = (ROOT / "docs" / "reference" / "glossary.md").read_text()
     assert [term for term in FORMER.values() if term not in glossary] == []
 
 

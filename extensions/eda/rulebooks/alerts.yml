@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Receives alerts from Prometheus Alertmanager, and repairs etcd clusters; see docs/alerts.md. The playbook for each
-# alert is chosen in plugins/plugin_utils/_reports/remedies/decide.py.
+# Receives alerts from Prometheus Alertmanager, and repairs etcd clusters; see docs/guides/alerts.md. The playbook for
+# each alert is chosen in plugins/plugin_utils/_reports/remedies/decide.py.
 - name: Answer the alerts of etcd clusters
   # The action runs on the controller, but ansible-rulebook requires a host. Any single host will do.
   hosts: all[0]

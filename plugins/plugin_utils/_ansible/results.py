@@ -30,7 +30,7 @@ _COMMON_KEYS = frozenset(
 # AnsibleModule adds these to a result that has ``dest``.
 _FILE_KEYS = frozenset({"gid", "group", "mode", "owner", "secontext", "size", "state", "uid"})
 # Error details, which any module may return, and the keys that modules return for their action plugins. See
-# docs/architecture.md.
+# docs/development/architecture.md.
 DETAIL_KEYS = frozenset(
     {
         *("challenge", "endpoint", "log", "missing", "reason", "remedy", "root", "temporary", "timeout"),

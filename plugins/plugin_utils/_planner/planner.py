@@ -8,8 +8,8 @@ This file composes the stages in the order in which they run. Each stage is a fu
 ``ClusterView`` and returns a narrower view, steps or messages. A stage that cannot continue raises ``PlanRefused``.
 Every path ends in ``finish_plan``, which checks the starts of servers in a ``Draft`` and returns the ``Plan``.
 
-The planner does no I/O and uses neither a clock nor randomness, so the same input gives the same plan. ``docs/plan.md``
-explains what each rule protects against.
+The planner does no I/O and uses neither a clock nor randomness, so the same input gives the same plan.
+``docs/explanations/plan.md`` explains what each rule protects against.
 """
 
 from __future__ import annotations

@@ -1,15 +1,16 @@
 ---
-# The texts of all refusals (failed preflight checks), in the order of docs/refusals.md. For each code, "page" is its
-# section in that document, and "reason" and "remedy" are what a run prints. The code fills in the values in braces.
-# "page" explains the cause and links to a guide. It does not repeat the remedy, which the user has just read.
+# The texts of all refusals (failed preflight checks), in the order of docs/reference/refusals.md. For each code, "page"
+# is its section in that document, and "reason" and "remedy" are what a run prints. The code fills in the values in
+# braces. "page" explains the cause and links to a guide. It does not repeat the remedy, which the user has just read.
 # {subject} is the host, member or cluster that is refused. A code with several reasons has a named entry for each case.
 
 Backups and restores:
   data-would-be-lost:
     page: |
-      The restore could discard newer data, [keys of the v2 API](backup.md#keys-of-the-v2-api-are-not-included), or the
-      last writes in [damaged data](damaged-data.md), so it needs
-      [your confirmation](disaster.md#restore-a-cluster-from-a-backup).
+      The restore could discard newer data,
+      [keys of the v2 API](../guides/backup.md#keys-of-the-v2-api-are-not-included), or the last writes in
+      [damaged data](../guides/damaged-data.md), so it needs
+      [your confirmation](../guides/disaster.md#restore-a-cluster-from-a-backup).
     damaged:
       reason: "{source} can be restored, but later writes may be lost: {loss}{note}"
       remedy: To restore that state, add -e etcd_allow_data_loss=true.
@@ -46,7 +47,7 @@ Backups and restores:
 
   snapshot-missing:
     page: |
-      The restore found no [backup](disaster.md#choose-the-backup) of the cluster, or
+      The restore found no [backup](../guides/disaster.md#choose-the-backup) of the cluster, or
       [cannot tell which cluster you mean](files.md#which-backups-a-restore-uses).
     none:
       reason: no snapshot of the cluster was found on its hosts or on the controller
@@ -71,8 +72,8 @@ Backups and restores:
 
   copy-onto-original:
     page: |
-      A [copy](disaster.md#practise-a-restore-or-make-a-copy) would overwrite its original. Usually, the copy's
-      inventory still has the original's addresses.
+      A [copy](../guides/disaster.md#practise-a-restore-or-make-a-copy) would overwrite its original. Usually, the
+      copy's inventory still has the original's addresses.
     reason: the hosts have data of the cluster {cluster_id}, so the copy would overwrite its original
     remedy: >-
       Use an inventory with other hosts. If these hosts are spare machines with leftover data, run quorum.etcd.destroy
@@ -81,8 +82,8 @@ Backups and restores:
 
   cluster-serves-elsewhere:
     page: |
-      The restore would [fence](datacenters.md#fencing-no-split-brain) members that still serve on other machines. This
-      happens if you use a former member's machine for a drill without erasing its data.
+      The restore would [fence](../guides/datacenters.md#fencing-no-split-brain) members that still serve on other
+      machines. This happens if you use a former member's machine for a drill without erasing its data.
     reason: the hosts have data of a cluster that still serves on {members}, which this restore would stop
     remedy: >-
       For a drill, run quorum.etcd.destroy on these hosts first. To stop the other members on purpose, add
@@ -132,7 +133,8 @@ Backups and restores:
 
   destroy-unconfirmed:
     page: |
-      `etcd_destroy` does not name the [cluster to destroy](operations.md#destroy-a-cluster-and-uninstall-etcd).
+      `etcd_destroy` does not name the
+      [cluster to destroy](../guides/operations.md#destroy-a-cluster-and-uninstall-etcd).
     reason: this would permanently shut down the cluster, and remove it from {hosts}
     remedy: If this is intended, add {option}.
 
@@ -302,7 +304,8 @@ Hosts:
 
   registry-missing:
     page: |
-      The cluster has `etcd_bootstrap: discovery`, but no [discovery service](discovery.md#the-discovery-service).
+      The cluster has `etcd_bootstrap: discovery`, but no
+      [discovery service](../guides/discovery.md#the-discovery-service).
     reason: "{subject}: etcd_discovery_endpoints is empty, so members cannot find each other"
     remedy: >-
       With quorum.etcd.site, the group etcd_discovery needs a host that is reachable and included in the run. In your
@@ -312,9 +315,10 @@ Hosts:
   members-not-observable:
     page: |
       The playbook cannot query the running servers, usually because it lacks a
-      [login](authentication.md#the-user-that-playbooks-log-in-as) or
-      [suitable certificates](tls.md#separate-cas-for-servers-and-clients). It restarts nothing, because the cluster may
-      be healthy. If you know that the cluster serves no clients, run `quorum.etcd.stop`, and then `quorum.etcd.site`.
+      [login](../guides/authentication.md#the-user-that-playbooks-log-in-as) or
+      [suitable certificates](../guides/tls.md#separate-cas-for-servers-and-clients). It restarts nothing, because the
+      cluster may be healthy. If you know that the cluster serves no clients, run `quorum.etcd.stop`, and then
+      `quorum.etcd.site`.
     certificates:
       reason: "{subject} is running and may be healthy, but the run cannot connect to it: {problem}"
       remedy: >-
@@ -345,9 +349,10 @@ Hosts:
   clusters-mixed:
     page: |
       Hosts with the same `etcd_cluster_name` are members of
-      [different clusters](disaster.md#split-brain-one-name-several-clusters). These clusters can even have the same ID,
-      for example if someone ran `etcdutl snapshot restore` on each host without `--initial-cluster`. The message then
-      shows each cluster's revision. A higher revision means more writes, but not necessarily the data that you want.
+      [different clusters](../guides/disaster.md#split-brain-one-name-several-clusters). These clusters can even have
+      the same ID, for example if someone ran `etcdutl snapshot restore` on each host without `--initial-cluster`. The
+      message then shows each cluster's revision. A higher revision means more writes, but not necessarily the data that
+      you want.
     same-id:
       reason: "the hosts serve as separate clusters with the same ID, and each accepts writes: {details}"
       remedy: >-
@@ -366,8 +371,8 @@ Hosts:
   cluster-of-others:
     page: |
       A new host would join a cluster whose members are mostly not in your inventory, so it may be the wrong cluster.
-      This happens if you reuse a machine without [removing it](membership.md#remove-a-member-scale-down) from its old
-      cluster.
+      This happens if you reuse a machine without [removing it](../guides/membership.md#remove-a-member-scale-down) from
+      its old cluster.
     reason: >-
       {subject} would join the cluster of {here}, but most members of that cluster are missing from this inventory:
       {others}
@@ -377,8 +382,8 @@ Hosts:
 
   machine-shared:
     page: |
-      A machine that would [reboot](reboots.md) also runs an etcd server outside this run, whose cluster could lose its
-      quorum.
+      A machine that would [reboot](../guides/reboots.md) also runs an etcd server outside this run, whose cluster could
+      lose its quorum.
     reason: >-
       the machine of {subject} also runs an etcd server that is not part of this run ({others}), and the quorum of that
       server's cluster was not checked
@@ -388,7 +393,7 @@ Hosts:
 
   machine-runs-ansible:
     page: |
-      `quorum.etcd.reboot` [cannot reboot the controller](reboots.md#reboot-the-machines-of-a-cluster). If the
+      `quorum.etcd.reboot` [cannot reboot the controller](../guides/reboots.md#reboot-the-machines-of-a-cluster). If the
       controller's member is already stopped for a reboot, reboot the controller first.
     reason: "{subject} is the machine on which Ansible runs, so its reboot would end the run"
     remedy: "Reboot it yourself, as root on that machine: {command}"
@@ -404,8 +409,8 @@ Hosts:
 Data:
   log-beside-others:
     page: |
-      A container would [relabel](containers.md#selinux) other services' files in the parent directory of `wal-dir`. If
-      these services have already lost access, run `restorecon -RF` on their directories.
+      A container would [relabel](../guides/containers.md#selinux) other services' files in the parent directory of
+      `wal-dir`. If these services have already lost access, run `restorecon -RF` on their directories.
     reason: >-
       the container of {subject} would relabel {directory} for SELinux, and other services would lose access to their
       files there: {others}
@@ -414,7 +419,8 @@ Data:
   not-root:
     page: |
       Ansible runs on a host as an ordinary user. The playbooks need root privileges to manage a system service, and to
-      read the settings and the data of another user's server. Your own [Procfile](procfile.md) members need none.
+      read the settings and the data of another user's server. Your own [Procfile](../guides/procfile.md) members need
+      none.
     service:
       reason: Ansible has no root privileges, which it needs to manage the etcd service
       remedy: &become "Add --become, or set ansible_become: true in the inventory."
@@ -464,8 +470,8 @@ Data:
 
   member-data-lost:
     page: |
-      A member's [data was deleted](membership.md#replace-a-member-that-lost-its-disk), or its disk is not mounted.
-      Without its data, the member could vote twice in the same election, so it is not started.
+      A member's [data was deleted](../guides/membership.md#replace-a-member-that-lost-its-disk), or its disk is not
+      mounted. Without its data, the member could vote twice in the same election, so it is not started.
     member:
       reason: >-
         {loss}. It is member {member} and has joined the cluster before, so it must not start without its
@@ -479,8 +485,8 @@ Data:
 
   member-data-damaged:
     page: |
-      A member's [data is damaged](damaged-data.md). etcd would exit, or would run without writes that the member has
-      acknowledged.
+      A member's [data is damaged](../guides/damaged-data.md). etcd would exit, or would run without writes that the
+      member has acknowledged.
     member:
       reason: "{damage}"
       remedy: "The other members have a quorum and all the data. To replace the member, run quorum.etcd.site {option}."
@@ -491,8 +497,9 @@ Data:
   quorum-lost:
     page: |
       Too few of the inventory's members have their data to
-      [regain the quorum](disaster.md#the-quorum-is-lost-permanently). A member whose host you have deleted from the
-      inventory counts for the quorum until you [remove the member](membership.md#remove-a-member-scale-down).
+      [regain the quorum](../guides/disaster.md#the-quorum-is-lost-permanently). A member whose host you have deleted
+      from the inventory counts for the quorum until you
+      [remove the member](../guides/membership.md#remove-a-member-scale-down).
     not-in-inventory:
       reason: "the inventory has no host for these voters, which still count for the quorum: {members}"
       remedy: >-
@@ -537,7 +544,7 @@ Data:
     page: |
       A host's data belongs to another member or cluster. Before you replace the member, check whether the message says
       that this data is newer than the running cluster, as it can be
-      [after a failover](datacenters.md#if-the-second-data-center-is-lost-too).
+      [after a failover](../guides/datacenters.md#if-the-second-data-center-is-lost-too).
     listed:
       reason: >-
         {subject} has the data of member {member_id} of cluster {cluster_id} in {path}, but {name} is listed as {listed}
@@ -582,7 +589,7 @@ Data:
   data-unreadable:
     page: |
       The playbook cannot read a member's data directory, because it lacks permissions or the
-      [disk is damaged](damaged-data.md).
+      [disk is damaged](../guides/damaged-data.md).
     member:
       reason: "the data of {subject} in {path} cannot be read: {problem}"
       remedy: >-
@@ -596,14 +603,16 @@ Data:
 
   data-dir-changed:
     page: |
-      The playbook cannot [move a member's data](membership.md#give-a-member-another-disk) to the new `etcd_data_dir`.
-      It moves the data of an unmanaged server only after you have [adopted](takeover.md) the server.
+      The playbook cannot [move a member's data](../guides/membership.md#give-a-member-another-disk) to the new
+      `etcd_data_dir`. It moves the data of an unmanaged server only after you have [adopted](../guides/takeover.md) the
+      server.
     reason: "the data of {subject} cannot move from {path} to {target}: {problem}"
     remedy: Fix that problem, or set etcd_data_dir of {subject} to {path}.
 
   wal-dir-changed:
     page: |
-      The playbook cannot [move a member's WAL](membership.md#give-a-member-another-disk) to the new `wal-dir`.
+      The playbook cannot [move a member's WAL](../guides/membership.md#give-a-member-another-disk) to the new
+      `wal-dir`.
     reason: "the WAL of {subject} cannot move from {path} to {target}: {problem}"
     remedy: Fix that problem, or set wal-dir in the etcd_settings of {subject} back to its previous value.
 
@@ -628,8 +637,8 @@ Adopting a cluster:
 
   several-servers:
     page: |
-      A host runs [several etcd servers](takeover.md#the-generated-inventory), and `etcd_service` does not select a
-      server.
+      A host runs [several etcd servers](../guides/takeover.md#the-generated-inventory), and `etcd_service` does not
+      select a server.
     clusters:
       reason: "{subject} runs {count} etcd servers: {servers}"
       remedy: >-
@@ -643,7 +652,7 @@ Adopting a cluster:
 
   server-without-unit:
     page: |
-      A server [has no systemd unit](takeover.md#how-etcd-is-started), or shares its unit with other servers.
+      A server [has no systemd unit](../guides/takeover.md#how-etcd-is-started), or shares its unit with other servers.
     reason: the etcd server of {subject} does not run in its own systemd service
     remedy: Run the server in its own systemd unit first.
 
@@ -664,9 +673,9 @@ Adopting a cluster:
 
   member-is-learner:
     page: |
-      The cluster has a learner that this collection did not set up as a [standby member](datacenters.md). If the
-      learner is in a standby data center, remove it instead of promoting it: with voters in both data centers, losing
-      either data center can cost the cluster its quorum.
+      The cluster has a learner that this collection did not set up as a [standby member](../guides/datacenters.md). If
+      the learner is in a standby data center, remove it instead of promoting it: with voters in both data centers,
+      losing either data center can cost the cluster its quorum.
     single:
       reason: member {subject} ({member_id}) is a learner, without a vote
       remedy: Promote it first (etcdctl member promote {member_id}), or remove it.
@@ -688,7 +697,8 @@ Adopting a cluster:
 
   inventory-differs:
     page: |
-      `quorum.etcd.adopt` does not overwrite an [existing inventory file](takeover.md#the-generated-inventory).
+      `quorum.etcd.adopt` does not overwrite an
+      [existing inventory file](../guides/takeover.md#the-generated-inventory).
     reason: "{shown} exists, and differs from the running servers"
     remedy: The file is never overwritten. To see the differences, add --diff. To write another file, add {other}.
 
@@ -701,7 +711,7 @@ Adopting a cluster:
   unmanaged-member-down:
     page: |
       An unmanaged server is stopped, unhealthy or unresponsive, so the playbook cannot read its configuration to
-      [adopt](takeover.md) it.
+      [adopt](../guides/takeover.md) it.
     data:
       reason: "{subject} has the data of a member in {path}, but its server does not run"
       remedy: Start it ({command}). If it is no longer a member, leave the host out.
@@ -728,9 +738,9 @@ Adopting a cluster:
 
   adoption-differs:
     page: |
-      The inventory [does not match the member](takeover.md#check-the-plan) that would be adopted, or the member runs in
-      an [unsupported container](takeover.md#containers). Use the member's current values, unless the member is down and
-      its host has a new IP address.
+      The inventory [does not match the member](../guides/takeover.md#check-the-plan) that would be adopted, or the
+      member runs in an [unsupported container](../guides/takeover.md#containers). Use the member's current values,
+      unless the member is down and its host has a new IP address.
     reason: "{subject} {state} and cannot be adopted: {reason}"
     remedy: "{remedy}"
 
@@ -750,7 +760,7 @@ Adopting a cluster:
   local-cluster-in-use:
     page: |
       Clients have written to an etcd server on the host's localhost, such as the server of
-      [Debian's package](takeover.md#a-member-installed-by-debians-package).
+      [Debian's package](../guides/takeover.md#a-member-installed-by-debians-package).
     reason: >-
       {subject} already runs a separate etcd at localhost that has been written to, and other members could not reach it
       there (data in {path})
@@ -761,8 +771,8 @@ Adopting a cluster:
 
   adoption-before-upgrade:
     page: |
-      This [upgrade](upgrades.md#between-minor-versions) needs a raft snapshot first, which the collection can trigger
-      only on a server that it already manages.
+      This [upgrade](../guides/upgrades.md#between-minor-versions) needs a raft snapshot first, which the collection can
+      trigger only on a server that it already manages.
     reason: >-
       {subject} is not managed by this collection yet, and the upgrade to {new} needs a raft snapshot first, which only
       a managed server can take
@@ -785,7 +795,7 @@ Members that join, move or leave:
     page: |
       etcd adds a member, even a learner, only if the healthy voters alone form a quorum of the enlarged cluster. Before
       3.5.30 and 3.6.11, all voters must be healthy. One run can
-      [remove a dead member and add a new member](membership.md#replace-a-dead-machine).
+      [remove a dead member and add a new member](../guides/membership.md#replace-a-dead-machine).
     reason: >-
       {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}
     remedy: >-
@@ -803,14 +813,14 @@ Members that join, move or leave:
 
   learner-limit-unknown:
     page: |
-      [Standby members](datacenters.md) cannot join while a voter's host is absent. That voter may still have etcd's
-      default limit of one learner, and would silently omit the other learners from its member list.
+      [Standby members](../guides/datacenters.md) cannot join while a voter's host is absent. That voter may still have
+      etcd's default limit of one learner, and would silently omit the other learners from its member list.
     reason: "{subject} cannot join as a standby yet: {members} could not be observed, and may allow only one learner"
     remedy: Make its host available, so that the member can restart with a higher limit, and run again.
 
   datacenter-not-ready:
     page: |
-      The cluster does not meet the requirements of a [switchover](datacenters.md#planned-switchover).
+      The cluster does not meet the requirements of a [switchover](../guides/datacenters.md#planned-switchover).
     members:
       reason: "{subject} cannot take over: {reasons}"
       remedy: Run quorum.etcd.site, which repairs what it can, and then repeat the switchover.
@@ -827,8 +837,9 @@ Members that join, move or leave:
 
   lost-members-unfenced:
     page: |
-      No member would keep an address that the [lost members](datacenters.md#if-the-lost-data-center-never-returns)
-      know, so they could cause a split brain.
+      No member would keep an address that the
+      [lost members](../guides/datacenters.md#if-the-lost-data-center-never-returns) know, so they could cause a split
+      brain.
     reason: >-
       {subject} did not rejoin after a failover or restore, and nothing would fence them once {witnesses} leave or
       change their addresses
@@ -838,8 +849,8 @@ Members that join, move or leave:
 
   datacenter-not-lost:
     page: |
-      A [failover](datacenters.md#failover-after-the-primary-data-center-is-lost) is refused while the cluster has a
-      quorum, or if `--limit` or `serial` excludes hosts that could still serve clients.
+      A [failover](../guides/datacenters.md#failover-after-the-primary-data-center-is-lost) is refused while the cluster
+      has a quorum, or if `--limit` or `serial` excludes hosts that could still serve clients.
     quorum:
       reason: "{subject} does not take over: the cluster has a quorum, according to {hosts}"
       remedy: >-
@@ -877,7 +888,7 @@ Members that join, move or leave:
 
   peers-would-lose-tls:
     page: |
-      Enabling or disabling TLS between the members [takes two runs](tls.md#move-a-running-cluster-to-tls).
+      Enabling or disabling TLS between the members [takes two runs](../guides/tls.md#move-a-running-cluster-to-tls).
     moving:
       reason: >-
         {subject} cannot switch to TLS for peers yet: {blind} run without peer-trusted-ca-file and could not connect to
@@ -894,7 +905,7 @@ Members that join, move or leave:
   authority-replaced:
     page: |
       Members with the new and the old CA would reject each other, unless you
-      [rotate in three steps](tls.md#rotate-your-own-ca).
+      [rotate in three steps](../guides/tls.md#rotate-your-own-ca).
     restart:
       reason: >-
         {subject} could not reconnect to {others} after its restart, since their certificates do not match: {problem}
@@ -909,8 +920,8 @@ Members that join, move or leave:
 
   peer-unreachable:
     page: |
-      A running member cannot [open a new connection](plan.md#connections-between-members) to another member, as it must
-      after a restart.
+      A running member cannot [open a new connection](../explanations/plan.md#connections-between-members) to another
+      member, as it must after a restart.
     restart:
       reason: "{problem}, so a restart would end connections that cannot be opened again"
       remedy: "{repair} If you are sure that the members can connect, set etcd_verify_ports: false."
@@ -919,8 +930,8 @@ Members that join, move or leave:
       remedy: "{repair} To change the URLs of several members, include all hosts in the run."
   member-cannot-be-spared:
     page: |
-      The cluster would [lose its quorum](plan.md#safety-rules) while a member restarts. A reboot even requires that all
-      other voters are healthy, because it takes long, and another member could fail meanwhile.
+      The cluster would [lose its quorum](../explanations/plan.md#safety-rules) while a member restarts. A reboot even
+      requires that all other voters are healthy, because it takes long, and another member could fail meanwhile.
     others-down:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Repair the other members first, or set etcd_allow_downtime to true: writes then stop during the restart."
@@ -937,8 +948,8 @@ Versions:
   minor-version-skipped:
     page: |
       etcd can change by only one minor version at a time. The playbook
-      [takes several steps](upgrades.md#over-several-minor-versions) only in an upgrade, and only if it installs etcd
-      itself.
+      [takes several steps](../guides/upgrades.md#over-several-minor-versions) only in an upgrade, and only if it
+      installs etcd itself.
     up:
       reason: "{subject}: etcd cannot go from {before} to {after} in one step"
       remedy: >-
@@ -952,8 +963,8 @@ Versions:
 
   member-not-upgraded:
     page: |
-      An [upgrade over several minor versions](upgrades.md#over-several-minor-versions) must include every member,
-      because etcd raises the cluster version only after all members are upgraded.
+      An [upgrade over several minor versions](../guides/upgrades.md#over-several-minor-versions) must include every
+      member, because etcd raises the cluster version only after all members are upgraded.
     reason: "{subject} would not be upgraded, because {reason}, and would block the second step of the upgrade"
     remedy: >-
       Bring it back, and run for all hosts of the cluster at once. If the member is permanently gone, remove it:
@@ -961,13 +972,13 @@ Versions:
 
   release-too-old:
     page: |
-      A member's patch release is [too old for the next minor version](upgrades.md#between-minor-versions).
+      A member's patch release is [too old for the next minor version](../guides/upgrades.md#between-minor-versions).
     reason: "{subject}: an upgrade to {new} must start from {floor} or newer, not from {before}"
     remedy: First upgrade to {floor} or a newer release of {old}, with etcd_upgrade_through or etcd_version.
 
   downgrade-not-allowed:
     page: |
-      A [downgrade](upgrades.md#downgrade) to an older minor version needs your confirmation.
+      A [downgrade](../guides/upgrades.md#downgrade) to an older minor version needs your confirmation.
     reason: "{subject}: {after} is older than the running {old}, and downgrades are not allowed"
     remedy: >-
       If you did not intend a downgrade, your inventory is out of date: update it, or set etcd_version to a release of
@@ -995,8 +1006,8 @@ Versions:
 
   snapshot-needs-quorum:
     page: |
-      This [upgrade](upgrades.md#between-minor-versions) needs a raft snapshot first, which a member can take only while
-      the cluster has a quorum.
+      This [upgrade](../guides/upgrades.md#between-minor-versions) needs a raft snapshot first, which a member can take
+      only while the cluster has a quorum.
     reason: >-
       {subject}: {new} cannot read the older WAL entries in {path} (up to index {index}), and {old} can only take the
       raft snapshot that replaces them while the cluster has quorum
@@ -1021,7 +1032,7 @@ Versions:
 
   v2-data-left:
     page: |
-      [Data of the v2 API](upgrades.md#data-of-the-v2-api) blocks the upgrade to 3.6.
+      [Data of the v2 API](../guides/upgrades.md#data-of-the-v2-api) blocks the upgrade to 3.6.
     keys:
       reason: "{subject}: {path} contains keys made through etcd's v2 API, and {new} refuses to start with them"
       remedy: >-
@@ -1038,15 +1049,15 @@ Versions:
 
   v2-api-enabled:
     page: |
-      A member still has `enable-v2`. During the upgrade, a [v2 request](upgrades.md#data-of-the-v2-api) would crash the
-      members that already run 3.6.
+      A member still has `enable-v2`. During the upgrade, a [v2 request](../guides/upgrades.md#data-of-the-v2-api) would
+      crash the members that already run 3.6.
     reason: "{subject} runs with enable-v2, and v2 requests crash members that run {new}"
     remedy: First set etcd_version to {before}, take enable-v2 out of etcd_settings, and run. Then upgrade.
 
   upgrade-with-authentication:
     page: |
       A change between etcd 3.4 and 3.5 requires you to
-      [disable authentication](authentication.md#upgrade-from-etcd-34-with-authentication).
+      [disable authentication](../guides/authentication.md#upgrade-from-etcd-34-with-authentication).
     reason: "{subject}: etcd does not support a change from {before} to {after} with authentication enabled"
     remedy: >-
       First run with the previous etcd_version and -e etcd_auth=false. Then change the version with -e etcd_auth=false
@@ -1058,9 +1069,10 @@ TLS:
       The change would disconnect clients, for one of these reasons:
 
       * `etcd_tls` changes directly between `false` and `true`, instead of
-        [by way of `optional`](tls.md#enable-tls-on-a-running-cluster).
+        [by way of `optional`](../guides/tls.md#enable-tls-on-a-running-cluster).
       * Client certificates become mandatory, and the playbook cannot see which clients have a certificate.
-      * An adoption replaces a container that [other containers connect to](takeover.md#members-in-containers).
+      * An adoption replaces a container that
+        [other containers connect to](../guides/takeover.md#members-in-containers).
     mode:
       reason: the clients of {subject} connect {served} TLS, and would be cut off
       remedy: >-
@@ -1080,10 +1092,10 @@ TLS:
 
   authority-missing:
     page: |
-      The controller lacks the cluster's [CA directory](tls.md#the-ca-directory), so it cannot issue certificates that
-      the members trust. Usually, the cluster was created from another controller, or
-      [another tool issued its certificates](tls.md#replace-certificates-of-another-tool). If the directory is lost,
-      [rotate the CA](tls.md#rotate-the-ca).
+      The controller lacks the cluster's [CA directory](../guides/tls.md#the-ca-directory), so it cannot issue
+      certificates that the members trust. Usually, the cluster was created from another controller, or
+      [another tool issued its certificates](../guides/tls.md#replace-certificates-of-another-tool). If the directory is
+      lost, [rotate the CA](../guides/tls.md#rotate-the-ca).
     directory:
       reason: "{location} a certificate authority that {state} {subject}"
       remedy: >-
@@ -1127,8 +1139,8 @@ TLS:
 
   authority-retired:
     page: |
-      The members have finished a [CA rotation](tls.md#rotate-the-ca), but this copy of the CA directory still has
-      `previous-ca.crt`. Usually, the run started in an outdated clone of the project.
+      The members have finished a [CA rotation](../guides/tls.md#rotate-the-ca), but this copy of the CA directory still
+      has `previous-ca.crt`. Usually, the run started in an outdated clone of the project.
     reason: >-
       members no longer trust the CA {name}, and previous-ca.crt in {subject} would make them accept its certificates
       again

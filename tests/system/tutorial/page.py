@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the commands and the files of the README, of ``docs/tutorial.md``, and of the pages that continue it."""
+"""Read the commands and the files of the README, of ``docs/guides/tutorial.md``, and of the pages that continue it."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ import string
 import typing as t
 from pathlib import Path
 
-PAGE = Path(__file__).resolve().parents[3] / "docs" / "tutorial.md"
-README = PAGE.parents[1] / "README.md"
+PAGE = Path(__file__).resolve().parents[3] / "docs" / "guides" / "tutorial.md"
+README = PAGE.parents[2] / "README.md"
 VALUES_STEP = 1
 
 _ASSIGNMENT = re.compile(r"^(\w+)=(\S+)", re.MULTILINE)

@@ -4,7 +4,7 @@
 
 """Define which etcd version may follow which, and what a server needs before an upgrade or a downgrade.
 
-``docs/upgrades.md`` explains etcd's own rules.
+``docs/guides/upgrades.md`` explains etcd's own rules.
 """
 
 from __future__ import annotations

@@ -24,7 +24,7 @@ _SUBJECT = "who can write to the cluster"
 _DISCOVERY_SERVICE_REMEDY = (
     "The discovery service ignores etcd_tls. Let a firewall admit only the members, and add open-to-anyone to the "
     "service's etcd_accepted_findings. Or remove the service with quorum.etcd.destroy, because only new clusters need "
-    "it (docs/discovery.md)."
+    "it (docs/guides/discovery.md)."
 )
 
 

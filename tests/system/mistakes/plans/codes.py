@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Translate the codes of changes, as ``docs/plan.md`` documents them, into effects that a snapshot can show."""
+"""Translate the documented codes of changes into effects that a snapshot can show."""
 
 from __future__ import annotations
 

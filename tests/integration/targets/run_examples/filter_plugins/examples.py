@@ -24,7 +24,7 @@ Json = t.Mapping[str, t.Any]
 
 # What must not be left in an example that runs: a server or a path that does not belong to the test.
 _FOREIGN_RESOURCE = re.compile(r"https?://\S+|\S+:23(?:79|80)\b|(?<![\w/.-])/(?:etc|root|var)/\S+")
-# Ansible's own return values, and the details of errors that docs/architecture.md lists for all modules.
+# Ansible's own return values, and the details of errors that docs/development/architecture.md lists for all modules.
 _COMMON_KEYS = frozenset(
     {"attempts", "changed", "deprecations", "diff", "exception", "failed", "invocation", "msg", "warnings"}
 )

@@ -123,7 +123,7 @@ def test_the_modules_agree_with_the_data_file(line: str) -> None:
     "path",
     [
         "README.md",
-        "docs/tested.md",
+        "docs/reference/tested.md",
         "plugins/plugin_utils/_planner/refusals.yml",
         "roles/etcd/meta/argument_specs.yml",
         "roles/proxy/meta/argument_specs.yml",
@@ -137,7 +137,7 @@ def test_the_documentation_names_the_supported_range(path: str) -> None:
 
 def test_the_examples_use_recommended_releases() -> None:
     """The tests run these files, and only build the recommended releases."""
-    files = [ROOT / "README.md", ROOT / "docs/tutorial.md", *ROOT.glob("examples/*/*.yml")]
+    files = [ROOT / "README.md", ROOT / "docs/guides/tutorial.md", *ROOT.glob("examples/*/*.yml")]
     files += ROOT.glob("molecule/*/group_vars/*.yml")
     used = {version for path in files for version in re.findall(r"etcd_version: (3\.\d+\.\d+)", path.read_text())}
 

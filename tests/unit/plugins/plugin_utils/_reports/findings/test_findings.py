@@ -217,7 +217,7 @@ def test_members_without_metrics_have_none() -> None:
 @pytest.mark.skipif(not (ROOT / "docs").is_dir(), reason="not in a checkout")
 def test_each_code_is_documented() -> None:
     def read_codes(page: str) -> list[str]:
-        return re.findall(r"(?m)^### ([a-z-]+)$", (ROOT / "docs" / page).read_text())
+        return re.findall(r"(?m)^### ([a-z-]+)$", (ROOT / "docs" / "guides" / page).read_text())
 
     assert read_codes("slow.md") == [code for code in KINDS if code in PERFORMANCE_CODES]
     assert read_codes("protection.md") == [code for code in KINDS if code not in PERFORMANCE_CODES]

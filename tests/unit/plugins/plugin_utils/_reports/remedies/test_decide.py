@@ -100,7 +100,7 @@ def test_all_alerts_exist() -> None:
     names = {name.partition(" ")[0] for name in (*AUTOMATIC, *MANUAL)}
     alerts = re.findall(r"alert: (\w+)", rules)
     assert names <= set(alerts)
-    (matcher,) = re.findall(r'alertname =~ "(.+)"', (ROOT / "docs" / "alerts.md").read_text())
+    (matcher,) = re.findall(r'alertname =~ "(.+)"', (ROOT / "docs" / "guides" / "alerts.md").read_text())
     assert {name for name in alerts if re.fullmatch(matcher, name)} == names
     playbooks = {playbook.split()[0] for playbook in (*AUTOMATIC.values(), *MANUAL.values())}
     assert all((ROOT / "playbooks" / f"{playbook.rpartition('.')[2]}.yml").exists() for playbook in playbooks)

@@ -20,8 +20,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import connect
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import Finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, Problem
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedData,
     ObservedFiles,
@@ -94,7 +93,7 @@ class Log:
         raise AssertionError
 
 
-def findings(cluster: Cluster) -> tuple[Finding, ...]:
+def findings(cluster: Cluster) -> tuple[Problem, ...]:
     """Measure each member as if it had its own host, and return the cluster's findings."""
 
     def server(process: Process) -> _findings.Server:

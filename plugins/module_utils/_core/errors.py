@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Define the exceptions of this collection.
+"""Define the exceptions of this collection, and the type of its refusals and findings.
 
 ``message`` says what failed, for which object, and why. ``remedy`` says what to do, and may be empty if that is
 obvious.
@@ -10,7 +10,33 @@ obvious.
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
+
+
+@dataclasses.dataclass(frozen=True)
+class Problem:
+    """A refusal or a finding.
+
+    :param code: a stable name that the manual lists.
+    :param subject: the name of a host, a member or a cluster.
+    :param reason: what is wrong, without a final period.
+    :param remedy: sentences that say what helps.
+    """
+
+    code: str
+    subject: str
+    reason: str
+    remedy: str
+
+    def __str__(self) -> str:
+        """Format the problem as ``SUBJECT: REASON. REMEDY [CODE]``."""
+        return f"{self.subject}: {self.reason}. {self.remedy} [{self.code}]"
+
+
+def host_problem(code: str, reason: str, remedy: str) -> Problem:
+    """Build a problem of this host. The controller adds the subject, which is the host's name in the inventory."""
+    return Problem(code, "", reason, remedy)
 
 
 class QuorumError(Exception):

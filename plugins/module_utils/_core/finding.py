@@ -12,6 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .errors import Problem
 from .links import TLS, UNREACHABLE, UNRESOLVED, link_remedy
 
 # The thresholds come from https://etcd.io/docs/v3.6/faq and https://etcd.io/docs/v3.6/tuning. The clock difference is
@@ -166,30 +167,13 @@ PERFORMANCE_CODES = frozenset(
 )
 
 
-@dataclasses.dataclass(frozen=True)
-class Finding:
-    """Something that leaves a cluster unprotected, or makes it slow.
-
-    ``code`` is stable and documented. ``subject`` is the name of a member, host or cluster.
-    """
-
-    code: str
-    subject: str
-    reason: str
-    remedy: str
-
-    def __str__(self) -> str:
-        """Format the finding as ``SUBJECT: REASON. REMEDY [CODE]``."""
-        return f"{self.subject}: {self.reason}. {self.remedy} [{self.code}]"
-
-
-def finding(code: str, subject: str, evidence: str) -> Finding:
+def finding(code: str, subject: str, evidence: str) -> Problem:
     """Build a finding whose reason is ``PROBLEM: EVIDENCE``."""
     kind = KINDS[code]
-    return Finding(code, subject, f"{kind.problem}: {evidence}", kind.remedy)
+    return Problem(code, subject, f"{kind.problem}: {evidence}", kind.remedy)
 
 
-def sort_by_urgency(findings: t.Iterable[Finding]) -> tuple[Finding, ...]:
+def sort_by_urgency(findings: t.Iterable[Problem]) -> tuple[Problem, ...]:
     """Return the findings with the most urgent kind first."""
     return tuple(sorted(findings, key=lambda found: list(KINDS).index(found.code)))
 

@@ -9,7 +9,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from .finding import Finding, finding
+from .errors import Problem
+from .finding import finding
 from .model import ObservedDisk, format_size
 
 _WAL_FILE_BYTES = 64_000_000  # etcd allocates each WAL file in full
@@ -50,7 +51,7 @@ class _Demand(t.NamedTuple):
     needed_bytes: int
 
 
-def diagnose_storage(subject: str, storage: Storage) -> t.Iterator[Finding]:
+def diagnose_storage(subject: str, storage: Storage) -> t.Iterator[Problem]:
     """Yield a finding for each of the member's file systems that a reboot erases, or that has too little free space."""
     for demands in _group_demands_by_device(storage):
         disk, needed_bytes = demands[0].disk, sum(demand.needed_bytes for demand in demands)
@@ -65,7 +66,7 @@ def diagnose_storage(subject: str, storage: Storage) -> t.Iterator[Finding]:
         yield from _diagnose_installation(subject, storage)
 
 
-def _diagnose_installation(subject: str, storage: Storage) -> t.Iterator[Finding]:
+def _diagnose_installation(subject: str, storage: Storage) -> t.Iterator[Problem]:
     """Yield a finding for each directory besides the data that a restart needs, and that a reboot erases."""
     if storage.binaries is not None and _is_erased(storage.binaries, storage):
         yield dataclasses.replace(
@@ -85,7 +86,7 @@ def _is_erased(disk: ObservedDisk, storage: Storage) -> bool:
     return disk.in_memory or (is_cleared and storage.is_service)
 
 
-def _report_erased(subject: str, disk: ObservedDisk, contents: str) -> Finding:
+def _report_erased(subject: str, disk: ObservedDisk, contents: str) -> Problem:
     """Return the finding for a directory that a reboot erases."""
     if disk.in_memory:
         place = f"{disk.path} is on a file system in memory ({disk.file_system} at {disk.mount_point})"

@@ -38,4 +38,4 @@ def observe_obstacles(
         starts.append(dataclasses.replace(starts[0], after_reboot=False))
     owner = Owner.current() if instance.deployment == "procfile" else Owner.named(instance.owner)
     obstacles = [obstacle for start in starts for obstacle in find_start_obstacles(instance, owner, run, start)]
-    return tuple(ObservedObstacle(obstacle.problem, obstacle.remedy) for obstacle in dict.fromkeys(obstacles))
+    return tuple(ObservedObstacle(obstacle.reason, obstacle.remedy) for obstacle in dict.fromkeys(obstacles))

@@ -14,7 +14,7 @@ from .._client.client import Client
 from .._client.transport import local_url
 from .._cluster.connectivity import Survey
 from .._core.choices import NO_PEER_CHECK
-from .._core.errors import ClientError, InvalidInput, Rejected
+from .._core.errors import ClientError, InvalidInput, Problem, Rejected
 from .._core.model import (
     Change,
     Clock,
@@ -33,7 +33,7 @@ from .._deployment.files import Files
 from .._deployment.service import Service
 from .._deployment.startup_files import OnHost
 from .._instance.peers.tls_check import check_peer_tls
-from .._instance.start_check.obstacles import NextStart, StartObstacle
+from .._instance.start_check.obstacles import NextStart
 from .._machine.service_user import Owner
 
 if t.TYPE_CHECKING:
@@ -97,7 +97,7 @@ class Context(ClusterAccess):
     usage_of: t.Callable[[int], Usage] = read_resource_usage
     blocking_units: t.Callable[[str], tuple[str, ...]] = lambda _unit: ()
     dependents: Dependents | None = None
-    start_obstacles: t.Callable[[NextStart], tuple[StartObstacle, ...]] = lambda _start: ()
+    start_obstacles: t.Callable[[NextStart], tuple[Problem, ...]] = lambda _start: ()
     survey_peers: SurveyPeers = lambda *_arguments: Survey()
     leads_elsewhere: t.Callable[[ObservedProcess, str], bool] = lambda _process, _url: False
     is_closed_here: t.Callable[[str], bool] = lambda _url: False

@@ -18,9 +18,8 @@ from .._client.transport import local_url
 from .._cluster.health import MemberHealth, choose_successor, combine_endpoints, member_health
 from .._cluster.lock import LOCK_HELD_REMEDY
 from .._cluster.quorum import evaluate_quorum_gate, tolerates_restart
-from .._core.errors import ClientError, NoSpace, PermissionDenied, Refused, Unauthenticated
+from .._core.errors import ClientError, NoSpace, PermissionDenied, Problem, Refused, Unauthenticated, host_problem
 from .._core.model import Member, ObservedEndpoint
-from .._instance.start_check.obstacles import StartObstacle
 from .._machine.waiting import Waiting, poll_until
 from .context import CHECK_TIMEOUT_SECONDS, ClusterAccess, GateRequest, Servers, UpdateResult
 
@@ -38,7 +37,7 @@ _LOGIN_REMEDY = (
 )
 
 # Takes the member list, the member's ID, and the client URLs of the other healthy voters by member ID.
-FindObstacle = t.Callable[[t.Sequence[Member], str, t.Mapping[str, str]], t.Optional[StartObstacle]]
+FindObstacle = t.Callable[[t.Sequence[Member], str, t.Mapping[str, str]], t.Optional[Problem]]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -177,7 +176,7 @@ class Gate:
                 temporary=True,
             )
 
-    def _find_running_voters(self, view: _View, environment: t.Mapping[str, str]) -> StartObstacle | None:
+    def _find_running_voters(self, view: _View, environment: t.Mapping[str, str]) -> Problem | None:
         """Return the obstacle that voters seem to be down only because this host cannot query them, or ``None``."""
         connected = (self.servers.read_peer_activity(local_url(environment)) if view.unanswered else None) or {}
         problems = [
@@ -188,13 +187,14 @@ class Gate:
         ]
         if not problems:
             return None
-        return StartObstacle(
+        return host_problem(
+            "member-not-queryable",
             "; ".join(problems),
             "That member is running. Make its client URL resolve and open its port for all members, or restore the "
             "previous value of the variable that has changed the URL. Then run again.",
         )
 
-    def _timeout_error(self, view: _View, reason: str, obstacle: StartObstacle | None, *, busy: bool) -> Refused:
+    def _timeout_error(self, view: _View, reason: str, obstacle: Problem | None, *, busy: bool) -> Refused:
         """Build the error for a timeout at the gate, with the ``obstacle`` or else the ``reason``, and a remedy.
 
         :param busy: the quorum is safe, but the cluster lock could not be acquired.
@@ -210,7 +210,7 @@ class Gate:
             )
         if obstacle is not None:
             return Refused(
-                f"{self.request.name} cannot be stopped safely now: {obstacle.problem} {waited}.",
+                f"{self.request.name} cannot be stopped safely now: {obstacle.reason} {waited}.",
                 remedy=obstacle.remedy,
                 temporary=True,
             )
@@ -347,10 +347,10 @@ def _longest_election_seconds(environment: t.Mapping[str, str]) -> float:
     return UNHEALTHY_AFTER_SECONDS * int(timeout) / 1000 if timeout.isdigit() else 0.0
 
 
-def refuse_start_obstacles(name: str, obstacles: t.Sequence[StartObstacle]) -> None:
+def refuse_start_obstacles(name: str, obstacles: t.Sequence[Problem]) -> None:
     """Raise ``Refused`` if there are any reasons why the server of the member ``name`` would not start again."""
     if obstacles:
-        problems = "; ".join(obstacle.problem for obstacle in obstacles)
+        problems = "; ".join(obstacle.reason for obstacle in obstacles)
         raise Refused(
             f"{name} was not stopped, because it could not start again: {problems}.",
             remedy=" ".join(dict.fromkeys(obstacle.remedy for obstacle in obstacles)),

@@ -12,14 +12,13 @@ import typing as t
 from .._client.transport import local_url
 from .._cluster.connectivity import Faults, Survey, find_faults, find_separated_voters
 from .._cluster.quorum import quorum
-from .._core.errors import ClientError, InvalidInput, Refused
+from .._core.errors import ClientError, InvalidInput, Problem, Refused, host_problem
 from .._core.formats.log_messages import parse_logged_sources, rejects_peer_certificate
 from .._core.formats.server_log import summarize_failure
 from .._core.links import TLS, UNREACHABLE, link_remedy
 from .._core.model import Member, ObservedProcess
 from .._core.settings.environment import STANDS_BY
 from .._core.settings.server_settings import ServerSettings
-from .._instance.start_check.obstacles import StartObstacle
 from .._machine.waiting import attempts
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest
 
@@ -44,7 +43,7 @@ class PeerCheck:
 
     def before_restart(
         self, process: ObservedProcess, members: t.Sequence[Member], member_id: str, healthy: t.Mapping[str, str]
-    ) -> StartObstacle | None:
+    ) -> Problem | None:
         """Return why the member would not reconnect with its desired settings, or why the others depend on it.
 
         :param healthy: the client URLs of the other healthy voters, by member ID.
@@ -63,7 +62,7 @@ class PeerCheck:
         healthy: t.Mapping[str, str],
         *,
         is_stopping: bool,
-    ) -> StartObstacle | None:
+    ) -> Problem | None:
         """Return why the member would not reconnect after a reboot, or why the other members depend on it.
 
         :param healthy: the client URLs of the other healthy voters, by member ID.
@@ -92,7 +91,7 @@ class PeerCheck:
                     remedy="Correct etcd_address, or the DNS record of that name.",
                 )
 
-    def after_start(self, process: ObservedProcess, member_id: str, timeout_seconds: float) -> StartObstacle | None:
+    def after_start(self, process: ObservedProcess, member_id: str, timeout_seconds: float) -> Problem | None:
         """Wait until a new process is connected in both directions with all running voters, or return what fails."""
         if not self.request.verify_ports:
             return None
@@ -120,7 +119,7 @@ class PeerCheck:
         rejection = self._find_rejection(process) if faults.incoming else ""
         return _describe(faults, members, member_id, process, rejection)
 
-    def find_lost_client_urls(self, previous: t.Mapping[str, str]) -> StartObstacle | None:
+    def find_lost_client_urls(self, previous: t.Mapping[str, str]) -> Problem | None:
         """Return the obstacle that a voter's new settings have closed all client URLs that it advertises, or ``None``.
 
         :param previous: the settings before the update.
@@ -136,7 +135,8 @@ class PeerCheck:
             return None
         if not all(map(self.context.is_closed_here, ServerSettings(settings).client_urls)):
             return None
-        return StartObstacle(
+        return host_problem(
+            "client-url-closed",
             f"clients and other members cannot reach it at {advertised} (its server listens at {listened})",
             "Correct etcd_listen_address, or listen-client-urls and advertise-client-urls in etcd_settings.",
         )
@@ -206,7 +206,7 @@ class PeerCheck:
 
     def _find_separation(
         self, members: t.Sequence[Member], member_id: str, healthy: t.Mapping[str, str]
-    ) -> StartObstacle | None:
+    ) -> Problem | None:
         """Return the obstacle that the other voters are only connected through this member, if they are."""
         is_voter = any(member.id == member_id and not member.is_learner for member in members)
         if not is_voter or len(healthy) < 2 or self.request.allow_downtime or not self.request.verify_ports:
@@ -219,7 +219,9 @@ class PeerCheck:
         pairs = [f"{labels[first]} and {labels[second]}" for first, second in find_separated_voters(members, connected)]
         if not pairs:
             return None
-        return StartObstacle(f"there is no connection between {', or between '.join(pairs)}", _SEPARATED_REMEDY)
+        return host_problem(
+            "peer-unreachable", f"there is no connection between {', or between '.join(pairs)}", _SEPARATED_REMEDY
+        )
 
     def _list_members(self, process: ObservedProcess) -> tuple[Member, ...]:
         """Return the member list, or nothing if this user may not read it."""
@@ -251,7 +253,7 @@ def _may_be_source(survey: Survey, member_id: str) -> bool:
 
 def _describe(
     faults: Faults, members: t.Sequence[Member], member_id: str, process: ObservedProcess, rejection: str = ""
-) -> StartObstacle | None:
+) -> Problem | None:
     """Return which member cannot resolve or reach which URL and what helps, or ``None`` without faults.
 
     :param rejection: what the server has logged about a certificate that it does not accept.
@@ -271,4 +273,4 @@ def _describe(
         remedies.append(_REJECTION_REMEDY if rejection else _INCOMING_REMEDY)
     if _INCOMING_REMEDY in remedies:  # it includes the remedy for a blocked port
         remedies = [remedy for remedy in remedies if remedy != link_remedy(UNREACHABLE)]
-    return StartObstacle("; ".join(problems), " ".join(dict.fromkeys(remedies)))
+    return host_problem("peer-unreachable", "; ".join(problems), " ".join(dict.fromkeys(remedies)))

@@ -15,7 +15,7 @@ from .._client.cluster import request_from_any
 from .._client.transport import local_url
 from .._cluster.fencing_rules import override_path
 from .._cluster.lock import TTL_SECONDS
-from .._core.errors import ClientError, ForVoters, PermissionDenied, Refused, Unauthenticated
+from .._core.errors import ClientError, ForVoters, PermissionDenied, Problem, Refused, Unauthenticated
 from .._core.formats.log_messages import failed_to_publish, rejects_peer_certificate
 from .._core.formats.server_log import name_source, relevant_lines, summarize_failure
 from .._core.model import Change, ObservedProcess, ObservedService, format_size
@@ -29,7 +29,6 @@ from .._data_directory.catching_up import (
     stored_size,
     stuck_term,
 )
-from .._instance.start_check.obstacles import StartObstacle
 from .._machine.progress import IDLE_SERVER_WORK_PER_SECOND
 from .._machine.systemd.jobs import describe_awaited_units
 from .._machine.waiting import Waiting, attempts
@@ -139,9 +138,9 @@ class NotConnected(NotHealthy):
     ``may_stop`` is whether a rollback may stop the server.
     """
 
-    def __init__(self, obstacle: StartObstacle, *, may_stop: bool = False) -> None:
-        """Store the obstacle's problem as the reason, and its remedy."""
-        super().__init__(obstacle.problem, alive=True)
+    def __init__(self, obstacle: Problem, *, may_stop: bool = False) -> None:
+        """Store the obstacle's reason and remedy."""
+        super().__init__(obstacle.reason, alive=True)
         self.remedy = obstacle.remedy
         self.may_stop = may_stop
 

@@ -13,7 +13,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from .refusals import PlanRefused, Refusal, refusal_headline
+from ...module_utils._core.errors import Problem
+from .refusals import PlanRefused, refusal_headline
 from .view import ClusterView
 
 
@@ -31,12 +32,12 @@ class PlanWarning:
     text: str
 
 
-Message = t.Union[PlanNote, PlanWarning, Refusal]
+Message = t.Union[PlanNote, PlanWarning, Problem]
 
 
-def select_refusals(messages: t.Iterable[Message]) -> list[Refusal]:
+def select_refusals(messages: t.Iterable[Message]) -> list[Problem]:
     """Return the refusals among the messages, without duplicates."""
-    return list(dict.fromkeys(message for message in messages if isinstance(message, Refusal)))
+    return list(dict.fromkeys(message for message in messages if isinstance(message, Problem)))
 
 
 def make_refusal_error(view: ClusterView, *messages: Message) -> PlanRefused:

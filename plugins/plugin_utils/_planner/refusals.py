@@ -13,7 +13,7 @@ import typing as t
 
 import yaml
 
-from ...module_utils._core.errors import Refused
+from ...module_utils._core.errors import Problem, Refused
 from ...module_utils._core.text import escape_unprintable
 from .._desired.errors import format_messages
 
@@ -25,29 +25,19 @@ def texts() -> dict[str, dict[str, t.Any]]:
     return {code: entry for section in sections.values() for code, entry in section.items()}
 
 
-@dataclasses.dataclass(frozen=True)
-class Refusal:
-    """A failed preflight check. ``code`` is stable and documented; ``subject`` is a host, a member or a cluster."""
+def make_refusal(code: str, subject: str, **values: object) -> Problem:
+    """Build a refusal from its reason and remedy in ``refusals.yml``, with ``values`` filled into the placeholders.
 
-    code: str
-    subject: str
-    reason: str
-    remedy: str
-
-    @classmethod
-    def of(cls, code: str, subject: str, **values: object) -> Refusal:
-        """Build a refusal from its reason and remedy in ``refusals.yml``, with ``values`` filled into the placeholders.
-
-        :param code: ``CODE``, or ``CODE/CASE`` for a code with several cases. The refusal's ``code`` is only ``CODE``.
-        """
-        reason, remedy = format_messages(texts(), code, "reason", "remedy", subject=subject, **values)
-        return cls(code.partition("/")[0], subject, reason, remedy)
+    :param code: ``CODE``, or ``CODE/CASE`` for a code with several cases. The refusal's ``code`` is only ``CODE``.
+    """
+    reason, remedy = format_messages(texts(), code, "reason", "remedy", subject=subject, **values)
+    return Problem(code.partition("/")[0], subject, reason, remedy)
 
 
 class PlanRefused(Refused):
     """The exception for a refused plan. Its text lists the refusals, and ``details["refusals"]`` has them as data."""
 
-    def __init__(self, headline: str, refusals: t.Sequence[Refusal]) -> None:
+    def __init__(self, headline: str, refusals: t.Sequence[Problem]) -> None:
         """Store the refusals, and join their distinct remedies into the exception's remedy."""
         remedies = dict.fromkeys(refusal.remedy for refusal in refusals if refusal.remedy)
         records = [dataclasses.asdict(refusal) for refusal in refusals]
@@ -73,18 +63,18 @@ class Refusals:
     def __init__(self, cluster: str = "", *, again: bool = False, headline: str = "") -> None:
         """Start without refusals. With ``again``, the default headline says that nothing *more* was changed."""
         self._headline = headline or refusal_headline(cluster, again=again)
-        self._found: dict[Refusal, None] = {}
+        self._found: dict[Problem, None] = {}
 
     def add(self, code: str, subject: str, **values: object) -> None:
         """Collect a refusal without raising it."""
-        self.extend([Refusal.of(code, subject, **values)])
+        self.extend([make_refusal(code, subject, **values)])
 
     def refuse(self, code: str, subject: str, **values: object) -> None:
         """Add a refusal, and raise ``PlanRefused`` with all refusals collected so far."""
         self.add(code, subject, **values)
         self.raise_if_any()
 
-    def extend(self, refusals: t.Iterable[Refusal]) -> None:
+    def extend(self, refusals: t.Iterable[Problem]) -> None:
         """Collect the refusals without raising them, and drop duplicates."""
         self._found.update(dict.fromkeys(refusals))
 

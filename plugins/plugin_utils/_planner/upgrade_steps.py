@@ -14,6 +14,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.errors import Problem
 from ...module_utils._core.model import (
     Desired,
     Member,
@@ -28,7 +29,7 @@ from ...module_utils._core.version import Version
 from .._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from .plan import BACKUP, AbsentHost, Plan, PlanOptions, Turn
 from .planner import plan
-from .refusals import PlanRefused, Refusal, refusal_headline
+from .refusals import PlanRefused, make_refusal, refusal_headline
 from .step_options import BackupDestination, BackupOptions
 from .upgrades.versions import VERSION_FLOORS
 
@@ -115,7 +116,7 @@ def _check_missing_members(
     observed: t.Mapping[str, ObservedHost],
     absent: t.Sequence[AbsentHost],
     options: PlanOptions,
-) -> t.Iterator[Refusal]:
+) -> t.Iterator[Problem]:
     """Yield a refusal for each listed member that is absent, drained or not in the inventory, and is not removed.
 
     This run cannot upgrade such a member. It would keep the cluster version from advancing, and the second step would
@@ -132,7 +133,7 @@ def _check_missing_members(
         if member.id not in at_hand and not leaves and urls.isdisjoint(member.peer_urls):
             option = format_extra_vars_option("etcd_remove_members", [member.label])
             reason = why.get(member.name, "it is not in the inventory")
-            yield Refusal.of("member-not-upgraded", member.label, reason=reason, option=option)
+            yield make_refusal("member-not-upgraded", member.label, reason=reason, option=option)
 
 
 def _changes_servers(turn: Turn) -> bool:

@@ -9,7 +9,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._core.finding import PERFORMANCE_CODES, Finding
+from ...module_utils._core.errors import Problem
+from ...module_utils._core.finding import PERFORMANCE_CODES
 from .._ansible.hosts import PlayHost
 from .status.collect import CaAccess, build_status, group_selected_clusters
 from .status.status import ClusterStatus
@@ -19,11 +20,11 @@ class Protection(t.NamedTuple):
     """The findings about the protection of one cluster, and what could not be checked."""
 
     cluster: str
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[Problem, ...] = ()
     not_checked: tuple[str, ...] = ()
 
 
-def list_protection_findings(status: ClusterStatus) -> tuple[Finding, ...]:
+def list_protection_findings(status: ClusterStatus) -> tuple[Problem, ...]:
     """Return the findings that are about protection, and that the user has not accepted."""
     return tuple(found for found in status.findings if found.code not in PERFORMANCE_CODES)
 

@@ -11,12 +11,12 @@ import socket
 import typing as t
 
 from ..._core.address import parse_ip
+from ..._core.errors import Problem, host_problem
 from ..._core.settings.listen_addresses import listen_addresses
 from .launch import Launch
-from .next_start import StartObstacle
 
 
-def find_address_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
+def find_address_obstacles(launch: Launch) -> t.Iterator[Problem]:
     """Yield the addresses to which no new socket can be bound. A reboot may bring such an address back."""
     has_own_network = bool(launch.select("Service", "NetworkNamespacePath", "PrivateNetwork"))
     if launch.start.after_reboot or launch.may_prepare_host or has_own_network:
@@ -26,7 +26,8 @@ def find_address_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
     except ValueError:
         return
     for host in filter(_is_unavailable, hosts):
-        yield StartObstacle(
+        yield host_problem(
+            "address-without-interface",
             f"the server listens on {host}, but this host does not have that address",
             f"Give the host the address {host} again, or replace that address in the inventory.",
         )

@@ -9,16 +9,16 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ..._core.errors import Problem, host_problem
 from ..._core.settings.unit import split_words
 from ..._deployment.files import RELEASE
 from ..._machine.files import read_text
 from ..._machine.mounts import is_below, unescape_mount_path
 from .launch import Launch, command_prefix
-from .next_start import StartObstacle
 from .paths import HostFile, find_closed_directories, find_denial, has_mount_flag, is_missing, locate
 
 
-def find_binary_obstacles(launch: Launch, *, root: str = "/") -> t.Iterator[StartObstacle]:
+def find_binary_obstacles(launch: Launch, *, root: str = "/") -> t.Iterator[Problem]:
     """Yield the reason why the program of the unit or Procfile entry could not be executed. ``root`` is for tests."""
     start, path = launch.start, _find_program(launch)
     file = locate(launch, path) if os.path.isabs(path) and not launch.in_container else None
@@ -26,7 +26,7 @@ def find_binary_obstacles(launch: Launch, *, root: str = "/") -> t.Iterator[Star
         return
     # The run installs the release, and replaces a binary with a wrong mode.
     if is_missing(path) and not start.is_dry_run:
-        yield StartObstacle(f"{path} does not exist", f"Install {path} again.")
+        yield host_problem("binary-unusable", f"{path} does not exist", f"Install {path} again.")
         return
     link = [HostFile(os.path.join(launch.instance.config_dir, RELEASE))] if launch.is_managed else []
     closed = find_closed_directories(launch, [file, *link])
@@ -34,9 +34,12 @@ def find_binary_obstacles(launch: Launch, *, root: str = "/") -> t.Iterator[Star
     if closed:
         yield from closed
     elif denial:
-        yield StartObstacle(f"the server's user may not execute {denial}", f"Run `chmod a+rx {path}`.")
+        yield host_problem(
+            "binary-unusable", f"the server's user may not execute {denial}", f"Run `chmod a+rx {path}`."
+        )
     elif has_mount_flag(path, os.ST_NOEXEC) and (not start.after_reboot or _has_noexec_in_fstab(path, root)):
-        yield StartObstacle(
+        yield host_problem(
+            "binary-unusable",
             f"{path} is on a file system that is mounted with noexec",
             "Mount that file system without noexec, and remove the option from /etc/fstab.",
         )

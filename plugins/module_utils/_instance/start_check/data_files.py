@@ -13,7 +13,7 @@ import os
 import stat
 import typing as t
 
-from ..._core.errors import DataError
+from ..._core.errors import DataError, Problem, host_problem
 from ..._core.model import ObservedData
 from ..._core.settings.data_directories import DataDirectories
 from ..._core.text import format_extra_vars_option
@@ -22,7 +22,6 @@ from ..._machine.pinned_paths import open_pinned, pinned_directory
 from ..._machine.process import DELETED_SUFFIX, data_directories, open_files
 from ..._machine.waiting import poll_until
 from .launch import Launch
-from .next_start import StartObstacle
 from .paths import (
     HostFile,
     find_denial,
@@ -40,7 +39,7 @@ _GET_ATTRIBUTES_REQUEST = 0x80086601  # FS_IOC_GETFLAGS on amd64 and arm64. Othe
 _IMMUTABLE_ATTRIBUTE = 0x10
 
 
-def find_data_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
+def find_data_obstacles(launch: Launch) -> t.Iterator[Problem]:
     """Yield the data that is gone, or that the next process could not write."""
     process = launch.start.process
     places = data_directories(process)
@@ -56,14 +55,16 @@ def find_data_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
     deleted = _find_deleted_file(places, wal_files)
     if deleted:
         replace = format_extra_vars_option("etcd_replace_members", [launch.settings.value("name") or "default"])
-        yield StartObstacle(
+        yield host_problem(
+            "data-files-unusable",
             f"{deleted} was deleted while the server was running",
             "If this is the only member, run quorum.etcd.backup while the server still runs, and then restore that "
             "backup. Otherwise, replace the member while all other members are healthy: stop its server, run "
             f"`{ObservedData(*places, 'initialised').aside_command}`, and run quorum.etcd.site {replace}.",
         )
     elif launch.start.after_reboot and _has_moved(launch, wal_dir, wal_files):
-        yield StartObstacle(
+        yield host_problem(
+            "data-files-unusable",
             f"the WAL was moved from {wal_dir} to {os.path.dirname(wal_files[0])} while the server was running",
             f"Move the data back, so that the WAL is in {wal_dir}.",
         )
@@ -72,7 +73,8 @@ def find_data_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
         paths += [os.path.join(wal_dir, os.path.basename(path)) for path in wal_files]
         reasons = (_find_write_denial(launch, path) for path in paths)
         for reason in [*filter(None, reasons)][:1]:
-            yield StartObstacle(
+            yield host_problem(
+                "data-files-unusable",
                 f"the server cannot write its data, because {reason}",
                 f"Make {' and '.join(places.configured)} writable for the server's user again, "
                 "with all files and subdirectories.",

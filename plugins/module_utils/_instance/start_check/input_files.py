@@ -9,10 +9,12 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ..._core.errors import Problem, host_problem
 from ..._core.settings.certificate_names import TLS, is_managed
 from .launch import Launch
-from .next_start import StartObstacle
 from .paths import HostFile, find_closed_directories, find_denial, is_missing, locate, read_content
+
+_CODE_BY_SETTING = {"auth-token": "token-key-unusable", "config-file": "config-file-unusable"}
 
 
 class InputFile(t.NamedTuple):
@@ -25,12 +27,19 @@ class InputFile(t.NamedTuple):
     file: HostFile
     is_managed: bool
 
-    def obstacle(self, fault: str) -> StartObstacle:
+    @property
+    def code(self) -> str:
+        """The code of the start check for this file."""
+        return _CODE_BY_SETTING.get(self.setting, "tls-file-unusable")
+
+    def obstacle(self, fault: str) -> Problem:
         """Return the obstacle for a missing file or unusable content. ``fault`` is like ``does not exist``."""
         problem = f"{self.file.path} ({self.setting}) {fault}"
         if self.is_managed:
-            return StartObstacle(problem, "Run quorum.etcd.site, which installs the member's certificates again.")
-        return StartObstacle(problem, f"Put a valid file at {self.file.path}, or change {self.setting}.")
+            return host_problem(
+                self.code, problem, "Run quorum.etcd.site, which installs the member's certificates again."
+            )
+        return host_problem(self.code, problem, f"Put a valid file at {self.file.path}, or change {self.setting}.")
 
 
 def find_input_file(launch: Launch, setting: str, path: str = "") -> InputFile | None:
@@ -47,7 +56,7 @@ def find_input_file(launch: Launch, setting: str, path: str = "") -> InputFile |
 
 def find_input_obstacles(
     launch: Launch, needed: InputFile | None, find_fault: t.Callable[[bytes], str] = lambda _content: ""
-) -> list[StartObstacle]:
+) -> list[Problem]:
     """Return the first reason why etcd could not load a file, in a list that is otherwise empty.
 
     :param find_fault: returns what is wrong with the content, such as ``has no certificate``, or an empty string.
@@ -65,7 +74,7 @@ def find_input_obstacles(
     denial = find_denial(launch, needed.file, os.R_OK)
     if denial:
         problem = f"the server's user may not read the {needed.setting} {denial}"
-        return [StartObstacle(problem, f"Give the server's user or group read access to {path}.")]
+        return [host_problem(needed.code, problem, f"Give the server's user or group read access to {path}.")]
     content = read_content(needed.file)
     fault = "" if content is None else find_fault(content)
     return [needed.obstacle(fault)] if fault else []

@@ -10,14 +10,14 @@ import dataclasses
 import os
 import typing as t
 
+from ..._core.errors import Problem, host_problem
 from .launch import Launch
-from .next_start import StartObstacle
 from .paths import HostFile, find_denial, has_mount_flag, is_missing, is_prepared_by_update, locate
 
 _STREAMS = ("", "default", "stderr", "stdout", "systemd/journal")
 
 
-def find_log_file_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
+def find_log_file_obstacles(launch: Launch) -> t.Iterator[Problem]:
     """Yield the log files that etcd could neither append to nor create."""
     if launch.settings.is_enabled("enable-log-rotation"):
         return  # etcd then opens the file later, and keeps running if that fails
@@ -26,7 +26,8 @@ def find_log_file_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
         file = locate(launch, output) if is_file else None
         reason = "" if file is None else _find_reason(launch, file)
         if file is not None and reason:
-            yield StartObstacle(
+            yield host_problem(
+                "log-file-unwritable",
                 f"the server cannot write {file.path} (log-outputs), because {reason}",
                 f"Let the server's user write {file.path} and its directory, or change log-outputs.",
             )

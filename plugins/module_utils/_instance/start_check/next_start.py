@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Describe the next start of a running server, and what would prevent that start."""
+"""Describe the next start of a running server."""
 
 from __future__ import annotations
 
@@ -34,15 +34,3 @@ class NextStart:
     version: str
     after_reboot: bool = False
     is_dry_run: bool = False
-
-
-@dataclasses.dataclass(frozen=True)
-class StartObstacle:
-    """A proven reason why a server would not come back.
-
-    :param problem: a clause without a final period, which names the file or command.
-    :param remedy: sentences with the repair or edit that helps.
-    """
-
-    problem: str
-    remedy: str

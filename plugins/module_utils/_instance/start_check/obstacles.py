@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from ..._core.errors import Problem
 from ..._core.model import RunCommand
 from ..._machine.service_user import Owner
 from ..instance import Instance
@@ -16,18 +17,18 @@ from .engine import find_engine_obstacles
 from .input_files import find_input_file, find_input_obstacles
 from .launch import inspect_launch
 from .log_files import find_log_file_obstacles
-from .next_start import NextStart, StartObstacle
+from .next_start import NextStart
 from .peer_certificate import find_peer_certificate_obstacles
 from .tls_files import find_tls_file_obstacles
 from .token_keys import find_token_key_obstacles
 from .unit import find_unit_obstacles
 
-__all__ = ["NextStart", "StartObstacle", "find_start_obstacles"]
+__all__ = ["NextStart", "find_start_obstacles"]
 
 
 def find_start_obstacles(
     instance: Instance, owner: Owner, run: RunCommand, start: NextStart, *, root: str = "/"
-) -> tuple[StartObstacle, ...]:
+) -> tuple[Problem, ...]:
     """Return the proven reasons why the server would not come back after a stop.
 
     What cannot be examined is no obstacle, and neither is what the update or the reboot may repair. ``root`` is for

@@ -11,12 +11,12 @@ import os
 import re
 import typing as t
 
+from ..._core.errors import Problem, host_problem
 from ..._core.settings.data_directories import DataDirectories
 from ..._machine.mounts import is_below, missing_mounts
 from ..._machine.pinned_paths import open_pinned
 from ..tls.certificates import find_access_obstacle
 from .launch import Launch
-from .next_start import StartObstacle
 
 _VOLUME = re.compile(r"--volume=(/[^:\s%$'\\]*):(/[^:\s%$'\\]*)(?=[:\s])")
 _VOLATILE_DIRECTORIES = ("/dev", "/proc", "/run", "/sys", "/tmp", "/var/tmp")  # noqa: S108 - only compared
@@ -143,13 +143,14 @@ def find_denial(launch: Launch, file: HostFile, access: int) -> str:
     return find_access_obstacle(file.path, launch.user, access, mount_source=file.mount_source)
 
 
-def find_closed_directories(launch: Launch, files: t.Iterable[HostFile]) -> list[StartObstacle]:
+def find_closed_directories(launch: Launch, files: t.Iterable[HostFile]) -> list[Problem]:
     """Return the directories above these files that the next process may not enter.
 
     The obstacles do not name the files, so that one directory is reported only once.
     """
     return [
-        StartObstacle(
+        host_problem(
+            "directory-inaccessible",
             f"the server's user may not enter the directory {denial}",
             "Let the server's user or group enter that directory, with chmod or chgrp.",
         )

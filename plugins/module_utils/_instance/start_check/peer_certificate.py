@@ -7,11 +7,12 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import struct
 import typing as t
 
 from ..._core.address import url_host
-from ..._core.errors import DataError
+from ..._core.errors import DataError, Problem
 from ..._core.formats.pem import first_certificate
 from ..._data_directory.datadir import read_members
 from ..._machine.process import data_directories
@@ -19,11 +20,10 @@ from ..tls.key_pair import load_server_context
 from .handshake import EXPIRED, NAME_MISMATCHES, verify_certificate
 from .input_files import InputFile, find_input_file
 from .launch import Launch
-from .next_start import StartObstacle
 from .paths import read_content
 
 
-def find_peer_certificate_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
+def find_peer_certificate_obstacles(launch: Launch) -> t.Iterator[Problem]:
     """Yield the peer certificate if it has expired, or is valid for none of the member's peer URLs.
 
     The only member of a cluster has no peers that could reject its certificate.
@@ -41,7 +41,8 @@ def find_peer_certificate_obstacles(launch: Launch) -> t.Iterator[StartObstacle]
         urls = [url for member in members if member.get("name") == name for url in member.get("peerURLs", ())]
     fault = _find_fault(certificate, key, urls)
     if fault:
-        yield certificate.obstacle(f"{fault}, so the other members would reject it")
+        obstacle = certificate.obstacle(f"{fault}, so the other members would reject it")
+        yield dataclasses.replace(obstacle, code="peer-certificate-invalid")
 
 
 def _find_fault(certificate: InputFile, key: InputFile, urls: t.Sequence[str]) -> str:

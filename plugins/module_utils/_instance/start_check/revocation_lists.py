@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import shlex
 
+from ..._core.errors import Problem, host_problem
 from ..._core.formats import pem
 from ..._core.formats.certificate import is_version_1_revocation_list
 from ..._core.settings.server_settings import PEER_SIDE, Side
 from ..._core.version import Version
 from .input_files import InputFile, find_input_file, find_input_obstacles
 from .launch import Launch
-from .next_start import StartObstacle
 from .paths import read_content
 from .peer_certificate import read_member_records
 
@@ -22,7 +22,7 @@ from .peer_certificate import read_member_records
 _FIRST_STRICT_MINOR = (3, 6)
 
 
-def find_revocation_list_obstacles(launch: Launch, side: Side) -> list[StartObstacle]:
+def find_revocation_list_obstacles(launch: Launch, side: Side) -> list[Problem]:
     """Return why etcd could not read its revocation list for clients, or for peers."""
     needed = find_input_file(launch, side.revocation_list)
     obstacles = find_input_obstacles(launch, needed, pem.find_revocation_list_fault)
@@ -34,7 +34,7 @@ def find_revocation_list_obstacles(launch: Launch, side: Side) -> list[StartObst
     return _check_format(needed, version)
 
 
-def _check_format(needed: InputFile, version: Version) -> list[StartObstacle]:
+def _check_format(needed: InputFile, version: Version) -> list[Problem]:
     """Return an obstacle if a valid list has a format that only earlier versions of etcd read."""
     content = read_content(needed.file) or b""
     blocks = pem.parse_blocks(content)
@@ -42,7 +42,8 @@ def _check_format(needed: InputFile, version: Version) -> list[StartObstacle]:
     command = f"openssl crl -in {path} -outform DER -out {path}"
     if is_version_1_revocation_list(blocks[0].der if blocks else content):
         return [
-            StartObstacle(
+            host_problem(
+                needed.code,
                 f"{name} is a revocation list of version 1, which etcd {version.line} cannot read",
                 "Issue the list again with crlnumber in the CA's OpenSSL configuration, "
                 f"and convert it with `{command}`.",
@@ -50,7 +51,8 @@ def _check_format(needed: InputFile, version: Version) -> list[StartObstacle]:
         ]
     if blocks:
         return [
-            StartObstacle(
+            host_problem(
+                needed.code,
                 f"{name} is in PEM format, which etcd {version.line} cannot read",
                 f"Convert the file on each member's host with `{command}`.",
             )

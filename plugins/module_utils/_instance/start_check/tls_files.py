@@ -9,18 +9,18 @@ from __future__ import annotations
 import functools
 import typing as t
 
+from ..._core.errors import Problem
 from ..._core.formats import pem
 from ..._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, KeyPair, Side
 from ..tls.key_pair import is_key_mismatch
 from .input_files import find_input_file, find_input_obstacles
 from .launch import Launch
-from .next_start import StartObstacle
 from .revocation_lists import find_revocation_list_obstacles
 
 _CLIENT_LISTENERS = ("listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")
 
 
-def find_tls_file_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
+def find_tls_file_obstacles(launch: Launch) -> t.Iterator[Problem]:
     """Yield the files that would make etcd exit, or reject every new connection."""
     if _listens_with_tls(launch, *_CLIENT_LISTENERS):
         yield from _check_files(launch, CLIENT_SIDE, uses_tls=True)
@@ -33,7 +33,7 @@ def _listens_with_tls(launch: Launch, *settings: str) -> bool:
     return any(url.startswith(("https:", "unixs:")) for url in launch.settings.urls(*settings))
 
 
-def _check_files(launch: Launch, side: Side, *, uses_tls: bool) -> t.Iterator[StartObstacle]:
+def _check_files(launch: Launch, side: Side, *, uses_tls: bool) -> t.Iterator[Problem]:
     """Yield the obstacles among the files for clients, or for peers."""
     settings = launch.settings
     if settings.value(side.server_pair.certificate):
@@ -48,7 +48,7 @@ def _check_files(launch: Launch, side: Side, *, uses_tls: bool) -> t.Iterator[St
         yield from find_revocation_list_obstacles(launch, side)
 
 
-def _check_key_pair(launch: Launch, pair: KeyPair) -> list[StartObstacle]:
+def _check_key_pair(launch: Launch, pair: KeyPair) -> list[Problem]:
     """Return the obstacles in a certificate file and its key file."""
     certificate, key = find_input_file(launch, pair.certificate), find_input_file(launch, pair.key)
     obstacles = [

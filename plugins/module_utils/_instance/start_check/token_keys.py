@@ -8,16 +8,16 @@ from __future__ import annotations
 
 import typing as t
 
+from ..._core.errors import Problem
 from ..._core.formats import pem
 from .input_files import find_input_file, find_input_obstacles
 from .launch import Launch
-from .next_start import StartObstacle
 from .paths import read_content
 
 _SETTING = "auth-token"
 
 
-def find_token_key_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
+def find_token_key_obstacles(launch: Launch) -> t.Iterator[Problem]:
     """Yield the files in ``auth-token`` that etcd could not load."""
     kind, *pairs = launch.settings.value(_SETTING).split(",")
     if kind != "jwt":

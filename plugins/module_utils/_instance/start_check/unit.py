@@ -13,12 +13,12 @@ import shutil
 import stat
 import typing as t
 
+from ..._core.errors import Problem, host_problem
 from ..._core.formats.unit_file import Directive
 from ..._core.settings.unit import split_words
 from ..._deployment.files import CONTAINER, ENVIRONMENT
 from ..._machine.systemd.properties import Properties
 from .launch import REQUIREMENTS, Launch, command_prefix
-from .next_start import StartObstacle
 from .paths import is_missing, is_prepared_by_update, is_provided_by_systemd, may_change_at_boot
 
 _PROGRAM_DIRECTORIES = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -34,11 +34,12 @@ _MOUNTS = ("BindPaths", "BindReadOnlyPaths", "InaccessiblePaths", "ReadWritePath
 _STATIC_UNIT_TYPES = (".service", ".socket", ".target")
 
 
-def find_unit_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
+def find_unit_obstacles(launch: Launch) -> t.Iterator[Problem]:
     """Yield the reasons why systemd would not start the server's process."""
     if launch.start.after_reboot and launch.unit_path and _is_mask(launch.unit_path):
         unit = os.path.basename(launch.unit_path)
-        yield StartObstacle(
+        yield host_problem(
+            "unit-cannot-start",
             f"{unit} is masked by {launch.unit_path}",
             f"Run `systemctl unmask {unit}`. If that leaves no unit file, run quorum.etcd.site.",
         )
@@ -46,7 +47,8 @@ def find_unit_obstacles(launch: Launch) -> t.Iterator[StartObstacle]:
         # The update writes the collection's own unit, and provides what that unit needs.
         if launch.start.after_reboot or launch.is_custom(directive):
             for fault in _find_faults(launch, directive):
-                yield StartObstacle(
+                yield host_problem(
+                    "unit-cannot-start",
                     f"{directive.name} in {directive.path} names {fault}",
                     f"Restore what is missing, or remove that line from {directive.path}. Then run `systemctl "
                     "daemon-reload`."

@@ -22,7 +22,7 @@ from ....module_utils._core.settings.unit import in_container
 from ..broken_links import BrokenLink, find_broken_links, list_cut_off_peers
 from ..messages import Message, PlanWarning
 from ..plan import Step, Turn, classify_host, find_restart_changes
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 
 _RESOLVER_OPTION = re.compile(r"--(?:dns[a-z-]*|add-host|network)[= ]\S+")
@@ -47,7 +47,7 @@ def check_links(view: ClusterView, turns: t.Sequence[Turn], listed: t.Mapping[st
         # A member only has to prove its connections with voters.
         is_needed = any(end in restarted and set(voters) - {end} for end in link.ends)
         if is_needed and repairing.isdisjoint(link.ends) and not _is_repaired_first(view, link, source, target):
-            yield Refusal.of("peer-unreachable/restart", source, problem=problem, repair=remedy)
+            yield make_refusal("peer-unreachable/restart", source, problem=problem, repair=remedy)
         else:
             yield PlanWarning(problem)
     for step in steps:
@@ -102,7 +102,7 @@ def _check_untested_move(view: ClusterView, step: Step, observed_ids: t.Containe
         is_down = link.member_id in silent and link.fault != UNRESOLVED
         if link.fault and link.member_id in voters and link.member_id not in observed_ids and not is_down:
             problem = link.describe(step.host, voters[link.member_id])
-            yield Refusal.of("peer-unreachable/move", step.host, problem=problem, repair=link.remedy)
+            yield make_refusal("peer-unreachable/move", step.host, problem=problem, repair=link.remedy)
 
 
 def _with_peer_check(view: ClusterView, step: Step, member: Member | None, remaining: t.Sequence[Step]) -> Step:

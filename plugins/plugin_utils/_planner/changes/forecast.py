@@ -10,10 +10,11 @@ import dataclasses
 import typing as t
 
 from ....module_utils._cluster.quorum import quorum
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Member
 from ..messages import Message
 from ..plan import Step, Turn
-from ..refusals import Refusal
+from ..refusals import make_refusal
 
 
 @dataclasses.dataclass(frozen=True)
@@ -58,7 +59,7 @@ class Forecast:
     @property
     def is_refused(self) -> bool:
         """Whether the collected messages include a refusal."""
-        return any(isinstance(message, Refusal) for message in self.messages)
+        return any(isinstance(message, Problem) for message in self.messages)
 
     def with_turn(self, steps: t.Sequence[Step], reason: str) -> Forecast:
         """Return a copy with a turn of these steps appended, or this forecast if there are no steps."""
@@ -88,9 +89,9 @@ class Forecast:
         voters = forecast.voters
         healthy = sum(voter.id in self.up for voter in voters)
         if not voters:
-            refusal = Refusal.of("last-voter", member.label, word=verb)
+            refusal = make_refusal("last-voter", member.label, word=verb)
         elif healthy < quorum(len(voters)):
-            refusal = Refusal.of("quorum-would-be-lost", member.label, word=verb, healthy=healthy, others=len(voters))
+            refusal = make_refusal("quorum-would-be-lost", member.label, word=verb, healthy=healthy, others=len(voters))
         else:
             return forecast
         return forecast.with_messages([refusal])
@@ -101,7 +102,7 @@ class Forecast:
         forecast = self._with_member(dataclasses.replace(member, peer_urls=urls))
         if holder is None:
             return forecast
-        refusal = Refusal.of("peer-url-taken/move", member.label, urls=",".join(urls), holder=holder.label)
+        refusal = make_refusal("peer-url-taken/move", member.label, urls=",".join(urls), holder=holder.label)
         return forecast.with_messages([refusal])
 
     def after_join(self, new: Member, check: JoinCheck) -> Forecast:
@@ -116,17 +117,17 @@ class Forecast:
         free = [member_id for member_id, urls in moves.items() if self._find_member_with_urls(member_id, urls) is None]
         return (free or list(moves))[0]
 
-    def _check_join(self, new: Member, check: JoinCheck) -> t.Iterator[Refusal]:
+    def _check_join(self, new: Member, check: JoinCheck) -> t.Iterator[Problem]:
         """Refuse a join if too many voters are down, or if another member has one of the new member's peer URLs."""
         voters = self.voters
         down = [member.label for member in voters if member.id not in self.up - check.silent_ids]
         needed = len(voters) if check.needs_all_voters else quorum(len(voters) + 1)
         is_checked = len(voters) > 1 and (check.includes_learners or not new.is_learner)
         if is_checked and len(voters) - len(down) < needed:
-            yield Refusal.of("members-down", new.label, count=len(voters), down=", ".join(down))
+            yield make_refusal("members-down", new.label, count=len(voters), down=", ".join(down))
         holder = self._find_member_with_urls(new.id, new.peer_urls)
         if holder is not None:
-            yield Refusal.of("peer-url-taken/join", new.label, urls=",".join(new.peer_urls), holder=holder.label)
+            yield make_refusal("peer-url-taken/join", new.label, urls=",".join(new.peer_urls), holder=holder.label)
 
     def _find_member_with_urls(self, member_id: str, urls: t.Sequence[str]) -> Member | None:
         """Return another member that is listed with one of the peer URLs, or ``None``. etcd rejects duplicates."""

@@ -12,6 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.identity import Identity
 from ....module_utils._core.lineage import History, Trace
 from ....module_utils._core.model import Desired, Member, ObservedData
@@ -20,7 +21,7 @@ from ..hosts.data_directory import describe_missing_data, move_aside_hint
 from ..hosts.matching import replace_option
 from ..messages import Message, PlanNote
 from ..plan import Step, classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..upgrades.version_checks import forgets_promotions
 from ..view import ClusterView
 from .lost_data import LostMembers, explain_why_not_replaced
@@ -69,7 +70,7 @@ def note_needless_replacement(view: ClusterView, desired: Desired, member: Membe
         )
 
 
-def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Refusal:
+def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Problem:
     """Return the refusal for a host whose data or configuration does not belong to a listed member on that host.
 
     :param member: the member that is listed for the host, or ``None``.
@@ -82,7 +83,7 @@ def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | No
         code = "member-was-removed"
     else:
         code = "data-of-another-member/listed" if member else "data-of-another-member/unlisted"
-    return Refusal.of(
+    return make_refusal(
         code,
         desired.host,
         member_id=data.member_id,

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedData
 from ..hosts.data_directory import describe_doubtful_data, describe_loss
 from ..hosts.matching import replace_option
 from ..plan import classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 
 # The reasons against replacing each lost member, by host. A member without such reasons is replaced.
@@ -41,12 +42,12 @@ def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMem
     return lost
 
 
-def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> Refusal:
+def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> Problem:
     """Return the refusal for a listed member that has lost its data and may not be replaced.
 
     :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
     """
-    return Refusal.of(
+    return make_refusal(
         "member-data-lost/member",
         desired.host,
         loss=describe_loss(desired, view.observed[desired.host]),

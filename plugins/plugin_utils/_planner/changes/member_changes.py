@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.unit import parse_managed_unit
 from ....module_utils._core.version import MIN_VERSION_FOR_PROMOTION
@@ -18,7 +19,7 @@ from ..hosts.data_directory import check_data_move
 from ..hosts.matching import replace_option
 from ..messages import Message, PlanWarning
 from ..plan import Step, classify_host, find_file_changes
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..upgrades.version_checks import find_cluster_version, forgets_promotions
 from ..view import ClusterView
 from .joins import make_join_step, note_needless_replacement, refuse_foreign_data
@@ -90,7 +91,7 @@ def _make_pending_change(view: ClusterView, desired: Desired, member: Member, st
     return PendingChanges()
 
 
-def _check_member(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> list[Refusal]:
+def _check_member(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> list[Problem]:
     """Return the refusals for a listed member.
 
     :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
@@ -104,17 +105,17 @@ def _check_member(view: ClusterView, desired: Desired, member: Member, lost: Los
     stranded = list_stranded_containers(observed)
     if stranded:
         code = "clients-would-be-cut-off/containers"
-        refusals = [*refusals, Refusal.of(code, desired.host, containers=", ".join(stranded))]
+        refusals = [*refusals, make_refusal(code, desired.host, containers=", ".join(stranded))]
     if refusals or classify_host(observed) != "unmanaged":
         return refusals
     own_unit = parse_managed_unit(observed.files.unit)
     if own_unit is not None and own_unit.config_dir != desired.config_dir.rstrip("/"):
         return [
-            Refusal.of("config-dir-changed", desired.host, current=own_unit.config_dir, config_dir=desired.config_dir)
+            make_refusal("config-dir-changed", desired.host, current=own_unit.config_dir, config_dir=desired.config_dir)
         ]
     state = "is not managed by this collection" if observed.process is not None else "has lost its configuration"
     return [
-        Refusal.of("adoption-differs", desired.host, state=state, reason=reason, remedy=remedy)
+        make_refusal("adoption-differs", desired.host, state=state, reason=reason, remedy=remedy)
         for reason, remedy in find_adoption_obstacles(desired, member, observed, find_cluster_version(view))
     ]
 

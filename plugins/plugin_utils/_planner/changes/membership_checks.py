@@ -9,12 +9,13 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.certificate_names import TLS
 from ....module_utils._core.text import format_extra_vars_option
 from ..messages import Message, PlanWarning
 from ..plan import classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 from .pending_changes import PendingChanges
 
@@ -27,7 +28,7 @@ def max_learners(environment: t.Mapping[str, str]) -> int:
 
 def check_learner_limit(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
-) -> t.Iterator[Refusal]:
+) -> t.Iterator[Problem]:
     """Refuse the joins of learners that etcd's limit of learners may not allow.
 
     :param listed: the listed members, by host.
@@ -48,11 +49,11 @@ def check_learner_limit(
     unknown = [member.label for member in members if not member.is_learner and member.id not in known | removed]
     # If a cluster has two learners already, its members accept more than one learner.
     if unknown and len(learners) < 2 <= len(learners) + len(new_standbys):
-        yield Refusal.of("learner-limit-unknown", ", ".join(new_standbys), members=", ".join(unknown))
+        yield make_refusal("learner-limit-unknown", ", ".join(new_standbys), members=", ".join(unknown))
     limit = min(limits.values(), default=1)
     if learners and len(learners) >= limit and any(step.add == "learner" for step in changes.joins):
         details = ", ".join(f"{member.label} ({member.id}, {', '.join(member.peer_urls)})" for member in learners)
-        yield Refusal.of(
+        yield make_refusal(
             "learner-in-the-way",
             learners[0].label,
             count=len(learners),
@@ -64,7 +65,7 @@ def check_learner_limit(
 
 def check_foreign_cluster(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
-) -> t.Iterator[Refusal]:
+) -> t.Iterator[Problem]:
     """Refuse unconfirmed joins to a cluster in which more than half of the voters are missing from the inventory.
 
     A machine may be in this inventory without having left the cluster of another inventory.
@@ -82,7 +83,7 @@ def check_foreign_cluster(
     # Any absent host may have a member, whatever its name is.
     absent = [missing for missing in view.absent if missing.name not in [member.name for member in members]]
     if joining and managed and 2 * (len(others) - len(absent)) > len(voters):
-        yield Refusal.of(
+        yield make_refusal(
             "cluster-of-others",
             ", ".join(new.host for new in joining),
             here=", ".join(managed),

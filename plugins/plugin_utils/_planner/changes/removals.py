@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.text import format_extra_vars_option
 from ..hosts.matching import find_removed_members
 from ..messages import Message, PlanNote, PlanWarning
 from ..plan import Step, classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 from .pending_changes import PendingChanges
 
@@ -99,7 +100,7 @@ def _plan_removal_from_other_host(view: ClusterView, member: Member, candidates:
 
 def _check_names_of_hosts(
     view: ClusterView, unmatched: t.Collection[str], listed: t.Mapping[str, Member]
-) -> t.Iterator[Refusal]:
+) -> t.Iterator[Problem]:
     """Refuse each unmatched name in etcd_remove_members that is the inventory name of a host with a member.
 
     The run would otherwise succeed, and the user might go on to delete the machine of a voter.
@@ -121,7 +122,7 @@ def _check_names_of_hosts(
     option = format_extra_vars_option("etcd_remove_members", corrected)
     for host, name in sorted(own_names.items()):
         code = "host-instead-of-member/removable" if keeps_voter else "host-instead-of-member/last"
-        yield Refusal.of(code, host, name=name, option=option)
+        yield make_refusal(code, host, name=name, option=option)
 
 
 def note_unmatched_removals(view: ClusterView) -> t.Iterator[Message]:
@@ -138,7 +139,7 @@ def note_unmatched_removals(view: ClusterView) -> t.Iterator[Message]:
             yield PlanNote(f"no host has the etcd_name {name} (etcd_remove_members); {advice}")
 
 
-def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) -> t.Iterator[Refusal]:
+def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) -> t.Iterator[Problem]:
     """Refuse each name in etcd_remove_members that several members have."""
     hosts = {member.id: host for host, member in listed.items()}
     named = view.options.remove
@@ -152,12 +153,12 @@ def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) ->
             for member in owners
         )
         code = "name-ambiguous/without-host" if hostless else "name-ambiguous/on-hosts"
-        yield Refusal.of(code, name, count=len(owners), details=details, member_id=hostless[0] if hostless else "")
+        yield make_refusal(code, name, count=len(owners), details=details, member_id=hostless[0] if hostless else "")
 
 
 def _check_kept_members(
     view: ClusterView, removed: t.Sequence[Member], leaving: t.Sequence[Desired], listed: t.Mapping[str, Member]
-) -> t.Iterator[Refusal]:
+) -> t.Iterator[Problem]:
     """Yield a refusal for each ``removed`` member that is listed for a host in ``view.desired``, which is to stay."""
     names = {desired.host: desired.name for desired in (*view.desired, *leaving)}
     names.update(view.future_names)
@@ -168,7 +169,7 @@ def _check_kept_members(
         name = names[desired.host]
         heirs = [host for host, new_name in names.items() if new_name == member.name and host != desired.host]
         is_renamed = bool(member.name) and name != member.name
-        yield Refusal.of(
+        yield make_refusal(
             "member-kept-and-removed/renamed" if is_renamed else "member-kept-and-removed/same-name",
             member.label,
             member_id=member.id,

@@ -15,7 +15,7 @@ from ..draft import make_step
 from ..hosts.adoption import list_adoption_changes
 from ..messages import Message, PlanWarning
 from ..plan import Step, classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..upgrades.versions import restart_reason
 from ..view import ClusterView
 from .forecast import Forecast
@@ -77,7 +77,7 @@ def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, 
     if not verdict.passes:
         is_large_enough = tolerates_restart(members, step.member_id)
         code = "member-cannot-be-spared/others-down" if is_large_enough else "member-cannot-be-spared/too-few"
-        refusal = Refusal.of(code, desired.host, reason=verdict.reason)
+        refusal = make_refusal(code, desired.host, reason=verdict.reason)
         return forecast.with_messages([refusal])
     if verdict.downtime:
         forecast = forecast.with_messages([PlanWarning(f"writes stop while {desired.host} restarts: {verdict.reason}")])

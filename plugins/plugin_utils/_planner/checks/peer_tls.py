@@ -8,15 +8,16 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.server_settings import PEER_SIDE, ServerSettings
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 
 
 def check_tls_transition(
     view: ClusterView, staying: t.Sequence[Desired], listed: t.Mapping[str, Member]
-) -> t.Iterator[Refusal]:
+) -> t.Iterator[Problem]:
     """Refuse a change to or from TLS during which some members could not reach their peers.
 
     :param listed: the listed members, by host.
@@ -27,17 +28,17 @@ def check_tls_transition(
     trusts = {host: _trusts_peers(process.environment) for host, process in processes.items() if process is not None}
     without_ca = [host for host, is_trusting in trusts.items() if not is_trusting]
     if any(host != other for host in moving for other in without_ca):
-        yield Refusal.of("peers-would-lose-tls/moving", ", ".join(moving), blind=", ".join(without_ca))
+        yield make_refusal("peers-would-lose-tls/moving", ", ".join(moving), blind=", ".join(without_ca))
     losing = [
         desired.host for desired in staying if trusts.get(desired.host) and not _trusts_peers(desired.environment)
     ]
     if any(host != other for host in losing for other in with_tls):
-        yield Refusal.of("peers-would-lose-tls/losing", ", ".join(losing), with_tls=", ".join(sorted(with_tls)))
+        yield make_refusal("peers-would-lose-tls/losing", ", ".join(losing), with_tls=", ".join(sorted(with_tls)))
 
 
 def check_peer_trust(
     view: ClusterView, staying: t.Sequence[Desired], listed: t.Mapping[str, Member]
-) -> t.Iterator[Refusal]:
+) -> t.Iterator[Problem]:
     """Yield a refusal for each staying host whose observation lists peers with which TLS would fail after a restart.
 
     Existing connections survive a replaced certificate, but new connections fail. Peers that are unhealthy staying
@@ -50,7 +51,7 @@ def check_peer_trust(
         untrusted = {name: why for name, why in view.observed[desired.host].untrusted.items() if name not in unhealthy}
         if untrusted:
             first_problem, *_other_problems = untrusted.values()
-            yield Refusal.of(
+            yield make_refusal(
                 "authority-replaced/restart",
                 desired.host,
                 others=", ".join(untrusted),

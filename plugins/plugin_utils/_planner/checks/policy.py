@@ -11,7 +11,7 @@ import typing as t
 
 from ....module_utils._core.model import Desired, ObservedHost
 from ..messages import Message, PlanNote
-from ..refusals import Refusal
+from ..refusals import make_refusal
 
 # The SELinux types of binaries that systemd runs as services, in addition to the *_exec_t types that policies define
 # for services. systemd runs other types, such as etc_t and lib_t, in its own domain, which may not access etcd's data.
@@ -26,7 +26,7 @@ def check_security_policy(desired: Desired, observed: ObservedHost) -> t.Iterato
     if policy.beside_log and desired.deployment in ("docker", "podman"):
         log = desired.places.log
         others = ", ".join(policy.beside_log)
-        yield Refusal.of("log-beside-others", desired.host, directory=posixpath.dirname(log), others=others, log=log)
+        yield make_refusal("log-beside-others", desired.host, directory=posixpath.dirname(log), others=others, log=log)
     if desired.deployment != "systemd" or (observed.process and observed.process.release == desired.release):
         return
     program = place = posixpath.join(desired.release, "etcd")
@@ -35,7 +35,7 @@ def check_security_policy(desired: Desired, observed: ObservedHost) -> t.Iterato
     label = policy.labels.get(place, "bin_t")
     directory = posixpath.dirname(desired.release) if desired.managed_release else desired.release
     if label not in _EXECUTABLE_TYPES and not label.endswith("_exec_t"):
-        yield Refusal.of(
+        yield make_refusal(
             "program-not-allowed", desired.host, program=program, place=place, label=label, directory=directory
         )
     if policy.trusts and desired.managed_release:

@@ -10,6 +10,7 @@ import typing as t
 
 from ....module_utils._client.gateway_failures import needs_grpc
 from ....module_utils._core.address import url_host
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedHost
 from ..._desired.machines import name_machines
 from ..hosts.adoption import start_hint
@@ -18,7 +19,7 @@ from ..hosts.data_directory import move_aside_hint
 from ..hosts.matching import replace_option
 from ..messages import Message, PlanWarning
 from ..plan import classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 
 
@@ -33,12 +34,12 @@ def check_named_members(view: ClusterView) -> t.Iterator[Message]:
             )
     for name in view.options.replace:
         if name in view.options.remove:
-            yield Refusal.of("named-twice", name)
+            yield make_refusal("named-twice", name)
         elif name not in names and name not in view.options.elsewhere:
-            yield Refusal.of("unknown-member", name, names=", ".join(sorted(names)))
+            yield make_refusal("unknown-member", name, names=", ".join(sorted(names)))
 
 
-def check_loopback_names(view: ClusterView) -> t.Iterator[Refusal]:
+def check_loopback_names(view: ClusterView) -> t.Iterator[Problem]:
     """Refuse a host that resolves a name in another member's URLs to itself, and would connect to its own server.
 
     Two hosts on one machine are not refused.
@@ -49,7 +50,7 @@ def check_loopback_names(view: ClusterView) -> t.Iterator[Refusal]:
         for other in view.desired:
             local = sorted(names & set(view.observed[other.host].system.own_names))
             if local and machines[other.host] != machines[desired.host]:
-                yield Refusal.of("name-is-loopback", other.host, local=", ".join(local), host=desired.host)
+                yield make_refusal("name-is-loopback", other.host, local=", ".join(local), host=desired.host)
 
 
 def check_paths(view: ClusterView) -> t.Iterator[Message]:
@@ -60,7 +61,7 @@ def check_paths(view: ClusterView) -> t.Iterator[Message]:
         observed = view.observed[desired.host]
         for unsafe in observed.unsafe_paths:
             if unsafe.correction == "refuse" or (unsafe.correction == "reinstall" and not desired.managed_release):
-                yield Refusal.of("path-untrusted", desired.host, path=unsafe.path, problem=unsafe.reason)
+                yield make_refusal("path-untrusted", desired.host, path=unsafe.path, problem=unsafe.reason)
         places = desired.places
         if places.is_wal_outside and observed.wal_neighbours:
             yield PlanWarning(
@@ -70,7 +71,7 @@ def check_paths(view: ClusterView) -> t.Iterator[Message]:
             )
 
 
-def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterator[Refusal]:
+def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterator[Problem]:
     """Refuse each host whose data is damaged or cannot be read, or else whose member is unmanaged and not healthy.
 
     Without a quorum, damaged data is left to the cold start, which may not need that member.
@@ -88,7 +89,7 @@ def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterat
         if desired.name in exempt and not is_inconclusive:
             continue
         if observed.data.problem:
-            yield Refusal.of(
+            yield make_refusal(
                 "data-unreadable/quorum" if view.members is None else "data-unreadable/member",
                 desired.host,
                 path=observed.data.path,
@@ -103,7 +104,7 @@ def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterat
             yield _refuse_unmanaged(desired, observed)
 
 
-def check_servers_are_observable(view: ClusterView) -> t.Iterator[Refusal]:
+def check_servers_are_observable(view: ClusterView) -> t.Iterator[Problem]:
     """Refuse servers that may be healthy although they gave no member list, for example because they deny access.
 
     Such a server must not be restarted as if the quorum were lost. A server whose health is unknown is only refused if
@@ -115,9 +116,9 @@ def check_servers_are_observable(view: ClusterView) -> t.Iterator[Refusal]:
         if local is None:
             continue
         if local.may_be_healthy and not local.healthy and (all_run or view.needs_restart(desired)):
-            yield Refusal.of("members-not-observable/query", desired.host, problem=local.problem.rstrip("."))
+            yield make_refusal("members-not-observable/query", desired.host, problem=local.problem.rstrip("."))
             if process is not None and process.outdated:
-                yield Refusal.of("authority-replaced/loaded", desired.host, outdated=", ".join(process.outdated))
+                yield make_refusal("authority-replaced/loaded", desired.host, outdated=", ".join(process.outdated))
         elif local.healthy:
             code = "members-not-observable/denied" if local.denied else "members-not-observable/no-list"
             if local.denied and "CommonName" in local.problem:
@@ -125,7 +126,7 @@ def check_servers_are_observable(view: ClusterView) -> t.Iterator[Refusal]:
             elif needs_grpc(local.problem):
                 code = "members-not-observable/gateway"
             problem = f": {local.problem.rstrip('.')}" if local.problem else ""
-            yield Refusal.of(code, desired.host, problem=problem, endpoint=local.endpoint)
+            yield make_refusal(code, desired.host, problem=problem, endpoint=local.endpoint)
 
 
 def _is_stopped_member(view: ClusterView, observed: ObservedHost) -> bool:
@@ -135,7 +136,7 @@ def _is_stopped_member(view: ClusterView, observed: ObservedHost) -> bool:
     return is_listed and observed.data.cluster_id == view.cluster_id and is_stopped
 
 
-def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Refusal:
+def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Problem:
     """Return the refusal for an unmanaged member that is not healthy. Its data does not show how it was configured.
 
     If the server may be healthy but could not be queried, the refusal asks for certificates. Otherwise, the refusal
@@ -143,7 +144,7 @@ def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Refusal:
     """
     if observed.local is not None and observed.local.may_be_healthy:
         problem = observed.local.problem.rstrip(".")
-        return Refusal.of("members-not-observable/certificates", desired.host, problem=problem)
+        return make_refusal("members-not-observable/certificates", desired.host, problem=problem)
     state = "is unhealthy" if observed.process is not None else f"is not running as service {desired.service}"
     if observed.data.held:
         state = f"is run by something other than the service {desired.service}"
@@ -152,7 +153,7 @@ def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Refusal:
         remedy = "Repair it, or the quorum of its cluster, with the tools that have managed it so far."
     elif observed.service.keeper is not None:
         remedy = f"Start it the way it was run before: {start_hint(observed.service.keeper)}."
-    return Refusal.of(
+    return make_refusal(
         "unmanaged-member-down/unlisted",
         desired.host,
         path=observed.data.path,

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import MOUNT_POINT, Desired, ObservedHost, Space, format_size
 from ....module_utils._core.settings.listen_addresses import (
     describe_listen_settings,
@@ -21,7 +22,7 @@ from ..hosts.adoption import separate_config_dir
 from ..hosts.data_directory import make_space
 from ..messages import Message, PlanWarning
 from ..plan import RESTORE, Step, make_correction
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 from .policy import check_security_policy
 
@@ -46,23 +47,23 @@ def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Itera
         yield refusal if is_essential else PlanWarning(f"{refusal.reason}. {refusal.remedy.rstrip('.')}")
 
 
-def _check_mounts(step: Step, observed: ObservedHost) -> t.Iterator[Refusal]:
+def _check_mounts(step: Step, observed: ObservedHost) -> t.Iterator[Problem]:
     """Refuse a new member's first start, or a restore, below a mount point whose file system is not mounted.
 
     The mount would hide the new data, and the new data may take the place of data on that file system.
     """
     data = observed.data
     if data.missing_mounts and (step.starts_new_member or step.action == RESTORE):
-        yield Refusal.of("mount-missing", step.host, path=data.path, mounts=", ".join(data.missing_mounts))
+        yield make_refusal("mount-missing", step.host, path=data.path, mounts=", ".join(data.missing_mounts))
 
 
-def _check_other_files(step: Step, observed: ObservedHost) -> t.Iterator[Refusal]:
+def _check_other_files(step: Step, observed: ObservedHost) -> t.Iterator[Problem]:
     """Refuse new data in a directory with other files.
 
     The directory would get another owner and mode, and etcd deletes the content of a new WAL directory.
     """
     if observed.data.other_files and (step.starts_new_member or step.action == RESTORE):
-        yield Refusal.of("data-dir-taken", step.host, files=", ".join(observed.data.other_files))
+        yield make_refusal("data-dir-taken", step.host, files=", ".join(observed.data.other_files))
 
 
 def _check_wal_dir(step: Step, desired: Desired, observed: ObservedHost) -> t.Iterator[Message]:
@@ -76,7 +77,7 @@ def _check_wal_dir(step: Step, desired: Desired, observed: ObservedHost) -> t.It
     suggestion = places.suggest_wal_directory(desired.service, is_mount_point=problem == MOUNT_POINT)
     if problem:
         is_misplaced_mount = problem == MOUNT_POINT and not places.is_wal_outside
-        yield Refusal.of(
+        yield make_refusal(
             "wal-dir-unusable/inside" if is_misplaced_mount else "wal-dir-unusable/outside",
             step.host,
             path=places.log,
@@ -91,28 +92,28 @@ def _check_wal_dir(step: Step, desired: Desired, observed: ObservedHost) -> t.It
         )
 
 
-def _check_config_dir(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
+def _check_config_dir(desired: Desired, observed: ObservedHost) -> t.Iterator[Problem]:
     """Yield a refusal that suggests a separate directory if another tool's files are in the configuration directory."""
     if observed.files.unmanaged:
         directory = separate_config_dir(desired.service)
-        yield Refusal.of("config-dir-taken", desired.host, config_dir=desired.config_dir, directory=directory)
+        yield make_refusal("config-dir-taken", desired.host, config_dir=desired.config_dir, directory=directory)
 
 
-def _check_drop_ins(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
+def _check_drop_ins(desired: Desired, observed: ObservedHost) -> t.Iterator[Problem]:
     """Yield one refusal that lists the systemd drop-ins that would override the unit or its environment, if any."""
     overrides = conflicting_drop_ins(observed.service.drop_ins, desired.unit, desired.environment)
     if overrides:
-        yield Refusal.of(
+        yield make_refusal(
             "drop-in-overrides-unit", desired.host, service=desired.service, overrides="; ".join(overrides)
         )
 
 
-def _check_installed_version(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
+def _check_installed_version(desired: Desired, observed: ObservedHost) -> t.Iterator[Problem]:
     """Refuse a binary that the role does not install if its version is known and is not the desired version."""
     installed = next((release.version for release in observed.releases if release.path == desired.release), "")
     if not desired.managed_release and (installed or observed.package) not in ("", desired.version):
         program = f"{desired.release}/etcd on" if installed else "the etcd package for"
-        yield Refusal.of(
+        yield make_refusal(
             "installed-version-differs",
             desired.host,
             program=f"{program} {desired.host}",
@@ -121,7 +122,7 @@ def _check_installed_version(desired: Desired, observed: ObservedHost) -> t.Iter
         )
 
 
-def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
+def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Problem]:
     """Refuse a desired quota that is too small for the host's database, because one full member stops all writes.
 
     Nothing is refused if the current quota is too small as well, so that a member that is full already may keep its
@@ -135,7 +136,7 @@ def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Refusal]:
     current = [make_space(size, environment) for environment in environments if environment is not None]
     space = make_space(size, desired.environment)
     if size and not space.has_room and all(before.has_room for before in current):
-        yield Refusal.of(
+        yield make_refusal(
             "quota-exceeded",
             desired.host,
             size=format_size(size),
@@ -152,7 +153,7 @@ def _warn_of_corrected_paths(step: Step, observed: ObservedHost) -> t.Iterator[M
             yield PlanWarning(f"{step.host}: {change}")
 
 
-def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Refusal]:
+def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Problem]:
     """Refuse ports that are in use, and addresses that no network interface has."""
     wanted = listen_addresses(desired.unit, desired.environment)
     if observed.process is not None:
@@ -163,9 +164,9 @@ def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Ref
         conflicts = port_conflicts(on_port, observed.listeners, service=desired.service, proxy=observed.files.proxy)
         for conflict in conflicts:
             settings = describe_port_settings(port, desired.environment)
-            yield Refusal.of("port-taken", desired.host, conflict=conflict, settings=settings)
+            yield make_refusal("port-taken", desired.host, conflict=conflict, settings=settings)
     for address in unassigned_addresses(wanted, observed.system.addresses):
         settings = describe_listen_settings(address, desired.environment)
         code = "address-without-interface/setting" if settings else "address-without-interface/variable"
         present = ", ".join(observed.system.addresses)
-        yield Refusal.of(code, desired.host, address=address, present=present, settings=settings)
+        yield make_refusal(code, desired.host, address=address, present=present, settings=settings)

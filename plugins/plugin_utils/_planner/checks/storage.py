@@ -10,7 +10,7 @@ import dataclasses
 import posixpath
 import typing as t
 
-from ....module_utils._core.finding import Finding
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedDisk, ObservedHost
 from ....module_utils._core.storage import Storage, diagnose_storage
 from ..messages import PlanWarning
@@ -25,7 +25,7 @@ def warn_of_unfit_storage(view: ClusterView, steps: t.Sequence[Step]) -> t.Itera
     replaced = {step.host for step in steps if step.decommission}
     sizes = [view.observed[desired.host].db_size for desired in view.desired if desired.host not in replaced]
     database_bytes = max([view.options.source.size, *sizes])
-    hosts: dict[Finding, list[str]] = {}
+    hosts: dict[Problem, list[str]] = {}
     for desired in view.desired:
         observed = view.observed[desired.host]
         keeps_data = observed.data.initialised and desired.host not in replaced

@@ -12,6 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, FenceRecord, Member
 from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.text import escape_unprintable
@@ -19,7 +20,7 @@ from ..draft import Draft
 from ..hosts.matching import match_members
 from ..messages import Message, PlanWarning, raise_if_refused
 from ..plan import Step, Turn
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..snapshots.restore import draft_restore
 from ..step_options import StopOptions
 from ..view import ClusterView
@@ -121,7 +122,7 @@ def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None
     witnesses = find_members_at_recorded_addresses(known_to_lost, members)
     if witnesses and not find_members_at_recorded_addresses(known_to_lost, staying):
         option = forget_option([*view.options.remove, *labels])
-        yield Refusal.of("lost-members-unfenced", ", ".join(labels), witnesses=", ".join(witnesses), option=option)
+        yield make_refusal("lost-members-unfenced", ", ".join(labels), witnesses=", ".join(witnesses), option=option)
     if any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired):
         yield PlanWarning(
             f"the TLS settings for peers change. If {', '.join(labels)} and this cluster no longer accept each "
@@ -129,14 +130,14 @@ def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None
         )
 
 
-def _check_datacenter_is_lost(view: ClusterView) -> t.Iterator[Refusal]:
+def _check_datacenter_is_lost(view: ClusterView) -> t.Iterator[Problem]:
     """Refuse a failover while the cluster still serves, and for each absent host that is not simply unreachable."""
     datacenter = view.options.failover_to
     # Members that this run cannot log in to may still answer on their peer ports.
     serving_peers = [name for host in view.observed.values() if host.fence for name in host.fence.serving_peers]
     healthy = next(filter(view.is_healthy, view.observed), "") or escape_unprintable("".join(serving_peers[:1]))
     if healthy:
-        yield Refusal.of("datacenter-not-lost/quorum", datacenter, hosts=healthy)
+        yield make_refusal("datacenter-not-lost/quorum", datacenter, hosts=healthy)
     for host in view.absent:
         if host.why != "is unreachable":
-            yield Refusal.of("datacenter-not-lost/excluded", datacenter, hosts=host.host, why=host.why)
+            yield make_refusal("datacenter-not-lost/excluded", datacenter, hosts=host.host, why=host.why)

@@ -13,6 +13,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._cluster.health import assess_health, switchover_obstacles
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ..changes.connections import with_peer_checks
 from ..changes.forecast import Forecast
@@ -21,7 +22,7 @@ from ..draft import Draft
 from ..hosts.matching import match_members
 from ..messages import PlanNote, make_refusal_error, raise_if_refused, select_refusals
 from ..plan import SWITCHOVER, Step
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..step_options import SwitchoverOptions
 from ..upgrades.versions import MIN_VERSION_FOR_REMOVAL, hosts_that_fail_after_removal
 from ..view import ClusterView
@@ -37,13 +38,15 @@ def draft_switchover(view: ClusterView) -> Draft:
     """
     datacenter, members = view.options.switchover_to, view.members
     if not members:
-        raise make_refusal_error(view, Refusal.of("datacenter-not-ready/no-quorum", datacenter))
+        raise make_refusal_error(view, make_refusal("datacenter-not-ready/no-quorum", datacenter))
     coming = [desired for desired in view.desired if not desired.stands_by]
     listed = match_members(view, members)
     raise_if_refused(view, _check_readiness(view, coming, listed))
     unsafe = ", ".join(hosts_that_fail_after_removal(view.observed))
     if unsafe:
-        refusal = Refusal.of("datacenter-not-ready/version", datacenter, hosts=unsafe, version=MIN_VERSION_FOR_REMOVAL)
+        refusal = make_refusal(
+            "datacenter-not-ready/version", datacenter, hosts=unsafe, version=MIN_VERSION_FOR_REMOVAL
+        )
         raise make_refusal_error(view, refusal)
     new_voters = [listed[desired.host] for desired in coming]
     old_voters = [member for member in members if not member.is_learner and member not in new_voters]
@@ -68,7 +71,7 @@ def draft_switchover(view: ClusterView) -> Draft:
 
 def _check_readiness(
     view: ClusterView, coming: t.Sequence[Desired], listed: t.Mapping[str, Member]
-) -> t.Iterator[Refusal]:
+) -> t.Iterator[Problem]:
     """Yield one refusal with all reasons why the data center is not ready for a switchover, if there are any.
 
     :param coming: the desired members that become the voters.
@@ -88,4 +91,4 @@ def _check_readiness(
     reasons += [f"{desired.host} is not a member" for desired in coming if desired.host not in listed]
     reasons += switchover_obstacles(health, [listed[desired.host].id for desired in coming if desired.host in listed])
     if reasons:
-        yield Refusal.of("datacenter-not-ready/members", datacenter, reasons="; ".join(reasons))
+        yield make_refusal("datacenter-not-ready/members", datacenter, reasons="; ".join(reasons))

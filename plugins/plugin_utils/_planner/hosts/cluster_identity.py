@@ -9,11 +9,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ....module_utils._core.text import format_extra_vars_option
 from ..messages import Message, PlanWarning, make_refusal_error
 from ..plan import CONVERGE
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 from .split import group_by_cluster
 
@@ -122,7 +123,7 @@ def cluster_id_on(view: ClusterView, host: str) -> str:
 
 def refuse_several_clusters(
     subject: str, clusters: t.Mapping[str, t.Mapping[str, str]], observed: t.Iterable[ObservedHost]
-) -> Refusal:
+) -> Problem:
     """Return the refusal for hosts that are in several clusters.
 
     :param clusters: the member names by host, for each cluster ID. Clusters of two inventories may share names.
@@ -130,23 +131,23 @@ def refuse_several_clusters(
     details = "; ".join(f"{', '.join(hosts)} in {cluster}" for cluster, hosts in clusters.items())
     every_name = [name for names in clusters.values() for name in names.values()]
     if len(set(every_name)) < len(every_name):
-        return Refusal.of("clusters-mixed/same-names", subject, details=details)
+        return make_refusal("clusters-mixed/same-names", subject, details=details)
     former_ids = {cluster_id for host in observed for cluster_id in host.data.former_ids}
     options = []
     for cluster in [cluster for cluster in clusters if cluster not in former_ids] or clusters:
         others = [name for other, names in clusters.items() if other != cluster for name in names.values()]
         option = format_extra_vars_option("etcd_replace_members", others)
         options.append(f"{option} keeps the cluster of {', '.join(clusters[cluster])}")
-    return Refusal.of("clusters-mixed/members", subject, details=details, options=", and ".join(options))
+    return make_refusal("clusters-mixed/members", subject, details=details, options=", and ".join(options))
 
 
-def _refuse_split_clusters(view: ClusterView, clusters: t.Sequence[t.Sequence[Desired]]) -> Refusal:
+def _refuse_split_clusters(view: ClusterView, clusters: t.Sequence[t.Sequence[Desired]]) -> Problem:
     """Return the refusal for separate clusters with the same ID. Its remedy keeps the highest revision."""
     answers = [view.observed[cluster[0].host].local for cluster in clusters]
     revisions = [local.status.revision if local is not None and local.status else 0 for local in answers]
     kept = clusters[revisions.index(max(revisions))]
     others = [desired.name for cluster in clusters if cluster != kept for desired in cluster]
-    return Refusal.of(
+    return make_refusal(
         "clusters-mixed/same-id",
         view.options.cluster,
         details="; ".join(

@@ -7,9 +7,10 @@
 from __future__ import annotations
 
 from ....module_utils._cluster.quorum import quorum
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedHost
 from ..plan import classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 from .matching import replace_option
 
@@ -25,13 +26,13 @@ def describe_damage(desired: Desired, observed: ObservedHost) -> str:
     return f"{desired.host} ({desired.name}) has damaged data: {fault}"
 
 
-def refuse_damaged_member(view: ClusterView, desired: Desired) -> Refusal:
+def refuse_damaged_member(view: ClusterView, desired: Desired) -> Problem:
     """Return the refusal for a member with damaged data in a cluster that has a quorum."""
     damage = describe_damage(desired, view.observed[desired.host])
-    return Refusal.of("member-data-damaged/member", desired.host, damage=damage, option=replace_option(view, desired))
+    return make_refusal("member-data-damaged/member", desired.host, damage=damage, option=replace_option(view, desired))
 
 
-def refuse_too_few_members(view: ClusterView, intact: int, size: int) -> Refusal:
+def refuse_too_few_members(view: ClusterView, intact: int, size: int) -> Problem:
     """Return the refusal for a cluster in which only ``intact`` of ``size`` voters have intact data.
 
     Absent hosts may have intact data, so the refusal then calls the data neither gone nor only damaged.
@@ -43,7 +44,7 @@ def refuse_too_few_members(view: ClusterView, intact: int, size: int) -> Refusal
         code = "quorum-lost/damaged"
     else:
         code = "quorum-lost/gone" if any(salvages) else "quorum-lost/nothing-left"
-    return Refusal.of(code, view.options.cluster, count=intact, size=size, needed=quorum(size))
+    return make_refusal(code, view.options.cluster, count=intact, size=size, needed=quorum(size))
 
 
 def has_recoverable_data(observed: ObservedHost) -> bool:
@@ -52,10 +53,10 @@ def has_recoverable_data(observed: ObservedHost) -> bool:
     return bool(data.salvage.source) if data.salvage else data.initialised and not data.problem
 
 
-def refuse_possible_loss(view: ClusterView) -> Refusal:
+def refuse_possible_loss(view: ClusterView) -> Problem:
     """Return the refusal for a restore from surviving data that may lack writes because of damage."""
     source = view.options.source
     offers_backup = source.is_backup_newer and not view.options.failover_to  # a failover only uses surviving data
     code = "data-would-be-lost/newer-backup" if offers_backup else "data-would-be-lost/damaged"
     note = f". The newest backup may have later writes: {source.other_backup}" if source.other_backup else ""
-    return Refusal.of(code, source.host, source=source, loss=source.loss, backup=source.other_backup, note=note)
+    return make_refusal(code, source.host, source=source, loss=source.loss, backup=source.other_backup, note=note)

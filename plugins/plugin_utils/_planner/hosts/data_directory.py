@@ -8,9 +8,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedData, ObservedHost, Space
 from ..plan import classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from .adoption import must_move_data
 
 _STATE_DESCRIPTIONS = {"absent": "missing", "empty": "empty", "incomplete": "missing its WAL"}
@@ -60,14 +61,14 @@ def move_aside_hint(observed: ObservedHost) -> str:
     return f"move the directory aside ({observed.data.aside_command})"
 
 
-def check_data_move(desired: Desired, observed: ObservedHost) -> list[Refusal]:
+def check_data_move(desired: Desired, observed: ObservedHost) -> list[Problem]:
     """Return a refusal if the data or WAL is outside the desired directory and cannot move there, or else ``[]``."""
     problem = next((move.problem for move in observed.data.moves if move.problem), "")
     if classify_host(observed) == "unmanaged" and not (observed.process and must_move_data(observed.data.path)):
         problem = "another tool runs the server. Its data can move once it is adopted"
     present, wanted = observed.data.places, desired.places
     if problem and present.data != wanted.data:
-        return [Refusal.of("data-dir-changed", desired.host, path=present.data, target=wanted.data, problem=problem)]
+        return [make_refusal("data-dir-changed", desired.host, path=present.data, target=wanted.data, problem=problem)]
     if problem and present.log != wanted.log:
-        return [Refusal.of("wal-dir-changed", desired.host, path=present.log, target=wanted.log, problem=problem)]
+        return [make_refusal("wal-dir-changed", desired.host, path=present.log, target=wanted.log, problem=problem)]
     return []

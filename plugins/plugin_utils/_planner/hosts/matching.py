@@ -9,10 +9,11 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._cluster.quorum import listed_members
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.text import format_extra_vars_option
 from ..plan import find_current_name
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 
 
@@ -60,7 +61,7 @@ def find_named_members(members: t.Iterable[Member], labels: t.Iterable[str]) -> 
     return [member for member in members if {member.id, member.name} & named]
 
 
-def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[str], list[Refusal]]:
+def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[str], list[Problem]]:
     """Find the hosts that have a copy of another host's member data.
 
     Returns the hosts with copies that etcd_replace_members names, and a refusal for each other host with a copy.
@@ -73,7 +74,7 @@ def check_copies(view: ClusterView, members: t.Iterable[Member]) -> tuple[list[s
             if home and desired.name in view.options.replace:
                 named.append(desired.host)
                 continue
-            refusal = Refusal.of(
+            refusal = make_refusal(
                 "data-copied/replaceable" if home else "data-copied/unknown",
                 desired.host,
                 other=holders[0].host,

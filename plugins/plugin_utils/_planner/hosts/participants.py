@@ -14,7 +14,7 @@ from ....module_utils._core.address import is_loopback, url_host
 from ....module_utils._core.model import Desired
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
 from ..plan import classify_host, find_names_to_keep
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 from .cluster_identity import find_split_clusters
 from .data_directory import move_aside_hint
@@ -70,7 +70,7 @@ def ignore_unused_servers(view: ClusterView) -> ClusterView:
         # If the variables name its data directory, the server is to be adopted, and other members are to join it.
         is_described = observed.data.path == desired.data_dir
         if members and not is_described and all(_is_local(url) for member in members for url in member.peer_urls):
-            refusal = Refusal.of(
+            refusal = make_refusal(
                 "local-cluster-in-use",
                 desired.host,
                 path=observed.data.path,

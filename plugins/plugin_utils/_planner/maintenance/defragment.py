@@ -15,7 +15,7 @@ from ..hosts.data_directory import move_aside_hint
 from ..hosts.matching import replace_option
 from ..messages import PlanNote, PlanWarning, make_refusal_error, warn_of_absent_hosts
 from ..plan import DEFRAGMENT, Step, Turn
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..step_options import DefragmentOptions
 from ..view import ClusterView
 
@@ -29,7 +29,7 @@ def draft_defragmentation(view: ClusterView) -> Draft:
     :raises PlanRefused: the cluster has no quorum.
     """
     if view.members is None:
-        raise make_refusal_error(view, Refusal.of("no-healthy-member/defragment", view.options.cluster))
+        raise make_refusal_error(view, make_refusal("no-healthy-member/defragment", view.options.cluster))
     messages = warn_of_absent_hosts(view)
     corrupt_ids = {alarm.member_id for alarm in view.alarms() if alarm.kind != NOSPACE}
     is_full = any(alarm.kind == NOSPACE for alarm in view.alarms())

@@ -10,6 +10,7 @@ import typing as t
 
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.address import parse_url
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedFirewall, ObservedHost
 from ....module_utils._core.text import format_extra_vars_option
 from ..draft import Draft
@@ -17,7 +18,7 @@ from ..hosts.cluster_identity import choose_cluster_by_data
 from ..hosts.matching import match_members
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
 from ..plan import DESTROY, Step, Turn, classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..step_options import DestroyOptions
 from ..view import ClusterView
 
@@ -52,17 +53,17 @@ def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:
     return ""
 
 
-def _check_destruction(view: ClusterView, steps: t.Sequence[Step]) -> t.Iterator[Refusal]:
+def _check_destruction(view: ClusterView, steps: t.Sequence[Step]) -> t.Iterator[Problem]:
     """Yield a refusal if etcd_destroy is empty, and a refusal if any host of the cluster is absent."""
     cluster = view.options.cluster
     if not view.options.destroy:
         hosts = ", ".join(step.host for step in steps)
-        yield Refusal.of(
+        yield make_refusal(
             "destroy-unconfirmed", cluster, hosts=hosts, option=format_extra_vars_option("etcd_destroy", [cluster])
         )
     if view.absent:
         absent = ", ".join(f"{missing.host} {missing.why}" for missing in view.absent)
-        yield Refusal.of("hosts-missing/destroy", cluster, absent=absent)
+        yield make_refusal("hosts-missing/destroy", cluster, absent=absent)
 
 
 def _warn_of_leftovers(view: ClusterView) -> t.Iterator[Message]:

@@ -13,7 +13,7 @@ from ....module_utils._core.version import Version
 from ..draft import Draft
 from ..messages import PlanWarning, make_refusal_error
 from ..plan import BACKUP, CONVERGE, Plan, Step, Turn
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..step_options import BackupDestination, BackupOptions
 from ..view import ClusterView
 from .v2_keys import describe_omitted_v2_keys
@@ -26,11 +26,11 @@ def draft_backup(view: ClusterView) -> Draft:
     """
     voters = view.healthy_voters()
     if not voters:
-        raise make_refusal_error(view, Refusal.of("no-healthy-member/backup", view.options.cluster))
+        raise make_refusal_error(view, make_refusal("no-healthy-member/backup", view.options.cluster))
     writers = _find_snapshot_writers(view)
     if not writers:
         hosts = ", ".join(desired.host for desired, _status in voters)
-        raise make_refusal_error(view, Refusal.of("backup-directory-unresponsive", view.options.cluster, hosts=hosts))
+        raise make_refusal_error(view, make_refusal("backup-directory-unresponsive", view.options.cluster, hosts=hosts))
     step = Step(view.choose_follower(writers), BACKUP, "is healthy and takes the snapshot", options=BackupOptions())
     warnings = [PlanWarning(text) for text in describe_omitted_v2_keys(view.observed)]
     return Draft(view, BACKUP, [Turn((step,), "the snapshot is compared with the members' data")], warnings)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ..draft import Draft
 from ..messages import Message, PlanNote, PlanWarning, make_refusal_error, raise_if_refused
 from ..plan import RESTORE_KEYS, USAGE, Step, Turn
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..step_options import (
     ArchivedMoment,
     KeySource,
@@ -29,7 +29,7 @@ def draft_usage(view: ClusterView) -> Draft:
     """
     voters = view.healthy_voters()
     if not voters:
-        raise make_refusal_error(view, Refusal.of("no-healthy-member/usage", view.options.cluster))
+        raise make_refusal_error(view, make_refusal("no-healthy-member/usage", view.options.cluster))
     host = view.choose_follower(voters)
     local = view.observed[host].local
     options = UsageOptions((local.endpoint,) if local is not None else ())
@@ -44,9 +44,9 @@ def draft_key_restore(view: ClusterView) -> Draft:
     source, voters = view.options.source, view.healthy_voters()
     raise_if_refused(view, check_source(view))
     if not voters:
-        raise make_refusal_error(view, Refusal.of("no-healthy-member/keys", view.options.cluster))
+        raise make_refusal_error(view, make_refusal("no-healthy-member/keys", view.options.cluster))
     if source.kind == "data":
-        raise make_refusal_error(view, Refusal.of("quorum-present", view.options.cluster))
+        raise make_refusal_error(view, make_refusal("quorum-present", view.options.cluster))
     host = view.choose_follower(voters, source.host)
     turns = []
     key_source: KeySource

@@ -11,7 +11,7 @@ import typing as t
 
 from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
 from ....module_utils._core.branches import COPY, REPLACEMENT
-from ....module_utils._core.errors import InvalidInput
+from ....module_utils._core.errors import InvalidInput, Problem
 from ....module_utils._core.lineage import Restore, WantedCluster, choose_token, distance, is_related
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
@@ -24,7 +24,7 @@ from ..hosts.decommissioned import as_decommissioned
 from ..hosts.participants import select_proxies
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
 from ..plan import RESTORE, Step, Turn
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..startup.bootstrap import fresh_token
 from ..step_options import (
     KeptSnapshot,
@@ -89,7 +89,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     return Draft(new, RESTORE, turns, [*messages, *notes, PlanNote(f"from {view.options.source}")])
 
 
-def check_source(view: ClusterView) -> t.Iterator[Refusal]:
+def check_source(view: ClusterView) -> t.Iterator[Problem]:
     """Refuse a restore for which no source was found."""
     source = view.options.source
     if source.kind:
@@ -102,7 +102,7 @@ def check_source(view: ClusterView) -> t.Iterator[Refusal]:
         code = "snapshot-missing/gone"
     else:
         code = "snapshot-missing/nothing-left"
-    yield Refusal.of(code, view.options.cluster, clusters=source.text)
+    yield make_refusal(code, view.options.cluster, clusters=source.text)
 
 
 def make_provide_options(
@@ -240,16 +240,16 @@ def _find_preceding_id(view: ClusterView) -> str:
     return max(candidates, key=lambda known_id: int(known_id, 16))
 
 
-def _check_original_is_kept(view: ClusterView) -> t.Iterator[Refusal]:
+def _check_original_is_kept(view: ClusterView) -> t.Iterator[Problem]:
     """Refuse a copy on its original's hosts, and an undeclared restore of a cluster that serves on other hosts."""
     source = view.options.source
     if source.restore.declared == COPY and (source.kind == "data" or _is_copy_onto_original(view)):
-        yield Refusal.of("copy-onto-original", view.options.cluster, cluster_id=source.restore.hosts.cluster_id)
+        yield make_refusal("copy-onto-original", view.options.cluster, cluster_id=source.restore.hosts.cluster_id)
     fences = [observed.fence for observed in view.observed.values() if observed.fence]
     serving = sorted({escape_unprintable(name) for fence in fences for name in fence.serving_peers})
     is_here = view.absent or any(observed.process for observed in view.observed.values())
     if serving and not is_here and not source.restore.declared and not view.options.failover_to:
-        yield Refusal.of("cluster-serves-elsewhere", view.options.cluster, members=", ".join(serving))
+        yield make_refusal("cluster-serves-elsewhere", view.options.cluster, members=", ".join(serving))
 
 
 def _is_copy_onto_original(view: ClusterView) -> bool:
@@ -261,7 +261,7 @@ def _is_copy_onto_original(view: ClusterView) -> bool:
 def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
     """Yield the refusals and warnings about data that a restore would lose."""
     if view.options.source.kind == "data" and view.healthy_voters():
-        yield Refusal.of("quorum-present", view.options.cluster)
+        yield make_refusal("quorum-present", view.options.cluster)
     for risk in _find_data_loss_risks(view):
         if view.options.check_mode:
             yield PlanWarning(f"{risk.reason}. This is only a dry run. {risk.remedy}")
@@ -280,7 +280,7 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
             yield PlanWarning(f"whether {', '.join(host.host for host in view.absent)} has a later backup is not known")
 
 
-def _find_data_loss_risks(view: ClusterView) -> t.Iterator[Refusal]:
+def _find_data_loss_risks(view: ClusterView) -> t.Iterator[Problem]:
     """Yield the refusals that etcd_allow_data_loss overrides."""
     if view.options.source.loss:
         yield refuse_possible_loss(view)
@@ -289,14 +289,14 @@ def _find_data_loss_risks(view: ClusterView) -> t.Iterator[Refusal]:
         if view.healthy_voters():
             yield _refuse_lost_revisions(view)
         elif newer:
-            yield Refusal.of("data-would-be-lost/disks", ", ".join(newer))
+            yield make_refusal("data-would-be-lost/disks", ", ".join(newer))
     yield from check_v2_keys(view.observed)
     if len(view.absent) >= quorum(len(view.desired) + len(view.absent)):
         hosts = ", ".join(host.host for host in view.absent)
-        yield Refusal.of("hosts-missing/restore", view.options.cluster, hosts=hosts)
+        yield make_refusal("hosts-missing/restore", view.options.cluster, hosts=hosts)
 
 
-def _refuse_lost_revisions(view: ClusterView) -> Refusal:
+def _refuse_lost_revisions(view: ClusterView) -> Problem:
     """Return the refusal to replace the data of a running cluster, with the number of revisions that would be lost."""
     source, voters = view.options.source, view.healthy_voters()
     revision = max(status.revision for _desired, status in voters)
@@ -308,7 +308,7 @@ def _refuse_lost_revisions(view: ClusterView) -> Refusal:
         code = "data-would-be-lost/foreign"
     elif any(view.observed[desired.host].data.restored > source.time for desired, _status in voters):
         code = "data-would-be-lost/restored"  # the revision has grown by the restore, not by writes
-    return Refusal.of(code, view.options.cluster, revision=f"{revision:,}", lost=lost, foreign=source.foreign)
+    return make_refusal(code, view.options.cluster, revision=f"{revision:,}", lost=lost, foreign=source.foreign)
 
 
 def _may_have_newer_data(observed: ObservedHost) -> bool:
@@ -321,7 +321,7 @@ def _may_have_newer_data(observed: ObservedHost) -> bool:
     return observed.data.initialised and not observed.unused and not never_started
 
 
-def _check_snapshot_version(view: ClusterView) -> t.Iterator[Refusal]:
+def _check_snapshot_version(view: ClusterView) -> t.Iterator[Problem]:
     """Refuse each host whose desired minor version is 3.6 or later, but older than the snapshot's minor version.
 
     Such a release cannot read the snapshot.
@@ -330,7 +330,7 @@ def _check_snapshot_version(view: ClusterView) -> t.Iterator[Refusal]:
     for desired in view.desired:
         wanted = Version.parse(desired.version)
         if version is not None and version[:2] > wanted[:2] >= (3, 6):
-            yield Refusal.of("snapshot-too-new", desired.host, version=version, wanted=wanted, line=version.line)
+            yield make_refusal("snapshot-too-new", desired.host, version=version, wanted=wanted, line=version.line)
 
 
 def find_latest_id(observed: t.Collection[ObservedHost], restored_ids: t.Sequence[str]) -> str:

@@ -11,9 +11,10 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedHost
 from ....module_utils._core.settings.server_settings import ServerSettings
-from ..refusals import Refusal
+from ..refusals import make_refusal
 
 
 def describe_omitted_v2_keys(observed: t.Mapping[str, ObservedHost], desired: t.Iterable[Desired] = ()) -> list[str]:
@@ -27,7 +28,7 @@ def describe_omitted_v2_keys(observed: t.Mapping[str, ObservedHost], desired: t.
     return []
 
 
-def check_v2_keys(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[Refusal]:
+def check_v2_keys(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[Problem]:
     """Refuse a restore if a member has data of the v2 API, or serves that API and its data could not be searched."""
     with_data = [host for host, each in observed.items() if _has_v2_data(each)]
     unknown = [
@@ -36,9 +37,9 @@ def check_v2_keys(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[Refusal]
         if each.data.initialised and each.data.v2_index is None and _enables_v2(each.environment)
     ]
     if with_data:
-        yield Refusal.of("data-would-be-lost/v2", ", ".join(with_data))
+        yield make_refusal("data-would-be-lost/v2", ", ".join(with_data))
     elif unknown:
-        yield Refusal.of("data-would-be-lost/v2-unknown", ", ".join(unknown))
+        yield make_refusal("data-would-be-lost/v2-unknown", ", ".join(unknown))
 
 
 def _has_v2_data(observed: ObservedHost) -> bool:

@@ -12,6 +12,7 @@ import re
 import typing as t
 
 from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, parse_initial_cluster, quorum
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedHost
 from ..changes.removals import note_unmatched_removals
 from ..draft import Draft, make_step, warn_of_incomplete_data
@@ -19,7 +20,7 @@ from ..hosts.data_directory import check_data_move
 from ..hosts.decommissioned import as_decommissioned
 from ..messages import Message, PlanNote, PlanWarning, make_refusal_error, raise_if_refused
 from ..plan import Step, Turn, classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..upgrades.version_checks import check_version_changes
 from ..upgrades.versions import restart_reason
 from ..view import ClusterView
@@ -150,27 +151,27 @@ def _draft_repetition(view: ClusterView, with_data: t.Sequence[Desired]) -> Draf
     return dataclasses.replace(_draft_first_start(cleaned), cleanup=[cleanup])
 
 
-def _check_all_hosts_present(view: ClusterView, what: str) -> t.Iterator[Refusal]:
+def _check_all_hosts_present(view: ClusterView, what: str) -> t.Iterator[Problem]:
     """Yield a refusal for each absent host. ``what`` names the operation in the message, such as "a bootstrap"."""
     for missing in view.absent:
-        yield Refusal.of("hosts-missing/start", missing.host, why=missing.why, what=what)
+        yield make_refusal("hosts-missing/start", missing.host, why=missing.why, what=what)
 
 
-def _check_discovery_service(view: ClusterView) -> t.Iterator[Refusal]:
+def _check_discovery_service(view: ClusterView) -> t.Iterator[Problem]:
     """Refuse a first start by discovery without a discovery service. A formed cluster no longer needs the service."""
     hosts = [desired.host for desired in view.desired if desired.bootstrap == "discovery" and not desired.registry]
     if hosts:
-        yield Refusal.of("registry-missing", ", ".join(hosts))
+        yield make_refusal("registry-missing", ", ".join(hosts))
 
 
-def _refuse_other_bootstrap(view: ClusterView, with_data: t.Sequence[Desired]) -> t.Iterator[Refusal]:
+def _refuse_other_bootstrap(view: ClusterView, with_data: t.Sequence[Desired]) -> t.Iterator[Problem]:
     """Yield a refusal for each host in ``with_data``, whose data is from a bootstrap with other members or token."""
     urls = [desired.peer_urls for desired in view.desired]
     tokens_by_cluster = {cluster_id(member_id(url, token) for url in urls): token for token in _list_tokens(view)}
     for desired in with_data:
         data = view.observed[desired.host].data
         token = f" (token {tokens_by_cluster[data.cluster_id]})" if data.cluster_id in tokens_by_cluster else ""
-        yield Refusal.of(
+        yield make_refusal(
             "first-start-differs",
             desired.host,
             path=data.path,

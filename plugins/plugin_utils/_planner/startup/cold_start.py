@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._cluster.quorum import quorum
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ....module_utils._core.text import format_extra_vars_option
 from ..draft import Draft, make_first_start_step, make_step, warn_of_incomplete_data
@@ -19,7 +20,7 @@ from ..hosts.data_directory import check_data_move, describe_loss
 from ..hosts.matching import check_copies, match_members
 from ..messages import Message, PlanWarning, make_refusal_error, raise_if_refused, warn_of_absent_hosts
 from ..plan import Step, Turn, classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..step_options import StartAfterReconnecting, StartWithoutWaiting
 from ..upgrades.version_checks import check_version_changes
 from ..upgrades.versions import restart_reason
@@ -216,7 +217,7 @@ def _draft_minority_start(
     return Draft(view, "cold-start", [turn], [*messages, *found, *warn_of_absent_hosts(view)], version_paths)
 
 
-def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> t.Iterator[Refusal]:
+def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> t.Iterator[Problem]:
     """Yield the refusals that explain a lost quorum, with the least destructive remedy first.
 
     :param size: the number of voters in the cluster.
@@ -225,25 +226,25 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
     if outside:
         option = format_extra_vars_option("etcd_remove_members", [member.label for member in outside])
         members = _describe_members(outside)
-        yield Refusal.of("quorum-lost/not-in-inventory", view.options.cluster, members=members, option=option)
+        yield make_refusal("quorum-lost/not-in-inventory", view.options.cluster, members=members, option=option)
     for desired in view.desired:
         observed = view.observed[desired.host]
         if is_damaged(observed):
-            yield Refusal.of("member-data-damaged/quorum", desired.host, damage=describe_damage(desired, observed))
+            yield make_refusal("member-data-damaged/quorum", desired.host, damage=describe_damage(desired, observed))
         elif desired not in with_data:
             loss = describe_loss(desired, observed)
-            yield Refusal.of("member-data-lost/quorum", desired.host, loss=loss)
+            yield make_refusal("member-data-lost/quorum", desired.host, loss=loss)
     for desired in with_data:
         state = "is down" if view.observed[desired.host].process is None else "runs without quorum"
-        yield Refusal.of("quorum-lost/member", desired.host, name=desired.name, state=state)
+        yield make_refusal("quorum-lost/member", desired.host, name=desired.name, state=state)
     for missing in view.absent:
-        yield Refusal.of("hosts-missing/quorum", missing.host, why=missing.why)
+        yield make_refusal("hosts-missing/quorum", missing.host, why=missing.why)
     strays = _find_unstarted_voters_without_host(view)
     if strays and len(with_data) + len(strays) >= quorum(size):
         members = " and ".join(f"{member.id} at {','.join(member.peer_urls)}" for member in strays)
-        yield Refusal.of("quorum-lost/unstarted", view.options.cluster, members=members)
+        yield make_refusal("quorum-lost/unstarted", view.options.cluster, members=members)
     elif outside and with_data and len(with_data) + len(outside) >= quorum(size):
-        yield Refusal.of(
+        yield make_refusal(
             "quorum-lost/minority", view.options.cluster, count=len(with_data), size=size, needed=quorum(size)
         )
     else:
@@ -277,14 +278,14 @@ def _list_added_voters(members: t.Iterable[Member]) -> list[Member]:
     return [member for member in members if not (member.started or member.is_learner or member.name)]
 
 
-def _refuse_doubtful_votes(view: ClusterView, voters: t.Sequence[Desired]) -> t.Iterator[Refusal]:
+def _refuse_doubtful_votes(view: ClusterView, voters: t.Sequence[Desired]) -> t.Iterator[Problem]:
     """Yield a refusal for each voter with a nearly empty WAL, in a cluster with a member that cannot be observed.
 
     The voter may have lost a disk with writes that now exist only on the unobserved member.
     """
     for desired in voters:
         if has_only_initial_entries(view, desired):
-            yield Refusal.of("hosts-missing/nearly-empty", desired.host, name=desired.name)
+            yield make_refusal("hosts-missing/nearly-empty", desired.host, name=desired.name)
 
 
 def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], needed: int) -> list[Desired]:

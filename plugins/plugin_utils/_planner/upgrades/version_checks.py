@@ -9,13 +9,14 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedData, ObservedHost
 from ....module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ....module_utils._core.version import Version, keeps_promotions
 from ..messages import Message, PlanNote, PlanWarning
 from ..plan import classify_host
-from ..refusals import Refusal
+from ..refusals import make_refusal
 from ..view import ClusterView
 from .versions import (
     MIN_VERSION_FOR_REMOVAL,
@@ -89,7 +90,7 @@ def check_version_changes(
             path = _find_obstacle(view, desired, before, path, has_quorum=has_quorum) or path
         if path.code:
             values = {"before": before, "after": after, "old": before.line, "new": after.line, **path.values}
-            messages.append(Refusal.of(path.code, desired.host, **values))
+            messages.append(make_refusal(path.code, desired.host, **values))
             continue
         paths[desired.host] = path
         note = PlanNote(f"members can be reverted to {before.line} until the last one runs {after.line}")
@@ -98,7 +99,7 @@ def check_version_changes(
     return paths, messages
 
 
-def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Iterator[Refusal]:
+def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Iterator[Problem]:
     """Refuse new members whose version the cluster does not accept, or which cannot read the cluster's log."""
     cluster = find_cluster_version(view)
     if cluster is None:
@@ -110,9 +111,9 @@ def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Ite
             continue
         after = Version.parse(desired.version)
         if not (cluster.major, cluster.minor) <= (after.major, after.minor) <= (cluster.major, cluster.minor + 1):
-            yield Refusal.of("join-version-differs/cluster", desired.host, after=after, line=cluster.line)
+            yield make_refusal("join-version-differs/cluster", desired.host, after=after, line=cluster.line)
         elif after[:2] >= MINOR_WITHOUT_V2_REQUESTS and older:
-            yield Refusal.of(
+            yield make_refusal(
                 "join-version-differs/log", desired.host, after=after, line=cluster.line, older=", ".join(older)
             )
 

@@ -11,7 +11,8 @@ import re
 import typing as t
 
 from ....module_utils._core.address import is_loopback
-from ....module_utils._core.finding import Finding, finding
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
 from ....module_utils._core.settings.exposure import list_open_client_urls
@@ -67,7 +68,7 @@ def _list_reachable_urls(host: ObservedHost) -> list[str]:
     return [url for url in urls if url.rstrip("/").rpartition(":")[2] in ports]
 
 
-def _diagnose_tls_settings(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
+def _diagnose_tls_settings(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
     """Yield a finding for each port of a server that has TLS settings, but no URL with https."""
     for name, host in hosts:
         # The collection gives the members their certificates one step before they use https.

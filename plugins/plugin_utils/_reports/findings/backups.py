@@ -20,7 +20,8 @@ from ....module_utils._core.backup_schedule import (
     variable_difference,
 )
 from ....module_utils._core.duration import duration_text
-from ....module_utils._core.finding import Finding, finding
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.finding import finding
 from ....module_utils._core.lineage import is_in_future
 from ....module_utils._core.model import ObservedBackup, ObservedHost
 from ..._pipeline.cluster_history import OwnBackups
@@ -159,7 +160,7 @@ def diagnose_backups(cluster: str, evidence: BackupEvidence, repository: Reposit
         yield from _diagnose_repository(cluster, evidence, repository)
 
 
-def _diagnose_units(evidence: BackupEvidence) -> t.Iterator[Finding]:
+def _diagnose_units(evidence: BackupEvidence) -> t.Iterator[Problem]:
     """Yield the findings about the backup units of single members."""
     for member in evidence.scheduled:
         if member.backup.not_stored:
@@ -171,7 +172,7 @@ def _diagnose_units(evidence: BackupEvidence) -> t.Iterator[Finding]:
             yield finding("backup-failed", member.name, f"see journalctl --unit={member.observed.service.name}-backup")
 
 
-def _diagnose_local_age(cluster: str, evidence: BackupEvidence) -> t.Iterator[Finding]:
+def _diagnose_local_age(cluster: str, evidence: BackupEvidence) -> t.Iterator[Problem]:
     """Yield a finding if the latest snapshot on the hosts, or else the end of their WAL archives, is too old."""
     snapshot_time = _latest((backup.time for _host, backup in evidence.own.backups), evidence.now)
     archive_end = _latest((until for _since, until in evidence.own.spans), evidence.now)

@@ -9,7 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._core.duration import time_text
-from ....module_utils._core.finding import Finding, finding
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ..._controller_state.tls import certificates
 from ..._controller_state.tls.inspection import CaState, read_trusted_cas
@@ -17,7 +18,7 @@ from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD, expiry_by_path
 from .diagnosis import NotChecked, Results
 
 
-def diagnose_expiry(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
+def diagnose_expiry(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
     """Yield a finding for each member whose first certificate has expired or expires soon, by its host's clock."""
     for name, host in hosts:
         expiries = expiry_by_path(host)

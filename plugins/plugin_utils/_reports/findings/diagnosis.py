@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ....module_utils._core.finding import Finding, sort_by_urgency
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.finding import sort_by_urgency
 
 
 class NotChecked(t.NamedTuple):
@@ -21,30 +22,30 @@ class NotChecked(t.NamedTuple):
         return f"{self.subject}, because {self.reason}"
 
 
-Results = t.Iterator[t.Union[Finding, NotChecked]]
+Results = t.Iterator[t.Union[Problem, NotChecked]]
 
 
 class Diagnosis(t.NamedTuple):
     """The results for one cluster. The most urgent finding comes first."""
 
-    findings: tuple[Finding, ...]
-    accepted: tuple[Finding, ...]
+    findings: tuple[Problem, ...]
+    accepted: tuple[Problem, ...]
     not_checked: tuple[str, ...]
 
 
-def sort_results(results: t.Iterable[Finding | NotChecked], accepted: t.Mapping[str, t.Container[str]]) -> Diagnosis:
+def sort_results(results: t.Iterable[Problem | NotChecked], accepted: t.Mapping[str, t.Container[str]]) -> Diagnosis:
     """Sort the results of all checks.
 
     :param accepted: ``etcd_accepted_findings`` of each observed host, by member name. A finding about the whole cluster
         is only accepted if all of these hosts list its code.
     """
 
-    def is_accepted(found: Finding) -> bool:
+    def is_accepted(found: Problem) -> bool:
         deciding = [accepted[found.subject]] if found.subject in accepted else list(accepted.values())
         return bool(deciding) and all(found.code in codes for codes in deciding)
 
     distinct = list(dict.fromkeys(results))
-    findings = sort_by_urgency(result for result in distinct if isinstance(result, Finding))
+    findings = sort_by_urgency(result for result in distinct if isinstance(result, Problem))
     return Diagnosis(
         tuple(found for found in findings if not is_accepted(found)),
         tuple(filter(is_accepted, findings)),

@@ -13,6 +13,7 @@ import math
 import typing as t
 
 from ....module_utils._core.duration import DAY_SECONDS, duration_text
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import (
     LEADER_CHANGES_PER_HOUR,
     MAX_CLOCK_DIFFERENCE_SECONDS,
@@ -23,7 +24,6 @@ from ....module_utils._core.finding import (
     MAX_MEMORY_SHARE,
     MAX_OPEN_FILES_SHARE,
     MAX_WAL_WRITE_SECONDS,
-    Finding,
     ObservedPeer,
     ObservedPerformance,
     cpu_wait_share,
@@ -177,7 +177,7 @@ class Server(t.NamedTuple):
         return STANDS_BY in self.host.running
 
 
-def diagnose_cluster(cluster: str, servers: t.Sequence[Server]) -> tuple[Finding, ...]:
+def diagnose_cluster(cluster: str, servers: t.Sequence[Server]) -> tuple[Problem, ...]:
     """Run all checks on a cluster's measured servers, and return the findings in the order of the checks.
 
     :param cluster: the cluster's name, which is the subject of the findings that concern no single member.

@@ -10,7 +10,8 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.address import url_host
-from ....module_utils._core.finding import Finding, finding
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.settings.server_settings import ServerSettings
@@ -19,7 +20,7 @@ from ....module_utils._core.storage import Storage, diagnose_storage
 from ..._controller_state.tls.source_addresses import rejected_source_addresses
 
 
-def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
+def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
     """Yield the findings for the hosts of a cluster, each of which is given with the name of its member."""
     database_bytes = max((host.db_size for _name, host in hosts), default=0)
     for name, host in hosts:
@@ -36,7 +37,7 @@ def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Fi
     yield from _diagnose_source_addresses(hosts)
 
 
-def _diagnose_source_addresses(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Finding]:
+def _diagnose_source_addresses(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
     """Yield ``peer-address-missing`` for each member that connects from an address that its certificate lacks."""
     addresses = [url_host(url) for _name, host in hosts for url in ServerSettings(host.running).peer_urls]
     for name, host in hosts:

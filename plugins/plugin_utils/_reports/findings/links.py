@@ -9,7 +9,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._core.finding import Finding, finding
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.finding import finding
 from ....module_utils._core.links import CLOSED, TLS, UNRESOLVED, ObservedLink
 from ....module_utils._core.model import ObservedHost
 
@@ -53,7 +54,7 @@ def find_failed_connections(peers: t.Sequence[Peer]) -> list[FailedConnection]:
     ]
 
 
-def diagnose_links(failures: t.Iterable[FailedConnection], lacking_address: t.Container[str]) -> t.Iterator[Finding]:
+def diagnose_links(failures: t.Iterable[FailedConnection], lacking_address: t.Container[str]) -> t.Iterator[Problem]:
     """Yield a finding for each member and each kind of fault in the member's own connections.
 
     :param lacking_address: the names of the members whose TLS faults ``peer-address-missing`` already explains.

@@ -11,7 +11,8 @@ import typing as t
 
 from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.address import is_loopback
-from ....module_utils._core.finding import Finding, finding
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.finding import finding
 from ....module_utils._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED
 from ....module_utils._core.model import ObservedHost
 from ..status.rows import Row, why_unobservable
@@ -104,7 +105,7 @@ def _diagnose_proxy(row: Row, observed: ObservedHost) -> Results:
         yield finding("proxy-down", row.name, f"clients cannot connect to {proxy.settings['address']} on {row.host}")
 
 
-def _diagnose_nameservers(cluster: str, peers: t.Sequence[Peer], machines: Machines) -> t.Iterator[Finding]:
+def _diagnose_nameservers(cluster: str, peers: t.Sequence[Peer], machines: Machines) -> t.Iterator[Problem]:
     """Yield one finding for each DNS host or other nameserver, however many members ask it."""
     owners = {address: host for host, addresses in machines.dns_hosts.items() for address in addresses}
     causes = {host: _UNREACHABLE_CLAUSE for host in machines.dns_hosts if host in machines.unreachable}
@@ -146,7 +147,7 @@ def _describe_dead_nameserver(queries: t.Sequence[_FailedQuery], peers: t.Sequen
     return f"{evidence}; members and clients that have no other nameserver cannot resolve the cluster's names"
 
 
-def _diagnose_discovery_service(machines: Machines) -> t.Iterator[Finding]:
+def _diagnose_discovery_service(machines: Machines) -> t.Iterator[Problem]:
     hosts = machines.discovery_hosts
     is_serving = any(host is not None and host.local is not None and host.local.healthy for host in hosts.values())
     consequence = "its other hosts still serve new clusters" if is_serving else "a new cluster cannot bootstrap"

@@ -9,12 +9,13 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._core.finding import Finding, finding
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ..._desired.releases.etcd_releases import describe_serious_bugs
 
 
-def diagnose_releases(cluster: str, hosts: t.Iterable[ObservedHost]) -> t.Iterator[Finding]:
+def diagnose_releases(cluster: str, hosts: t.Iterable[ObservedHost]) -> t.Iterator[Problem]:
     """Yield a finding for each release with a known serious bug that a member runs, or would start."""
     for version in sorted({host.version for host in hosts if host.version is not None}):
         description = describe_serious_bugs(version)

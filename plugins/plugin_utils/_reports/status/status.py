@@ -13,7 +13,8 @@ import typing as t
 from ....module_utils._cluster.health import combine_endpoints
 from ....module_utils._cluster.quorum import listed_members, quorum
 from ....module_utils._core.duration import HOUR_SECONDS
-from ....module_utils._core.finding import Finding, ObservedPerformance
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.finding import ObservedPerformance
 from ....module_utils._core.identity import Identity, known_ids
 from ....module_utils._core.model import Member, ObservedHost, Space
 from ....module_utils._data_directory.catching_up import is_term_of_healthy_member, rejection_text
@@ -136,7 +137,7 @@ class ClusterStatus:
     backups_unknown: tuple[str, ...] = ()
     fullest: Space | None = None
     free: int = 0
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[Problem, ...] = ()
     changes: tuple[ClusterChange, ...] = ()
     reboots: tuple[str, ...] = ()
     fencing: tuple[str, ...] = ()
@@ -145,7 +146,7 @@ class ClusterStatus:
     clients: str = ""
     not_backed_up: tuple[str, ...] = ()
     repository: Repository | None = None
-    accepted_findings: tuple[Finding, ...] = ()
+    accepted_findings: tuple[Problem, ...] = ()
     not_checked: tuple[str, ...] = ()
     has_no_data: bool = False
 

@@ -34,7 +34,7 @@ def refusal_cases(error: refusals.PlanRefused) -> list[str]:
     return [_refusal_case(refusal) for refusal in error.refusals]
 
 
-def _refusal_case(refusal: refusals.Refusal) -> str:
+def _refusal_case(refusal: refusals.Problem) -> str:
     entry = refusals.texts()[refusal.code]
     cases = [f"{refusal.code}/{name}" for name, case in entry.items() if isinstance(case, dict)]
     matching = [case for case in cases if re.fullmatch(_pattern(refusals.texts(), case, "reason"), refusal.reason)]

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Problem, host_problem
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedData,
     ObservedFiles,
@@ -20,10 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import restartability
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.obstacles import (
-    NextStart,
-    StartObstacle,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.obstacles import NextStart
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 
 RUNNING = ObservedHost(
@@ -41,9 +39,12 @@ CONTAINER_UNIT = "[Service]\nExecStart=/usr/bin/podman run --env-file=etcd.env i
 def _obstacles(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let every start fail for a key, and a start without a reboot also for the container engine."""
 
-    def find(_instance: Instance, _owner: t.Any, _run: t.Any, start: NextStart) -> list[StartObstacle]:
+    def find(_instance: Instance, _owner: t.Any, _run: t.Any, start: NextStart) -> list[Problem]:
         assert start.environment == RUNNING.running
-        return [StartObstacle(name, "Repair it.") for name in (["key"] if start.after_reboot else ["key", "engine"])]
+        return [
+            host_problem("tls-file-unusable", name, "Repair it.")
+            for name in (["key"] if start.after_reboot else ["key", "engine"])
+        ]
 
     monkeypatch.setattr(restartability, "find_start_obstacles", find)
 

@@ -19,7 +19,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.choices import (
     NO_PEER_CHECK,
     ROLL_BACK_UNLESS_CONNECTED,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
+    Problem,
+    Refused,
+    ServerFailed,
+    host_problem,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.links import TLS, UNREACHABLE, UNRESOLVED, ObservedLink
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Member,
@@ -28,10 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedService,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.obstacles import (
-    NextStart,
-    StartObstacle,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.obstacles import NextStart
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import drain
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
@@ -64,7 +66,7 @@ class Network:
         self.host = host
         self.outgoing: dict[str, str] = {}
         self.sources = ["10.0.0.2", "10.0.0.3"]
-        self.obstacles: tuple[StartObstacle, ...] = ()
+        self.obstacles: tuple[Problem, ...] = ()
         self.starts: list[NextStart] = []
 
     def survey(
@@ -81,7 +83,7 @@ class Network:
         is_reachable = process.environment.get("ETCD_LISTEN_PEER_URLS") != WRONG["ETCD_LISTEN_PEER_URLS"]
         return Survey(tuple(links), ADDRESSES, tuple(self.sources) if is_reachable else ())
 
-    def find_obstacles(self, start: NextStart) -> tuple[StartObstacle, ...]:
+    def find_obstacles(self, start: NextStart) -> tuple[Problem, ...]:
         self.starts.append(start)
         return self.obstacles
 
@@ -127,7 +129,7 @@ def network(formed: Host, monkeypatch: pytest.MonkeyPatch) -> Network:
 
 
 def test_a_server_that_could_not_start_again_is_not_stopped(network: Network) -> None:
-    network.obstacles = (StartObstacle("/peer.key is unreadable", "Correct its mode."),)
+    network.obstacles = (host_problem("tls-file-unusable", "/peer.key is unreadable", "Correct its mode."),)
     for attempt in (functools.partial(network.restart, allow_downtime=True), network.drain().begin):
         with pytest.raises(Refused, match=r"/peer\.key") as caught:
             attempt()
@@ -140,7 +142,7 @@ def test_a_server_that_could_not_start_again_is_not_stopped(network: Network) ->
 
 
 def test_nothing_keeps_an_unhealthy_server_from_restarting(network: Network) -> None:
-    network.obstacles, network.outgoing = (StartObstacle("no", "no"),), {B: TLS, C: TLS}
+    network.obstacles, network.outgoing = (host_problem("tls-file-unusable", "no", "no"),), {B: TLS, C: TLS}
     running(network.host).environment["ETCD_BEHAVE"] = "sick"
     assert network.restart(action="start", wait_for_quorum=False, peer_check=NO_PEER_CHECK).changed
     assert network.host.calls == ["restart"]
@@ -379,7 +381,11 @@ def test_a_shutdown_only_waits_for_the_other_members(network: Network, monkeypat
         return dataclasses.replace(observed(host), state="deactivating")
 
     monkeypatch.setattr(Host, "observed", shutting_down)
-    network.obstacles, network.outgoing, network.sources = (StartObstacle("no", "no"),), {B: TLS}, ["10.0.0.2"]
+    network.obstacles, network.outgoing, network.sources = (
+        (host_problem("tls-file-unusable", "no", "no"),),
+        {B: TLS},
+        ["10.0.0.2"],
+    )
     network.host.activity = {C: {ME: False, B: True}}
     began = network.host.clock.now
     network.host.on_sleep = lambda: network.sources.append("10.0.0.3")

@@ -15,6 +15,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Problem
 from ansible_collections.quorum.etcd.plugins.module_utils._core.links import UNREACHABLE, ObservedLink
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint, Versions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
@@ -24,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     Step,
     plan,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusal, texts
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, texts
 from ansible_collections.quorum.etcd.tests.unit.simulation import (
     Host,
     World,
@@ -225,7 +226,7 @@ def warned_hosts(made: Plan) -> list[list[str]]:
     return [hosts_in(warning) for warning in made.warnings]
 
 
-def cases_of(refusal: Refusal) -> set[str]:
+def cases_of(refusal: Problem) -> set[str]:
     """Return the entries of ``refusals.yml`` that a refusal can come from, as ``CODE`` or ``CODE/CASE``.
 
     A refusal does not record its case, so its texts are matched against the templates, whatever their wording is.

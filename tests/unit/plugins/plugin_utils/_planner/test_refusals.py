@@ -11,7 +11,12 @@ from string import Formatter
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusal, Refusals, texts
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import (
+    PlanRefused,
+    Refusals,
+    make_refusal,
+    texts,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_code
 
@@ -101,5 +106,5 @@ def test_refuse_raises_at_once_with_the_earlier_refusals() -> None:
 
 
 def test_a_refusal_without_a_remedy_has_no_line_for_it() -> None:
-    refusal = Refusal.of("member-data-lost/quorum", "etcd1", loss="etcd1 has no data")
+    refusal = make_refusal("member-data-lost/quorum", "etcd1", loss="etcd1 has no data")
     assert "→" not in str(PlanRefused("cluster etcd", [refusal]))

@@ -116,7 +116,7 @@ class RunningMember:
         start = NextStart(self.environment, self.unit, release, self.process, version=self.version, **options)
         obstacles = find_start_obstacles(instance, USER, self._run, start, root=str(self.root))
         if obstacles:
-            problems, remedies = zip(*((obstacle.problem, obstacle.remedy) for obstacle in obstacles))
+            problems, remedies = zip(*((obstacle.reason, obstacle.remedy) for obstacle in obstacles))
             raise Refused("; ".join(problems), remedy=" ".join(remedies))
 
     def after(self, repair: t.Callable[[], object], **options: bool) -> t.Callable[[], None]:

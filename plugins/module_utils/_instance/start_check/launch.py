@@ -11,6 +11,7 @@ import dataclasses
 import grp
 import os
 import pwd
+import re
 import typing as t
 
 from ..._core.formats.unit_file import Directive
@@ -21,7 +22,12 @@ from ..._deployment.files import Files
 from ..._machine.files import read_text
 from ..._machine.service_user import Owner
 from ..._machine.systemd.properties import Properties, show_units
-from ..._machine.systemd.unit_files import find_drop_ins, find_persistent_unit_file, read_directives
+from ..._machine.systemd.unit_files import (
+    find_drop_ins,
+    find_persistent_unit_file,
+    read_directives,
+    read_linked_dependencies,
+)
 from ..instance import Instance
 from ..tls.certificates import Reader
 from .next_start import NextStart
@@ -31,6 +37,7 @@ REQUIREMENTS = ("Requires", "Requisite", "BindsTo")
 _DEPENDENCY_PROPERTIES = ("LoadState", "ActiveState", "UnitFileState", "FragmentPath")
 # With these options of a container engine, the IDs in the container do not tell which of the host's files it can read.
 _OPTIONS_THAT_CHANGE_IDS = ("--group-add", "--userns", "--uidmap", "--gidmap", "--privileged", "idmap", ":U", ",U")
+_CAPABILITY_TO_READ_ANY_FILE = re.compile(r"--cap-add[= ]\S*(DAC_|ALL)", re.IGNORECASE)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -93,7 +100,8 @@ class Launch:
     @property
     def may_prepare_host(self) -> bool:
         """Whether a hook or service that someone has added runs first, and may repair files or add an address."""
-        is_sandboxed = self.last_value("ProtectSystem") == "strict"
+        is_opened = any(map(self.is_custom, self.select("Service", "ReadWritePaths", "PermissionsStartOnly")))
+        is_sandboxed = self.last_value("ProtectSystem") == "strict" and not is_opened
         hooks = filter(self.is_custom, self.select("Service", "ExecCondition", "ExecStartPre"))
         return self.starts_other_services or any(not is_sandboxed or "+" in command_prefix(hook) for hook in hooks)
 
@@ -107,6 +115,10 @@ def inspect_launch(instance: Instance, owner: Owner, run: RunCommand, start: Nex
     """Read the unit, its drop-ins and its user. ``root`` is for tests."""
     if instance.deployment == "procfile":
         return Launch(instance, start, user=Reader(os.geteuid(), frozenset({os.getegid(), *os.getgroups()})))
+    supervisor = start.process.keeper
+    if start.after_reboot and supervisor is not None and supervisor.unit != f"{instance.service}.service":
+        # A unit with the instance's name, such as the masked unit of a package, does not start this server.
+        return Launch(instance, start, is_managed=False)
     unit_path, unit = os.path.join(root, "etc/systemd/system", f"{instance.service}.service"), start.unit
     if start.after_reboot:
         unit_path = find_persistent_unit_file(instance.service, root=root)
@@ -117,7 +129,7 @@ def inspect_launch(instance: Instance, owner: Owner, run: RunCommand, start: Nex
         start,
         unit_path,
         is_managed=not start.after_reboot or Files(instance.config_dir).are_read_by(unit),
-        directives=read_directives(unit_path, unit, drop_ins),
+        directives=read_directives(unit_path, unit, drop_ins) + read_linked_dependencies(instance.service, root=root),
     )
     user = _find_container_user(start.unit, owner) if launch.in_container else _find_unit_user(launch)
     return dataclasses.replace(launch, dependencies=_show_dependencies(launch, run), user=user)
@@ -135,7 +147,7 @@ def _show_dependencies(launch: Launch, run: RunCommand) -> dict[str, Properties]
 
 def _find_container_user(unit: str, owner: Owner) -> Reader | None:
     """Return the user of a container, who has none of the supplementary groups of the host's user."""
-    if any(option in unit for option in (*_OPTIONS_THAT_CHANGE_IDS, "DAC_")):
+    if any(option in unit for option in _OPTIONS_THAT_CHANGE_IDS) or _CAPABILITY_TO_READ_ANY_FILE.search(unit):
         return None
     try:
         uid, gid = owner.ids()

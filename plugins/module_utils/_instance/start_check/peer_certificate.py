@@ -28,6 +28,8 @@ def find_peer_certificate_obstacles(launch: Launch) -> t.Iterator[Problem]:
 
     The only member of a cluster has no peers that could reject its certificate.
     """
+    if not any(url.startswith(("https:", "unixs:")) for url in launch.settings.urls("listen-peer-urls")):
+        return  # at an HTTPS URL, the peers get the certificate of a proxy
     certificate, key = find_input_file(launch, "peer-cert-file"), find_input_file(launch, "peer-key-file")
     urls = list(launch.settings.peer_urls)
     if certificate is None or key is None or not _find_fault(certificate, key, urls):

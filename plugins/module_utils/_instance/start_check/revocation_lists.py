@@ -25,12 +25,14 @@ _FIRST_STRICT_MINOR = (3, 6)
 def find_revocation_list_obstacles(launch: Launch, side: Side) -> list[Problem]:
     """Return why etcd could not read its revocation list for clients, or for peers."""
     needed = find_input_file(launch, side.revocation_list)
-    obstacles = find_input_obstacles(launch, needed, pem.find_revocation_list_fault)
-    version = Version.parse_or_none(launch.start.version)
-    if obstacles or needed is None or version is None or version[:2] < _FIRST_STRICT_MINOR:
-        return obstacles
+    if needed is None:
+        return []
     if side == PEER_SIDE and len(read_member_records(launch)) == 1:  # no peer will connect
         return []
+    obstacles = find_input_obstacles(launch, needed, pem.find_revocation_list_fault)
+    version = Version.parse_or_none(launch.start.version)
+    if obstacles or version is None or version[:2] < _FIRST_STRICT_MINOR:
+        return obstacles
     return _check_format(needed, version)
 
 

@@ -51,6 +51,18 @@ def find_drop_ins(service: str, *, after_reboot: bool = False, root: str = "/") 
     return [path for _name, path in sorted(path_by_name.items())]
 
 
+def read_linked_dependencies(service: str, *, root: str = "/") -> tuple[Directive, ...]:
+    """Return a ``Wants`` for each unit that was enabled with ``WantedBy`` or ``RequiredBy`` for a service."""
+    directories = [
+        os.path.join(root, base, f"{service}.service.{kind}")
+        for base in _UNIT_DIRECTORIES
+        for kind in ("wants", "requires")
+    ]
+    return tuple(
+        Directive("Unit", "Wants", name, directory) for directory in directories for name in list_directory(directory)
+    )
+
+
 def read_directives(unit_path: str, unit: str, drop_ins: t.Iterable[str]) -> tuple[Directive, ...]:
     """Return the assignments in the text ``unit`` and in the drop-ins, except those that an empty assignment resets."""
     files = [(unit_path, unit), *((drop_in, read_text(drop_in)) for drop_in in drop_ins)]

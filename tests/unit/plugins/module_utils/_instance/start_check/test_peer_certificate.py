@@ -59,3 +59,9 @@ def test_the_member_list_has_the_peer_url_of_an_unmanaged_server(member: Running
     member.write_unit(f"[Service]\nExecStart={member.release}/etcd\n")
     member.environment["ETCD_INITIAL_ADVERTISE_PEER_URLS"] = "https://outdated.example.com:2380"
     assert not member.problems(after_reboot=True)
+
+
+def test_a_proxy_may_present_another_certificate_at_the_peer_url(member: RunningMember) -> None:
+    member.use_certificate("PEER_", names="DNS:client.example.com")
+    member.environment["ETCD_LISTEN_PEER_URLS"] = "http://127.0.0.1:2380"
+    assert not member.problems()

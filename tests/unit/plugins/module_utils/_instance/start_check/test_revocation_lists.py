@@ -61,5 +61,7 @@ def test_a_single_member_needs_only_the_list_for_clients(
     monkeypatch.setattr(revocation_lists, "read_member_records", lambda _launch: [{"name": "etcd1"}])
     issue_list(member, side="PEER")
     assert not member.problems()
+    member.environment["ETCD_PEER_CRL_FILE"] = str(member.root / "missing.crl")
+    assert not member.problems()
     issue_list(member)
     assert "client-crl-file" in member.problems()

@@ -603,6 +603,8 @@ class InternalObservations:
     nameservers: t.Tuple[ObservedNameserver, ...] = ()
     # What the host has added to /etc/hosts since the start of a container in the host's network.
     missing_hosts_entries: t.Tuple[HostsEntry, ...] = ()
+    # The IP versions, 4 or 6, with which a server may listen at an address that the host does not have.
+    nonlocal_bind_versions: t.Tuple[int, ...] = ()
     runs_dnsmasq: t.Optional[bool] = None  # only observed for the status
 
 

@@ -284,6 +284,7 @@ def observe(
         proxy=_observe_proxy(instance, run) if files.proxy else None,
         internal=InternalObservations(
             nameservers=nameservers,
+            nonlocal_bind_versions=_system.read_nonlocal_bind_versions("/"),
             missing_hosts_entries=_find_missing_hosts_entries(process, run)
             if verify_ports and engine and process
             else (),

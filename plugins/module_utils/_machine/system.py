@@ -124,6 +124,15 @@ def usable_addresses(root: str) -> tuple[str, ...]:
     return tuple(str(address) for address in sorted(usable, key=lambda address: (address.version, int(address))))
 
 
+def read_nonlocal_bind_versions(root: str) -> tuple[int, ...]:
+    """Return the IP versions for which the sysctl ``ip_nonlocal_bind`` is set, as is usual with floating addresses."""
+    return tuple(
+        version
+        for version in (4, 6)
+        if read_text(os.path.join(root, f"proc/sys/net/ipv{version}/ip_nonlocal_bind")).strip() == "1"
+    )
+
+
 def temporary_addresses(root: str) -> tuple[str, ...]:
     """Return this machine's temporary IPv6 addresses (privacy extensions), which expire after some days."""
     return tuple(sorted(str(address) for address, flags in _ipv6_addresses(root) if flags & _TEMPORARY_ADDRESS_FLAG))

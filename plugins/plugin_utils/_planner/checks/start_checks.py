@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+import ipaddress
 import typing as t
 
+from ....module_utils._core.address import parse_ip, url_host
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import MOUNT_POINT, Desired, ObservedHost, Space, format_size
 from ....module_utils._core.settings.listen_addresses import (
@@ -166,7 +168,15 @@ def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Pro
             settings = describe_port_settings(port, desired.environment)
             yield make_refusal("port-taken", desired.host, conflict=conflict, settings=settings)
     for address in unassigned_addresses(wanted, observed.system.addresses):
+        if _may_be_floating_address(address, desired, observed):
+            continue
         settings = describe_listen_settings(address, desired.environment)
         code = "address-without-interface/setting" if settings else "address-without-interface/variable"
         present = ", ".join(observed.system.addresses)
         yield make_refusal(code, desired.host, address=address, present=present, settings=settings)
+
+
+def _may_be_floating_address(address: str, desired: Desired, observed: ObservedHost) -> bool:
+    """Return whether the kernel lets the server listen at an absent address, and the peers do not need that address."""
+    is_allowed = ipaddress.ip_address(address).version in observed.internal.nonlocal_bind_versions
+    return is_allowed and parse_ip(address) not in (parse_ip(url_host(url)) for url in desired.peer_urls)

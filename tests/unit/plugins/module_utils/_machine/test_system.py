@@ -11,6 +11,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import system as _system
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.system import read_nonlocal_bind_versions
 
 # As a kernel 6.1 writes it; the same again follows for the table "Local".
 _TRIE = """\
@@ -149,3 +150,12 @@ def test_systemd_is_detected(root: Path) -> None:
     assert _system.observe(root=str(root)).service_manager == ""
     (root / "run/systemd/system").mkdir(parents=True)
     assert _system.observe(root=str(root)).service_manager == "systemd"
+
+
+def test_nonlocal_bind_is_read_for_each_ip_version(tmp_path: Path) -> None:
+    assert read_nonlocal_bind_versions(str(tmp_path)) == ()
+    for version, value in ((4, "1"), (6, "0")):
+        directory = tmp_path / f"proc/sys/net/ipv{version}"
+        directory.mkdir(parents=True)
+        (directory / "ip_nonlocal_bind").write_text(f"{value}\n")
+    assert read_nonlocal_bind_versions(str(tmp_path)) == (4,)

@@ -137,6 +137,16 @@ def test_a_port_in_use_is_refused() -> None:
     assert scene.refusal() == {"port-taken": ["etcd2"]}
 
 
+def test_the_kernel_may_allow_a_floating_address_that_the_peers_do_not_need() -> None:
+    scene = Scene(formed=False).set_desired(2, settings=LISTENS).change(2, "system", addresses=("10.0.0.9",))
+    scene.change(2, "internal", nonlocal_bind_versions=(6,))
+    assert scene.refusal() == {"address-without-interface": ["etcd2"]}
+    scene.change(2, "internal", nonlocal_bind_versions=(4,))
+    assert "etcd2" in actions(scene.plan())[0]
+    scene.set_desired(2, settings={"ETCD_LISTEN_PEER_URLS": "http://10.0.0.2:2380"})
+    assert scene.refusal() == {"address-without-interface": ["etcd2"]}
+
+
 def test_an_address_without_interface_is_refused() -> None:
     scene = Scene(formed=False).set_desired(2, settings=LISTENS).change(2, "system", addresses=("10.0.0.2",))
     assert scene.refusal() == {"address-without-interface": ["etcd2"]}

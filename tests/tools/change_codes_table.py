@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write the table of the codes of changes in ``docs/explanations/plan.md``.
+"""Write the table of the codes of changes in ``docs/reference/changes.md``.
 
 .venv/bin/python tests/tools/change_codes_table.py
 """
@@ -14,7 +14,7 @@ import runpy
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs" / "explanations" / "plan.md"
+PAGE = ROOT / "docs" / "reference" / "changes.md"
 SOURCE = ROOT / "plugins" / "plugin_utils" / "_planner" / "planned_changes.py"
 HEADER = "| Code | Change |\n|---|---|\n"
 

@@ -204,7 +204,7 @@ def test_the_manual_lists_the_codes_of_all_changes() -> None:
     from ansible_collections.quorum.etcd.tests.tools.change_codes_table import HEADER, page
 
     assert HEADER in page()
-    assert (ROOT / "docs" / "explanations" / "plan.md").read_text() == page(), "Run tests/tools/change_codes_table.py"
+    assert (ROOT / "docs" / "reference" / "changes.md").read_text() == page(), "Run tests/tools/change_codes_table.py"
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")

@@ -19,6 +19,7 @@ from .._cluster.health import cluster_version
 from .._core.errors import ClientError, InvalidInput, QuorumError, Refused, ServerFailed
 from .._core.model import ObservedProcess
 from .._core.settings.environment import redact
+from .._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
 from .._core.settings.unit import DIGEST
 from .._core.version import Version
 from .._deployment.data_locations import original_directories
@@ -29,7 +30,7 @@ from .gate import Gate
 from .relocate import Relocation
 from .wait import ExpectedProcess, NotHealthy, Wait, read_log_since
 
-_CONNECTING = {"ETCD_LISTEN_PEER_URLS": "other members", "ETCD_LISTEN_CLIENT_URLS": "clients"}
+_CONNECTING = {PEER_SIDE.listen_urls: "other members", CLIENT_SIDE.listen_urls: "clients"}
 
 
 class Unadoption:
@@ -141,7 +142,7 @@ class Unadoption:
         Clients or members could then not connect to the previous unit. ``environment`` has the current settings.
         """
         for name, who in _CONNECTING.items():
-            before, now = (_schemes(settings.get(name, "")) for settings in (former.listeners, environment))
+            before, now = (ServerSettings(settings).schemes(name) for settings in (former.listeners, environment))
             if before and now - before:
                 raise Refused(
                     f"The previous unit of {self._context.service.name} listens for {who} with "
@@ -228,11 +229,6 @@ class Unadoption:
         self._relocation.finish()
         self._context.files.finish_update()
         return "It runs as before."
-
-
-def _schemes(urls: str) -> set[str]:
-    """Return the set of schemes in a comma-separated list of URLs."""
-    return {url.strip().partition(":")[0] for url in urls.split(",") if url.strip()}
 
 
 def unadopt_server(context: Context, unadoption: Unadoption, schedule: Schedule, *, check_mode: bool) -> UpdateResult:

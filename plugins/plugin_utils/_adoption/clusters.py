@@ -144,7 +144,7 @@ def _add_adoption_refusal(host: str, reason: str, remedy: str, refusals: Refusal
 def _refuse_unadoptable_server(host: str, observed: ObservedHost, refusals: Refusals) -> None:
     """Add a refusal for the first problem that prevents adopting a running server, if there is such a problem."""
     local, settings = observed.local, observed.running
-    name = settings.get("ETCD_NAME", "")
+    name = ServerSettings(settings).value("name")
     overrides = "; ".join(conflicting_drop_ins(observed.service.drop_ins, "", settings))
     owners = [directory.owner for directory in observed.directories if directory.path == observed.data.path]
     is_standby = bool(standby_datacenter(observed))
@@ -154,7 +154,7 @@ def _refuse_unadoptable_server(host: str, observed: ObservedHost, refusals: Refu
         reason = "it only listens on Unix sockets, where the collection cannot check its health"
         remedy = "Add http://127.0.0.1:2379 to its listen-client-urls, which all users of the host can reach."
         _add_adoption_refusal(host, reason, remedy, refusals)
-    elif settings.get("ETCD_ALLOWED_CN"):
+    elif ServerSettings(settings).value("allowed-cn"):
         reason = "its configuration file restricts clients by name (allowed-cn), which no flag or variable can do"
         remedy = (
             "Remove allowed-cn from client-transport-security, and restart the server. "

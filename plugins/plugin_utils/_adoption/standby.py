@@ -11,7 +11,7 @@ import typing as t
 from ...module_utils._core.address import bracketed, parse_url, url_host
 from ...module_utils._core.model import Member, ObservedHost
 from ...module_utils._core.settings.environment import STANDS_BY
-from ...module_utils._core.settings.server_settings import ServerSettings
+from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
 from .._desired.variables import MAX_LEARNERS
 
 _LISTEN_CLIENTS, _QUOTA = "ETCD_LISTEN_CLIENT_URLS", "ETCD_QUOTA_BACKEND_BYTES"
@@ -25,7 +25,7 @@ def standby_datacenter(observed: ObservedHost) -> str:
 
 def allows_standby_members(observed: ObservedHost) -> bool:
     """Return whether a server's ``max-learners`` is ``MAX_LEARNERS``, the collection's value for two data centers."""
-    return observed.running.get("ETCD_MAX_LEARNERS") == str(MAX_LEARNERS)
+    return ServerSettings(observed.running).value("max-learners") == str(MAX_LEARNERS)
 
 
 def name_primary_datacenter(cluster: t.Iterable[ObservedHost]) -> str:
@@ -57,13 +57,13 @@ def environment_after_switchover(
 
 
 def _listen_host(observed: ObservedHost) -> str:
-    """Return the host of the first URL in a server's ``ETCD_LISTEN_PEER_URLS``, or an empty string if that is unset."""
-    return url_host(observed.running.get("ETCD_LISTEN_PEER_URLS", "").partition(",")[0])
+    """Return the host of a server's first peer listen URL."""
+    return url_host(ServerSettings(observed.running).listen_urls(PEER_SIDE)[0])
 
 
 def _client_port(observed: ObservedHost) -> int | None:
-    """Return the port of a server's first client listen URL, or ``None`` without a URL or a port."""
-    return parse_url(observed.running.get(_LISTEN_CLIENTS, "").partition(",")[0]).port
+    """Return the port of a server's first client listen URL, or ``None`` if the URL has no port."""
+    return parse_url(ServerSettings(observed.running).listen_urls(CLIENT_SIDE)[0]).port
 
 
 def _translate_url(url: str, hosts: t.Mapping[str, str], ports: t.Mapping[int | None, int | None]) -> str:

@@ -38,7 +38,7 @@ from .managed_unit import find_managed_unit, find_published_address, unit_variab
 Variables = t.Dict[str, object]
 
 CLIENT_PORT, PEER_PORT = 2379, 2380
-_DEFAULT_CLIENT_URL, _DEFAULT_PEER_URL = "http://localhost:2379", "http://localhost:2380"  # etcd's defaults
+_DEFAULT_CLIENT_URL = "http://localhost:2379"  # what etcd advertises by default
 # Settings that have their own variable, in addition to the settings that users cannot set.
 _VARIABLES = ("data-dir",)
 
@@ -72,13 +72,13 @@ def server_variables(
     environment = dict(settings_from or observed.running)
     owner = next((item for item in observed.directories if item.path == observed.data.path), None)
     address, peer_port = _peer_address_and_port(observed, member)
-    advertised = environment.get("ETCD_ADVERTISE_CLIENT_URLS") or _DEFAULT_CLIENT_URL
-    advertised = _with_published_ports(advertised, observed)
+    server = ServerSettings(environment)
+    advertised = _with_published_ports(server.client_urls or (_DEFAULT_CLIENT_URL,), observed)
     reached_at = _find_client_address(environment, address) if _is_alone(observed) else address
     environment["ETCD_ADVERTISE_CLIENT_URLS"] = _reachable_client_urls(
         advertised, reached_at, alone=_is_alone(observed)
     )
-    _listens_on, client_port = _first_host_and_port(environment.get("ETCD_LISTEN_CLIENT_URLS", ""), CLIENT_PORT)
+    _listens_on, client_port = _host_and_port(server.listen_urls(CLIENT_SIDE)[0], CLIENT_PORT)
     spec = MemberSpec(
         host=host,
         cluster="",
@@ -143,10 +143,10 @@ def _peer_address_and_port(observed: ObservedHost, member: Member) -> tuple[str,
 
     An unusable address such as ``0.0.0.0`` is replaced with an address of the host.
     """
-    address, port = _first_host_and_port(member.peer_urls[0], PEER_PORT)
+    address, port = _host_and_port(member.peer_urls[0], PEER_PORT)
     if not unreachable_reason(address, alone=True):
         return address, port
-    listens_on = _first_host_and_port(observed.running.get("ETCD_LISTEN_PEER_URLS") or _DEFAULT_PEER_URL, PEER_PORT)[0]
+    listens_on = _host_and_port(ServerSettings(observed.running).listen_urls(PEER_SIDE)[0], PEER_PORT)[0]
     return "127.0.0.1" if is_loopback(listens_on) else default_member_address(observed), port
 
 
@@ -169,8 +169,8 @@ def _is_alone(observed: ObservedHost) -> bool:
     return observed.local is not None and len(observed.local.members or ()) == 1
 
 
-def _with_published_ports(urls: str, observed: ObservedHost) -> str:
-    """Replace a container's port by its first published port on the host, in some of these comma-separated URLs.
+def _with_published_ports(urls: t.Iterable[str], observed: ObservedHost) -> list[str]:
+    """Replace a container's port by its first published port on the host, in some of these URLs.
 
     A URL is changed only if other machines cannot reach its host, such as ``0.0.0.0`` or loopback, and the container
     publishes its port.
@@ -178,29 +178,29 @@ def _with_published_ports(urls: str, observed: ObservedHost) -> str:
     supervisor = observed.process.keeper if observed.process is not None else None
     published = (supervisor.ports if supervisor is not None else None) or {}
     translated = []
-    for url in map(str.strip, urls.split(",")):
-        host, port = _first_host_and_port(url, CLIENT_PORT)
+    for url in urls:
+        host, port = _host_and_port(url, CLIENT_PORT)
         places = published.get(str(port)) if host and unreachable_reason(host) else None
         translated.append(f"{url.rpartition(':')[0]}:{places[0].rpartition(':')[2]}" if places else url)
-    return ",".join(translated)
+    return translated
 
 
 def _find_client_address(environment: t.Mapping[str, str], member_address: str) -> str:
     """Return the member's address if the server accepts clients there, or else the first address at which it does."""
     urls = ServerSettings(environment).listen_urls(CLIENT_SIDE)
-    hosts = [host for host, _port in (_first_host_and_port(url, CLIENT_PORT) for url in urls) if host]
+    hosts = [host for host, _port in (_host_and_port(url, CLIENT_PORT) for url in urls) if host]
     is_served = not hosts or any(host in (member_address, "0.0.0.0", "::") for host in hosts)
     return member_address if is_served else hosts[0]
 
 
-def _reachable_client_urls(urls: str, address: str, *, alone: bool) -> str:
+def _reachable_client_urls(urls: t.Iterable[str], address: str, *, alone: bool) -> str:
     """Return comma-separated client URLs, without duplicates, with each unreachable host replaced by ``address``.
 
     :param alone: whether the cluster has a single member, which allows loopback addresses.
     """
     usable = []
-    for url in map(str.strip, urls.split(",")):
-        (host, port), scheme = _first_host_and_port(url, CLIENT_PORT), url.partition("://")[0]
+    for url in urls:
+        (host, port), scheme = _host_and_port(url, CLIENT_PORT), url.partition("://")[0]
         is_useless = scheme in ("http", "https") and unreachable_reason(host, alone=alone)
         usable.append(f"{scheme}://{bracketed(address)}:{port}" if is_useless else url)
     return ",".join(dict.fromkeys(usable))
@@ -259,13 +259,13 @@ def _config_dir(observed: ObservedHost) -> str:
     return separate_config_dir(service) if observed.files.unmanaged else f"/etc/{service}"
 
 
-def _first_host_and_port(urls: str, port: int) -> tuple[str, int]:
-    """Return the host and the port of the first of some comma-separated URLs. ``port`` is the default port.
+def _host_and_port(url: str, port: int) -> tuple[str, int]:
+    """Return the host and the port of a URL. ``port`` is the default port.
 
     The host is an empty string if the URL is malformed.
     """
     with contextlib.suppress(ValueError):
-        parts = parse_url(urls.partition(",")[0].strip())
+        parts = parse_url(url)
         return parts.host, parts.port or port
     return "", port
 
@@ -274,8 +274,8 @@ def _derive_spec_and_settings(spec: MemberSpec, environment: t.Mapping[str, str]
     """Return the spec and the value of ``etcd_settings`` that together reproduce a server's environment."""
     if is_managed(spec, environment):
         spec = dataclasses.replace(spec, connections=_connections(environment))
-    urls = environment.get("ETCD_LISTEN_PEER_URLS") or _DEFAULT_PEER_URL
-    listens_on = _first_host_and_port(urls.replace("//localhost:", "//127.0.0.1:"), PEER_PORT)[0]
+    url = ServerSettings(environment).listen_urls(PEER_SIDE)[0]
+    listens_on = _host_and_port(url.replace("//localhost:", "//127.0.0.1:"), PEER_PORT)[0]
     addresses = dict.fromkeys([spec.listen_address, *([listens_on] if parse_ip(listens_on) is not None else [])])
     described = [
         (candidate, _differing_settings(candidate, environment))
@@ -286,9 +286,9 @@ def _derive_spec_and_settings(spec: MemberSpec, environment: t.Mapping[str, str]
 
 def _connections(environment: t.Mapping[str, str]) -> Connections:
     """Derive the ``Connections`` of a server that uses the collection's certificates from its environment."""
-    clients = environment.get("ETCD_ADVERTISE_CLIENT_URLS", "")
+    clients = ServerSettings(environment).schemes(CLIENT_SIDE.advertise_urls)
     peers = "https" if ServerSettings(environment).listens_with_https(PEER_SIDE) else "http"
-    return Connections(tuple(scheme for scheme in ("http", "https") if f"{scheme}:" in clients), peers, files=True)
+    return Connections(tuple(scheme for scheme in ("http", "https") if scheme in clients), peers, files=True)
 
 
 def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> Variables:

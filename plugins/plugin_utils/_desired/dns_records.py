@@ -17,6 +17,7 @@ import typing as t
 
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ValidationError
+from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings, url_schemes
 from .errors import make_validation_error
 from .host_addresses import dns_name, host_address, list_peer_names, previous_dns_name, read_observation
 from .parse import tls_mode, to_list, to_mapping
@@ -79,13 +80,13 @@ def _tls_flags(members: t.Sequence[Variables]) -> dict[str, t.Any]:
     def schemes(setting: str, default: t.Sequence[str]) -> set[str]:
         """Return the URL schemes that the members' ``etcd_settings`` have for a setting, or else ``default``."""
         urls = [url for values in settings for url in str_list(values.get(setting))]
-        return _schemes(urls) or set(default)
+        return url_schemes(urls) or set(default)
 
     peers = "https" if "https" in schemes("listen-peer-urls", ("http",) if mode == NONE else ("https",)) else "http"
     clients = "http" if "http" in schemes("advertise-client-urls", SCHEMES[mode]) else "https"
     return {
-        "tls": _majority_scheme(running, "ETCD_LISTEN_PEER_URLS", peers) == "https",
-        "client_tls": _majority_scheme(running, "ETCD_ADVERTISE_CLIENT_URLS", clients) == "https",
+        "tls": _majority_scheme(running, PEER_SIDE.listen_urls, peers) == "https",
+        "client_tls": _majority_scheme(running, CLIENT_SIDE.advertise_urls, clients) == "https",
     }
 
 
@@ -96,20 +97,15 @@ def _environment(variables: Variables) -> t.Mapping[str, str]:
 
 
 def _majority_scheme(running: t.Sequence[t.Mapping[str, str]], setting: str, desired: str) -> str:
-    """Return the scheme, http or https, that most running servers use in an environment variable.
+    """Return the scheme, http or https, that most running servers use in a setting.
 
     A tie goes to the ``desired`` scheme, including when no server runs.
 
     :param running: the environment of each server.
     """
-    served = [_schemes(environment.get(setting, "").split(",")) for environment in running]
+    served = [ServerSettings(environment).schemes(setting) for environment in running]
     other = "http" if desired == "https" else "https"
     return max((desired, other), key=lambda scheme: sum(scheme in schemes for schemes in served))
-
-
-def _schemes(urls: t.Iterable[str]) -> set[str]:
-    """Return the distinct schemes of the URLs, such as ``https``."""
-    return {url.strip().partition(":")[0] for url in urls}
 
 
 def _read_server_entry(

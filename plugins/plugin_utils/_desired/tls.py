@@ -101,12 +101,14 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
     mode = _choose_mode(specs, observed, running, managed)
     if mode == NONE:
         secure = [host for host in managed if ServerSettings(running[host]).listens_with_https(PEER_SIDE)]
-        cut_off = [host for host in managed if "http:" not in running[host].get("ETCD_LISTEN_CLIENT_URLS", "")]
+        cut_off = [
+            host for host in managed if "http" not in ServerSettings(running[host]).schemes(CLIENT_SIDE.listen_urls)
+        ]
         keeps = bool(secure or (managed and not complete))
         serving = _healthy_hosts(cut_off, observed)
         return TlsChange(mode, "http", files=keeps, unfinished=keeps, cut_off=serving, any_source=any_source)
     encrypted = [ServerSettings(environment).listens_with_https(PEER_SIDE) for environment in running.values()]
-    accepting = all(environment.get("ETCD_PEER_TRUSTED_CA_FILE") for environment in running.values())
+    accepting = all(ServerSettings(environment).value(PEER_SIDE.trusted_ca) for environment in running.values())
     prepared = all(encrypted) or (accepting and (complete or any(encrypted)))
     cut_off = [
         host for host, environment in running.items() if not ServerSettings(environment).listens_with_https(CLIENT_SIDE)
@@ -211,10 +213,10 @@ def _choose_mode(
         return first.tls
     if running:
         # The advertised URLs decide, because the user may have added a listener, such as plain HTTP on loopback.
-        advertised = [running[host].get("ETCD_ADVERTISE_CLIENT_URLS", "") for host in managed]
-        if not advertised or any("https:" not in urls for urls in advertised):
+        advertised = [ServerSettings(running[host]).schemes(CLIENT_SIDE.advertise_urls) for host in managed]
+        if not advertised or any("https" not in schemes for schemes in advertised):
             return NONE
-        return OPTIONAL if any("http:" in urls for urls in advertised) else TLS
+        return OPTIONAL if any("http" in schemes for schemes in advertised) else TLS
     if had_no_tls_by_default(specs) and any(_has_data_without_tls(observed[spec.host]) for spec in specs):
         return NONE
     is_turned_off = any(turns_managed_tls_off(spec.settings) for spec in specs)

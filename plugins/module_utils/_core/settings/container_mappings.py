@@ -13,7 +13,7 @@ import re
 import typing as t
 
 from ..address import Url, bracketed, is_loopback, parse_url
-from .server_settings import CLIENT_SIDE, ServerSettings
+from .server_settings import CLIENT_SIDE, ServerSettings, split_list
 
 # Maps a port in the container to the host addresses at which it is published, such as ``127.0.0.1:2379``.
 Published = t.Mapping[str, t.Sequence[str]]
@@ -106,10 +106,10 @@ def translate_to_host(environment: t.Mapping[str, str], published: Published) ->
 def _translate_urls(urls: str, published: Published) -> str:
     """Replace each of a container's comma-separated listen URLs with URLs for its published addresses."""
     found: dict[tuple[str, str], str] = {}
-    for url in urls.split(","):
-        parts = parse_url(url.strip())
+    for url in split_list(urls):
+        parts = parse_url(url)
         if parts.scheme not in ("http", "https"):
-            found[url, ""] = url.strip()
+            found[url, ""] = url
             continue
         port = str(parts.port or "")
         _host, _colon, own = next(iter(published.get(port, ())), port).rpartition(":")

@@ -11,6 +11,7 @@ import typing as t
 
 from ..address import addresses_overlap, is_loopback, parse_ip, parse_url
 from ..model import Listener
+from .server_settings import split_list
 
 _PUBLISHED = re.compile(r"--publish=(\S+):(\d+):\d+")
 
@@ -32,8 +33,8 @@ def listen_addresses(unit: str, environment: t.Mapping[str, str]) -> tuple[Addre
         return tuple((host.strip("[]"), int(port)) for host, port in published)
     addresses = []
     for name, urls in environment.items():
-        for url in urls.split(",") if name.startswith("ETCD_LISTEN_") else ():
-            parts = parse_url(url.strip())
+        for url in split_list(urls) if name.startswith("ETCD_LISTEN_") else ():
+            parts = parse_url(url)
             if parts.host and parts.port:
                 addresses.append((parts.host, parts.port))
     return tuple(addresses)

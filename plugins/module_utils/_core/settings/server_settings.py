@@ -67,6 +67,16 @@ KEY_PAIRS = tuple(pair for side in SIDES for pair in (side.server_pair, side.cli
 _DEFAULT_LISTEN_URLS = {CLIENT_SIDE: ("http://localhost:2379",), PEER_SIDE: ("http://localhost:2380",)}
 
 
+def split_list(text: str) -> tuple[str, ...]:
+    """Return the items of a comma-separated setting, without surrounding spaces and empty items."""
+    return tuple(filter(None, map(str.strip, text.split(","))))
+
+
+def url_schemes(urls: t.Iterable[str]) -> set[str]:
+    """Return the distinct schemes of the URLs, such as ``https``."""
+    return {url.strip().partition(":")[0] for url in urls}
+
+
 @dataclasses.dataclass(frozen=True)
 class ServerSettings:
     """A read-only view of a server's ``ETCD_*`` variables. A setting is named like its flag, such as ``cert-file``."""
@@ -83,7 +93,11 @@ class ServerSettings:
 
     def urls(self, *settings: str) -> tuple[str, ...]:
         """Return the URLs that these settings list, without etcd's defaults."""
-        return tuple(filter(None, (url.strip() for setting in settings for url in self.value(setting).split(","))))
+        return tuple(url for setting in settings for url in split_list(self.value(setting)))
+
+    def schemes(self, setting: str) -> set[str]:
+        """Return the schemes of the URLs that a setting lists, without etcd's defaults."""
+        return url_schemes(self.urls(setting))
 
     @property
     def client_urls(self) -> tuple[str, ...]:
@@ -101,7 +115,7 @@ class ServerSettings:
 
     def listens_with_https(self, side: Side) -> bool:
         """Return whether any listen URL has the scheme ``https``."""
-        return any(url.startswith("https:") for url in self.listen_urls(side))
+        return "https" in self.schemes(side.listen_urls)
 
     def requires_certificates(self, side: Side) -> bool:
         """Return whether incoming TLS connections need a certificate. A CA file alone has that effect, too."""

@@ -10,8 +10,7 @@ import dataclasses
 import typing as t
 
 from ..._core.address import is_host_name, is_loopback, parse_ip, url_host
-
-_URL_VARIABLES = ("ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_ADVERTISE_CLIENT_URLS")
+from ..._core.settings.server_settings import ServerSettings
 
 
 @dataclasses.dataclass(frozen=True)
@@ -177,4 +176,5 @@ def names_in_urls(urls: t.Iterable[str]) -> set[str]:
 
 def advertised_urls(environment: t.Mapping[str, str]) -> list[str]:
     """Return the peer URLs and client URLs that a server with this environment advertises."""
-    return [url for variable in _URL_VARIABLES for url in environment.get(variable, "").split(",") if url]
+    settings = ServerSettings(environment)
+    return [*settings.peer_urls, *settings.client_urls]

@@ -12,9 +12,9 @@ import typing as t
 
 from ..._client.peers.probe import Probe
 from ..._cluster.connectivity import Survey
-from ..._core.address import PEER_PORT, split_http_url, url_host
+from ..._core.address import PEER_PORT, parse_url, split_http_url, url_host
 from ..._core.model import Member, ObservedProcess
-from ..._core.settings.listen_addresses import listen_addresses
+from ..._core.settings.server_settings import PEER_SIDE, ServerSettings
 from ..._machine.connections import Socket, read_sockets
 from ..._machine.process import open_files
 from ..._machine.waiting import map_in_parallel, poll_until
@@ -71,9 +71,9 @@ def _resolve_member(probe: Probe, member: Member) -> tuple[str, ...]:
 
 def _read_incoming_sockets(process: ObservedProcess) -> set[Socket] | None:
     """Return the connections that a server has accepted at its peer ports, or ``None`` if they cannot be seen."""
-    urls = process.environment.get("ETCD_LISTEN_PEER_URLS", f"http://localhost:{PEER_PORT}")
+    urls = ServerSettings(process.environment).listen_urls(PEER_SIDE)
     own = set(open_files(process.pid))
-    if not own or "unix" in urls.partition(":")[0]:
+    if not own or urls[0].startswith("unix"):
         return None
-    ports = {port for _address, port in listen_addresses("", {"ETCD_LISTEN_PEER_URLS": urls})}
+    ports = set(filter(None, (parse_url(url).port for url in urls)))
     return {socket for socket in read_sockets(process.pid, ports) if socket.local[1] in ports and socket.link in own}

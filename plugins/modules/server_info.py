@@ -1090,8 +1090,8 @@ server:
         fault:
           description:
             - Empty if the connection works. Otherwise V(unresolved) for a name without an address, V(unreachable) for a
-              blocked port, V(closed) if the client port accepts no connection either, or V(tls) for a rejected
-              certificate.
+              blocked port, V(closed) if the client port accepts no connection either, V(tls) for a rejected
+              certificate, or V(scheme) if the server uses the other scheme than its URL.
           type: str
           sample: unresolved
         problem:
@@ -1923,7 +1923,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         from ..module_utils._instance.performance import measure  # imported late: few runs need it
 
         service, on_host = build_service(instance, run), host_path_mapper(instance, observed.files.unit or "")
-        performance = measure(observed, connect, service, on_host)
+        performance = measure(observed, connect, service, on_host, run)
         server["performance"] = None if performance is None else encode(performance)
     services = [other.unit for other in servers]
     return {"server": server, "services": services, "client_missing": missing, "warnings": warnings}

@@ -15,6 +15,7 @@ import threading
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -110,7 +111,7 @@ def findings(cluster: Cluster) -> tuple[Problem, ...]:
             local=local,
         )
         performance = measure(
-            host, lambda url: connect(url, cluster.connection), t.cast("Service", Log()), lambda path: path
+            host, lambda url: connect(url, cluster.connection), t.cast("Service", Log()), str, mock.Mock()
         )
         assert performance is not None
         return _findings.Server(process.name, host, performance)

@@ -64,7 +64,7 @@ def find_faults(survey: Survey, peers: t.Collection[str], logged: t.Container[st
     :param logged: the members whose incoming connections the server has logged, or ``None`` if its log does not tell.
         Without the log, a connection from an unknown address may come from any member.
     """
-    outgoing = tuple(link for link in survey.links if link.fault and link.member_id in peers)
+    outgoing = tuple(link for link in survey.links if not link.is_accepted and link.member_id in peers)
     if survey.sources is None or (logged is None and survey.has_unknown_sources):
         return Faults(outgoing)
     return Faults(outgoing, tuple(peer for peer in peers if not survey.is_source(peer) and peer not in (logged or ())))

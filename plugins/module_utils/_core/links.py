@@ -14,6 +14,8 @@ UNREACHABLE = "unreachable"
 # UNREACHABLE instead.
 CLOSED = "closed"
 TLS = "tls"
+# The server answers with TLS at an http URL, or without TLS at an https URL.
+WRONG_SCHEME = "scheme"
 
 # The problems of a link whose name is UNRESOLVED.
 NO_SUCH_HOST = "no such host"
@@ -37,6 +39,15 @@ class ObservedLink:
     url: str
     fault: str = ""
     problem: str = ""
+
+    @property
+    def is_accepted(self) -> bool:
+        """Whether a server accepts connections at the URL, possibly with the other scheme.
+
+        A change of TLS updates the member list before it restarts the server. A wrong scheme must therefore not stop a
+        run, which may be the run that completes this change.
+        """
+        return self.fault in ("", WRONG_SCHEME)
 
     @property
     def remedy(self) -> str:
@@ -71,6 +82,11 @@ def link_remedy(fault: str) -> str:
         return (
             "Add the name to DNS or to /etc/hosts so that all members resolve it, or correct etcd_address, "
             "etcd_bootstrap or etcd_dns_domain."
+        )
+    if fault == WRONG_SCHEME:
+        return (
+            "Run quorum.etcd.site to complete a change of etcd_tls. If you have set listen-peer-urls, give it the "
+            "scheme of the member's peer URL."
         )
     if fault == TLS:
         return (

@@ -7,24 +7,25 @@
 from __future__ import annotations
 
 import contextlib
+import http.client
 import os
 import re
 import time
 import typing as t
 
 from .._client.client import Client
-from .._client.gateway import GatewayTransport
-from .._client.transport import Connection
+from .._client.peers.probe import Probe
+from .._core.address import url_host
 from .._core.duration import HOUR_SECONDS, find_json_time
-from .._core.errors import ClientError, InvalidInput, QuorumError
+from .._core.errors import QuorumError
 from .._core.finding import LEADER_CHANGES_PER_HOUR, Metrics, ObservedPeer, ObservedPerformance
 from .._core.formats.log_messages import count_leader_changes
-from .._core.model import Member, ObservedHost
+from .._core.model import Member, ObservedHost, RunCommand
 from .._deployment.service import Service
 from .._machine.files import read_text
 from .._machine.progress import cpu_times
 from .._machine.waiting import map_in_parallel
-from .peers.tls_check import PEER_TIMEOUT_SECONDS, find_peer_tls_connection
+from .peers.probe import probe_as_server
 
 # --- Memory usage ---
 
@@ -117,47 +118,40 @@ def _read(directory: str, name: str) -> str:
 
 _PROBE_PATH = "/raft/probing"
 _PROBE_REQUESTS = 3
+_MAX_ANSWER_BYTES = 4096
 
 
-def probe_peers(
-    peers: t.Sequence[Member], environment: t.Mapping[str, str], on_host: t.Callable[[str], str]
-) -> tuple[ObservedPeer, ...]:
-    """Measure the round-trip time and clock offset of all peers in parallel, by requesting ``/raft/probing``.
-
-    Members that do not answer are left out, and so are members with an HTTPS URL if a peer TLS file is missing on this
-    host.
-    """
-    secure = find_peer_tls_connection(environment, on_host)
-    answers = map_in_parallel(lambda peer: _probe_peer(peer, secure), peers)
-    return tuple(answer for answer in answers if answer is not None)
+def measure_peers(probe: Probe, peers: t.Sequence[Member]) -> tuple[ObservedPeer, ...]:
+    """Measure the round-trip time and clock offset of all peers in parallel. Peers that do not answer are left out."""
+    return tuple(filter(None, map_in_parallel(lambda peer: _measure_peer(probe, peer), peers)))
 
 
-def _probe_peer(peer: Member, secure: Connection | None) -> ObservedPeer | None:
-    """Probe a peer's first URL several times, and return the median round-trip time with that request's clock offset.
-
-    ``secure`` is the connection for an HTTPS URL.
-    """
+def _measure_peer(probe: Probe, peer: Member) -> ObservedPeer | None:
+    """Return the median round-trip time to a peer's first URL, with the clock offset of the same request."""
     url = next(iter(peer.peer_urls), "")
-    connection = secure if url.startswith("https:") else Connection(timeout=PEER_TIMEOUT_SECONDS)
-    if connection is None:
+    opened = probe.open(url)
+    if opened is None:
         return None
     try:
-        with contextlib.closing(GatewayTransport(url, connection)) as transport:
-            transport.get(_PROBE_PATH)  # the first request opens the connection, and is not timed
-            answers = sorted(_time_request(transport) for _number in range(_PROBE_REQUESTS))
-    except (ClientError, InvalidInput):
+        with opened, contextlib.closing(http.client.HTTPConnection(url_host(url), opened.getpeername()[1])) as session:
+            session.sock = opened
+            session.auto_open = 0  # a new connection would bypass the probe
+            _time_request(session)  # the first answer may wait for the end of the handshake
+            answers = sorted(_time_request(session) for _number in range(_PROBE_REQUESTS))
+    except (OSError, http.client.HTTPException):
         return None
     round_trip, ahead = answers[_PROBE_REQUESTS // 2]
     return ObservedPeer(peer.id, round_trip, ahead)
 
 
-def _time_request(transport: GatewayTransport) -> tuple[float, float]:
+def _time_request(session: http.client.HTTPConnection) -> tuple[float, float]:
     """Send a probe request. Return its round-trip time, and how far the peer's clock is ahead, both in seconds.
 
     The offset is 0 if the response has no time.
     """
     sent, began = time.time(), time.monotonic()
-    text = transport.get(_PROBE_PATH)[1]
+    session.request("GET", _PROBE_PATH)
+    text = session.getresponse().read(_MAX_ANSWER_BYTES).decode(errors="replace")
     round_trip = time.monotonic() - began
     middle = sent + round_trip / 2
     return round_trip, (find_json_time(text, "Now") or middle) - middle
@@ -183,6 +177,7 @@ def measure(
     connect: t.Callable[[str], Client],
     service: Service,
     on_host: t.Callable[[str], str],
+    run: RunCommand,
 ) -> ObservedPerformance | None:
     """Read a server's metrics twice, probe its peers in between, and return the results with its CPU and memory usage.
 
@@ -199,11 +194,12 @@ def measure(
         return None
     own_id = local.status.member_id if local.status is not None else observed.data.member_id
     peers = [member for member in local.members or () if member.id != own_id]
+    probe = probe_as_server(process, process.environment, on_host, run)
     try:
         with contextlib.closing(connect(local.endpoint)) as client:
             before, earlier = _metrics(client), cpu_times(process.pid)
             end = time.monotonic() + MEASUREMENT_SECONDS
-            answers = probe_peers(peers, process.environment, on_host)
+            answers = measure_peers(probe, peers) if probe is not None else ()
             time.sleep(max(end - time.monotonic(), 0))
             times = cpu_times(process.pid).since(earlier)
             after = _metrics(client)

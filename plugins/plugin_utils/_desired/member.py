@@ -133,7 +133,7 @@ def with_hosts_entries(spec: MemberSpec, specs: t.Iterable[MemberSpec], observed
     """
     if not spec.runs_in_container:
         return spec
-    reached = {url_host(link.url) for link in observed.links if not link.fault}
+    reached = {url_host(link.url) for link in observed.links if link.is_accepted}
     needed = {other.address.lower().rstrip(".") for other in specs if other.host != spec.host} - reached
     entries = sorted(
         f"{entry.name}={entry.address}"

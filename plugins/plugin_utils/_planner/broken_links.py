@@ -38,7 +38,7 @@ def find_broken_links(observed: t.Iterable[ObservedHost]) -> tuple[BrokenLink, .
         BrokenLink(host.data.member_id, link)
         for host in healthy
         for link in host.links
-        if link.fault and link.member_id not in down
+        if not link.is_accepted and link.member_id not in down
     )
 
 

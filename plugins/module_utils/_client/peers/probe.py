@@ -9,12 +9,13 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import errno
+import re
 import socket
 import ssl
 import typing as t
 
 from ..._core.address import PEER_PORT, bracketed, split_http_url
-from ..._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, ObservedLink
+from ..._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, WRONG_SCHEME, ObservedLink
 from ..._core.model import Member
 from ..._machine.waiting import map_in_parallel
 from .viewpoint import Viewpoint
@@ -22,15 +23,23 @@ from .viewpoint import Viewpoint
 TIMEOUT_SECONDS = 2.0  # etcd's own timeout for a peer connection, with the default election timeout
 CLOSED_AFTER_HANDSHAKE = "it closes the connection after the handshake"
 _REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
+_SUCCESS = re.compile(rb"HTTP/1\.[01] 200")
+_ANSWER_BYTES = 4096
+# A server with TLS closes a plain connection at once, so a longer wait would only be spent on servers that hang.
+_PLAIN_ANSWER_TIMEOUT_SECONDS = 0.5
 
 
 @dataclasses.dataclass(frozen=True)
 class Probe:
-    """A way to connect to peers. Without ``tls``, a connection to an HTTPS URL ends before the handshake."""
+    """A way to connect to peers. Without ``tls``, a connection to an HTTPS URL ends before the handshake.
+
+    :ivar checks_scheme: whether to find out if a server uses the other scheme, which needs a request at an HTTP URL.
+    """
 
     viewpoint: Viewpoint = dataclasses.field(default_factory=Viewpoint)
     tls: ssl.SSLContext | None = None
     timeout_seconds: float = TIMEOUT_SECONDS
+    checks_scheme: bool = False
 
     def members(self, peers: t.Iterable[Member]) -> tuple[ObservedLink, ...]:
         """Connect to all members in parallel, and return the links whose state is known."""
@@ -44,15 +53,19 @@ class Probe:
         lookup = self.viewpoint.resolve(parts.hostname or "")
         if not (lookup.addresses or lookup.problem):
             return None
+        port = parts.port or PEER_PORT
         fault, problem = UNRESOLVED, lookup.problem
         for address in lookup.addresses:
             try:
-                connection = self.connect(address, parts.port or PEER_PORT)
+                connection = self.connect(address, port)
                 if connection is None:
                     return None
                 with connection:
-                    rejection = self._request(connection, parts.hostname or "") if parts.scheme == "https" else ""
-                return ObservedLink("", url, TLS if rejection else "", rejection)
+                    if parts.scheme == "https":
+                        fault, problem = self._try_https(connection, parts.hostname or "", address, port)
+                    else:
+                        fault, problem = self._try_http(connection, address, port)
+                return ObservedLink("", url, fault, problem)
             except OSError as error:
                 fault = CLOSED if isinstance(error, ConnectionRefusedError) else UNREACHABLE
                 problem = _describe_error(error) + ("" if address == parts.hostname else f" at {address}")
@@ -60,7 +73,21 @@ class Probe:
 
     def ports(self, host: str, ports: t.Iterable[int]) -> t.Iterator[ObservedLink]:
         """Connect to one port of a host after another, and yield the links whose state is known."""
-        return filter(None, (self.url(f"http://{bracketed(host)}:{port}") for port in ports))
+        return filter(None, (self.url(port_url(host, port)) for port in ports))
+
+    def open(self, url: str) -> socket.socket | None:
+        """Return a connection to a URL that is ready for HTTP requests, or ``None`` if that fails for any reason."""
+        parts = split_http_url(url)
+        if parts is None or (parts.scheme == "https" and self.tls is None):
+            return None
+        host = parts.hostname or ""
+        for address in self.viewpoint.resolve(host).addresses:
+            with contextlib.suppress(OSError):
+                connection = self.connect(address, parts.port or PEER_PORT)
+                if connection is None or self.tls is None or parts.scheme == "http":
+                    return connection
+                return self.tls.wrap_socket(connection, server_hostname=host.rstrip("."))
+        return None
 
     def connect(self, address: str, port: int) -> socket.socket | None:
         """Return a connected socket, or ``None`` if the server's network cannot be entered.
@@ -87,29 +114,56 @@ class Probe:
             links.append(link)
         if not links:
             return None
-        is_blocked = links[0].fault == CLOSED and self._accepts_clients(member)
-        return dataclasses.replace(links[0], member_id=member.id, fault=UNREACHABLE if is_blocked else links[0].fault)
+        best = next((link for link in links if link.is_accepted), links[0])
+        is_blocked = best.fault == CLOSED and self._accepts_clients(member)
+        return dataclasses.replace(best, member_id=member.id, fault=UNREACHABLE if is_blocked else best.fault)
 
     def _accepts_clients(self, member: Member) -> bool:
         """Return whether a client URL of the member accepts a connection, which shows that its server is running."""
-        links = map(dataclasses.replace(self, tls=None).url, member.client_urls)
+        links = map(dataclasses.replace(self, tls=None, checks_scheme=False).url, member.client_urls)
         return any(link is not None and not link.fault for link in links)
 
-    def _request(self, connection: socket.socket, host: str) -> str:
-        """Send a request over TLS, and return why one side rejects the other side's certificate, or an empty string."""
+    def _try_https(self, connection: socket.socket, host: str, address: str, port: int) -> tuple[str, str]:
+        """Send a request over TLS, and return the proven fault with its problem, or two empty strings."""
         if self.tls is None:
-            return ""
+            return "", ""
         # A busy server may answer late, and Python may lack a cipher suite that etcd has. Neither proves anything.
         with contextlib.suppress(socket.timeout):
             try:
                 with self.tls.wrap_socket(connection, server_hostname=host.rstrip(".")) as secured:
-                    return "" if _is_answered(secured) else CLOSED_AFTER_HANDSHAKE
+                    if not _request_version(secured):  # etcd checks a peer's source address after the handshake
+                        return TLS, CLOSED_AFTER_HANDSHAKE
             except ssl.SSLCertVerificationError as error:
-                return f"its certificate is not accepted: {error.verify_message.rstrip('.')}"
+                return TLS, f"its certificate is not accepted: {error.verify_message.rstrip('.')}"
             except ssl.SSLError as error:
-                is_rejected = "ALERT" in (error.reason or "") and ("CERT" in error.reason or "_CA" in error.reason)
-                return f"it rejects the certificate: {error.reason}" if is_rejected else ""
-        return ""
+                if _is_alert(error) and ("CERT" in error.reason or "_CA" in error.reason):
+                    return TLS, f"it rejects the certificate: {error.reason}"
+                if self.checks_scheme and not _is_alert(error) and self._confirm(_speaks_http, address, port):
+                    return WRONG_SCHEME, "it answers without TLS"
+        return "", ""
+
+    def _try_http(self, connection: socket.socket, address: str, port: int) -> tuple[str, str]:
+        """Return the proven fault of a plain connection with its problem, or two empty strings."""
+        if self.checks_scheme:
+            connection.settimeout(_PLAIN_ANSWER_TIMEOUT_SECONDS)
+            with contextlib.suppress(OSError):
+                if not _request_version(connection).startswith(b"HTTP/") and self._confirm(_speaks_tls, address, port):
+                    return WRONG_SCHEME, "it requires TLS"
+        return "", ""
+
+    def _confirm(self, test: t.Callable[[socket.socket], bool], address: str, port: int) -> bool:
+        """Return whether a new connection passes a test."""
+        with contextlib.suppress(OSError):
+            connection = self.connect(address, port)
+            if connection is not None:
+                with connection:
+                    return test(connection)
+        return False
+
+
+def port_url(host: str, port: int) -> str:
+    """Return a URL with which to probe a port whose scheme does not matter."""
+    return f"http://{bracketed(host)}:{port}"
 
 
 def _describe_error(error: OSError) -> str:
@@ -119,10 +173,32 @@ def _describe_error(error: OSError) -> str:
     return "no usable route" if error.errno == errno.EINVAL else error.strerror or str(error)
 
 
-def _is_answered(secured: ssl.SSLSocket) -> bool:
-    """Send a request, and return whether an answer begins. etcd checks a peer's source address after the handshake."""
+def _request_version(connection: socket.socket) -> bytes:
+    """Send a request, and return the beginning of the answer, which is empty if the server closes the connection."""
     try:
-        secured.sendall(_REQUEST)
-        return bool(secured.recv(1))
+        connection.sendall(_REQUEST)
+        return connection.recv(_ANSWER_BYTES)
     except (ConnectionError, ssl.SSLEOFError):
-        return False
+        return b""
+
+
+def _speaks_http(connection: socket.socket) -> bool:
+    """Return whether a plain request succeeds. Some servers with TLS answer such a request with an HTTP error."""
+    return _SUCCESS.match(_request_version(connection)) is not None
+
+
+def _speaks_tls(connection: socket.socket) -> bool:
+    """Return whether the server takes part in a TLS handshake. No data is sent, so any certificate will do."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    try:
+        with context.wrap_socket(connection):
+            return True
+    except ssl.SSLError as error:
+        return _is_alert(error)
+
+
+def _is_alert(error: ssl.SSLError) -> bool:
+    """Return whether the server has sent a TLS alert."""
+    return "ALERT" in (error.reason or "")

@@ -9,9 +9,10 @@ from __future__ import annotations
 import functools
 import typing as t
 
-from ..._client.peers.probe import Probe
+from ..._client.peers.probe import Probe, port_url
 from ..._core.errors import Refused
 from ..._core.links import CLOSED
+from ..._core.model import Member
 from ..._machine.waiting import map_in_parallel
 from ..names.served_names import ServedName, find_dropped, import_retained, parse_served_names
 from ..names.usage import Usage
@@ -154,12 +155,18 @@ def _locate(served: ServedName) -> tuple[str, ...]:
 
 
 def _probe(member: ServedName) -> _Probe:
-    """Connect to a member's peer port. Any failure other than a refused connection may be caused by a firewall."""
-    problem = ""
-    for address in member.addresses or (member.name,):
-        for link in Probe(timeout_seconds=_CONNECT_TIMEOUT_SECONDS).ports(address, member.peer_ports):
-            if not link.fault:
-                return _Probe(member, is_running=True)
-            if link.fault != CLOSED:
-                problem = link.problem
-    return _Probe(member, problem=problem)
+    """Connect to a member's peer port. The member counts as stopped only if its client port is not open either.
+
+    An open client port alone does not prove that the member runs, because a proxy may have taken over that port.
+    """
+    candidates = [
+        Member(
+            "", member.name, (port_url(host, peer_port),), tuple(port_url(host, port) for port in member.client_ports)
+        )
+        for host in member.addresses or (member.name,)
+        for peer_port in member.peer_ports
+    ]
+    links = Probe(timeout_seconds=_CONNECT_TIMEOUT_SECONDS).members(candidates)
+    if any(link.is_accepted for link in links):
+        return _Probe(member, is_running=True)
+    return _Probe(member, problem=next((link.problem for link in links if link.fault != CLOSED), ""))

@@ -59,6 +59,11 @@ class ServedName:
         """The peer ports of the members with this name."""
         return {target.port for target in self.targets if target.is_for_peers}
 
+    @property
+    def client_ports(self) -> set[int]:
+        """The client ports of the members with this name."""
+        return {target.port for target in self.targets if not target.is_for_peers}
+
 
 def export_retained(retained: t.Iterable[ServedName]) -> tuple[RetainedName, ...]:
     """Describe the retained names of members for other DNS hosts."""

@@ -35,7 +35,7 @@ def probe_as_server(
     if connection.ca_path and connection.client_cert:
         with contextlib.suppress(InvalidInput):  # the checks of the member's own files report this
             tls = tls_context(connection)
-    return Probe(Viewpoint(run, process.pid), tls)
+    return Probe(Viewpoint(run, process.pid), tls, checks_scheme=True)
 
 
 def is_closed_on_this_host(url: str, run: RunCommand) -> bool:

@@ -6,20 +6,16 @@
 
 from __future__ import annotations
 
-import dataclasses
 import os
 import typing as t
 
 from ..._client.gateway import tls_context
 from ..._client.peers.probe import CLOSED_AFTER_HANDSHAKE, Probe
-from ..._client.transport import Connection
 from ..._core.errors import InvalidInput
 from ..._core.links import TLS
 from ..._core.model import Member
 from ..._machine.waiting import map_in_parallel
 from ..tls.peer_connection import peer_connection
-
-PEER_TIMEOUT_SECONDS = 1.5
 
 
 def check_peer_tls(
@@ -32,8 +28,9 @@ def check_peer_tls(
     :param on_host: converts a path of the server to a path on this host.
     """
     urls = {url: peer.label for peer in peers for url in peer.peer_urls if url.startswith("https:")}
-    connection = find_peer_tls_connection(environment, on_host)
-    if not urls or connection is None:
+    connection = peer_connection(environment, on_host)
+    paths = (connection.ca_path, connection.client_cert, connection.client_key)
+    if not urls or not all(path and os.path.exists(path) for path in paths):
         return {}
     try:
         probe = Probe(tls=tls_context(connection))
@@ -45,12 +42,3 @@ def check_peer_tls(
         for link in filter(None, map_in_parallel(probe.url, urls))
         if link.fault == TLS and link.problem != CLOSED_AFTER_HANDSHAKE
     }
-
-
-def find_peer_tls_connection(environment: t.Mapping[str, str], on_host: t.Callable[[str], str]) -> Connection | None:
-    """Return the server's TLS settings for peers, or ``None`` unless its CA, certificate and key exist on this host."""
-    connection = peer_connection(environment, on_host)
-    paths = (connection.ca_path, connection.client_cert, connection.client_key)
-    if not all(path and os.path.exists(path) for path in paths):
-        return None
-    return dataclasses.replace(connection, timeout=PEER_TIMEOUT_SECONDS)

@@ -100,7 +100,7 @@ def _check_untested_move(view: ClusterView, step: Step, observed_ids: t.Containe
     voters = {member.id: member.label for member in view.known_members if not member.is_learner}
     for link in observed.links:
         is_down = link.member_id in silent and link.fault != UNRESOLVED
-        if link.fault and link.member_id in voters and link.member_id not in observed_ids and not is_down:
+        if not link.is_accepted and link.member_id in voters and link.member_id not in observed_ids and not is_down:
             problem = link.describe(step.host, voters[link.member_id])
             yield make_refusal("peer-unreachable/move", step.host, problem=problem, repair=link.remedy)
 
@@ -193,7 +193,7 @@ def _has_left_address(view: ClusterView, host: str, member: Member) -> bool:
     links = [link for other in view.observed.values() for link in other.links if link.member_id == member.id]
     kept = {url_host(url) for url in view.get_desired(host).peer_urls}
     given_up = [(url_host(url), 0) for url in member.peer_urls if url_host(url) not in kept]
-    return bool(unassigned_addresses(given_up, addresses)) and all(link.fault for link in links)
+    return bool(unassigned_addresses(given_up, addresses)) and not any(link.is_accepted for link in links)
 
 
 def _find_former_urls(view: ClusterView, step: Step, member: Member) -> tuple[str, ...]:

@@ -11,10 +11,10 @@ import typing as t
 
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
-from ....module_utils._core.links import CLOSED, TLS, UNRESOLVED, ObservedLink
+from ....module_utils._core.links import CLOSED, TLS, UNRESOLVED, WRONG_SCHEME, ObservedLink
 from ....module_utils._core.model import ObservedHost
 
-_CODES = {UNRESOLVED: "peer-name-unresolved", TLS: "peer-tls-failed"}
+_CODES = {UNRESOLVED: "peer-name-unresolved", TLS: "peer-tls-failed", WRONG_SCHEME: "peer-tls-failed"}
 
 
 class Peer(t.NamedTuple):
@@ -66,7 +66,7 @@ def diagnose_links(failures: t.Iterable[FailedConnection], lacking_address: t.Co
             groups.setdefault((code, failure.source.name), []).append(failure)
     for (code, name), group in groups.items():
         found, link = finding(code, name, "; ".join(map(str, group))), group[0].link
-        yield dataclasses.replace(found, remedy=link.remedy) if link.fault == UNRESOLVED else found
+        yield dataclasses.replace(found, remedy=link.remedy) if link.fault in (UNRESOLVED, WRONG_SCHEME) else found
 
 
 def explain_isolation(member_id: str, peers: t.Sequence[Peer], failures: t.Sequence[FailedConnection]) -> str:
@@ -94,7 +94,7 @@ def _should_work(link: ObservedLink, target: Peer, peers: t.Sequence[Peer]) -> b
 def _should_reach_absent_member(link: ObservedLink, target: Peer, peers: t.Sequence[Peer]) -> bool:
     """Return whether the other members' view of a member that was not observed leaves a link's fault unexplained."""
     links = [other for peer in peers for other in peer.links if other.member_id == target.id]
-    if any(other.fault in ("", TLS) for other in links):
+    if any(other.fault in ("", TLS, WRONG_SCHEME) for other in links):
         return True
     answers = [peer.observed.local for peer in peers if peer.observed is not None]
     is_silent = any(local is not None and target.id in local.silent_peers for local in answers)

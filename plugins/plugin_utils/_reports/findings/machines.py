@@ -13,7 +13,7 @@ from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.address import is_loopback
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
-from ....module_utils._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED
+from ....module_utils._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, WRONG_SCHEME
 from ....module_utils._core.model import ObservedHost
 from ..status.rows import Row, why_unobservable
 from .diagnosis import NotChecked, Results
@@ -90,7 +90,7 @@ def _list_faults_towards(member: Peer, peers: t.Sequence[Peer]) -> set[str]:
 def _is_running(member: Peer, peers: t.Sequence[Peer]) -> bool:
     if member.observed is not None and member.observed.local is not None:
         return member.observed.local.healthy
-    return not _list_faults_towards(member, peers).isdisjoint(("", TLS))
+    return not _list_faults_towards(member, peers).isdisjoint(("", TLS, WRONG_SCHEME))
 
 
 def _is_down(member: Peer, peers: t.Sequence[Peer]) -> bool:

@@ -84,7 +84,7 @@ class Server:
 def measured(server: Server, host: ObservedHost = HOST) -> ObservedPerformance | None:
     client, service = t.cast("Client", server), t.cast("Service", server)
     with mock.patch.object(_performance, "time", server):
-        return measure(host, lambda _url: client, service, str)
+        return measure(host, lambda _url: client, service, str, mock.Mock())
 
 
 @pytest.mark.parametrize(

@@ -118,6 +118,15 @@ def test_a_host_that_was_deleted_from_the_inventory_keeps_its_name_until_it_is_r
     assert serve(kept, left, Usage(clusters=(cluster,))) == left
 
 
+def test_a_proxy_at_the_client_port_of_a_removed_member_does_not_keep_its_name(
+    closed_port: int, running_port: int
+) -> None:
+    left = records("etcd2.old.test", 2380, "127.0.0.2")
+    removed = records(NAME, closed_port) + f"srv-host=_etcd-client-ssl._tcp.old.test,{NAME},{running_port}\n"
+    cluster = ClusterUsage((ClusterHost("etcd2", ("127.0.0.2",)),), ("etcd2.old.test",), is_complete=True)
+    assert serve(left + removed, left, Usage(clusters=(cluster,))) == left
+
+
 def test_an_unobserved_cluster_does_not_keep_the_names_of_another_cluster(running_port: int) -> None:
     clusters = (*usage_of(running_port).clusters, ClusterUsage((ClusterHost("other", ("127.0.0.9",)),)))
     assert serve(records(NAME, running_port), "", Usage(clusters=clusters)) == ""

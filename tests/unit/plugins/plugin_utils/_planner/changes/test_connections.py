@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
     TLS,
     UNREACHABLE,
     UNRESOLVED,
+    WRONG_SCHEME,
     ObservedLink,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFirewall
@@ -63,6 +64,10 @@ def test_a_link_to_a_member_that_may_be_down_is_left_to_the_quorum_gate() -> Non
     assert order(Scene().set_desired(1, settings=CHANGED).cut(1, 2, CLOSED).plan()) == ["etcd1"]
     assert order(Scene().set_desired(1, settings=CHANGED).cut(1, 2).leave_out(2).plan()) == ["etcd1"]
     assert order(Scene().down(2).set_desired(1, settings=CHANGED).cut(1, 2).plan()) == ["etcd2", "etcd1"]
+
+
+def test_a_wrong_scheme_does_not_keep_a_run_from_completing_a_change_of_tls() -> None:
+    assert order(Scene().set_desired(1, settings=CHANGED).cut(1, 2, WRONG_SCHEME).plan()) == ["etcd1"]
 
 
 def test_a_voter_restarts_although_it_cannot_reach_a_standby() -> None:

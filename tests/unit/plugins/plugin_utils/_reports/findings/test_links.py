@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
     TLS,
     UNREACHABLE,
     UNRESOLVED,
+    WRONG_SCHEME,
     ObservedLink,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedHost
@@ -34,6 +35,7 @@ CODES = {
     UNREACHABLE: "peer-unreachable",
     CLOSED: "peer-unreachable",
     TLS: "peer-tls-failed",
+    WRONG_SCHEME: "peer-tls-failed",
 }
 URLS = {number: member.peer_urls[0] for number, member in enumerate(MEMBERS, start=1)}
 ABSENT = {"etcd3": "is unreachable"}

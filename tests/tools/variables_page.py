@@ -29,7 +29,7 @@ This page summarizes the variables of the collection's roles. For the full descr
 By default, the collection's playbooks run on the hosts in the inventory group `etcd`. To use another group, pass
 `-e etcd_inventory_group=GROUP`. The variable does not work in the inventory. With another group, `site` changes neither
 the DNS hosts nor the discovery service, and refuses members that need records from the DNS hosts. To
-[choose the DNS hosts](../guides/dns.md#choose-the-dns-hosts), pass `-e etcd_dns_group=GROUP`.
+[choose the DNS hosts](../explanations/name-resolution.md#which-hosts-run-dnsmasq), pass `-e etcd_dns_group=GROUP`.
 
 The playbooks warn about a variable whose name differs from a name on this page by one character, or by two swapped
 characters. `etcd_version` may begin with `v`, and a directory may end with a slash. Adding or removing either does not
@@ -73,15 +73,25 @@ GUIDES = {
 _MARKUP = re.compile(r"\b[CMOPV]\(([^)#]*)(?:#\w+)?\)")
 
 
+def read_entry_points(role: str) -> dict[str, t.Any]:
+    """Return a role's argument specification by entry point."""
+    return dict(yaml.safe_load((ROOT / "roles" / role / "meta" / "argument_specs.yml").read_text())["argument_specs"])
+
+
+def to_markdown(text: str) -> str:
+    """Replace Ansible's markup with Markdown."""
+    return _MARKUP.sub(r"`\1`", text)
+
+
 def _meaning(name: str, option: dict[str, t.Any]) -> str:
     """Summarize a description: its first sentence, and the sentences that explain a value or a computed default."""
     written = option["description"]
     text = written if isinstance(written, str) else " ".join(written)
     first, *others = re.split(r"(?<=\.) (?=[A-Z])", text)
     if name in GUIDES:
-        return _MARKUP.sub(r"`\1`", first) + f" See [the values]({GUIDES[name]})."
+        return to_markdown(first) + f" See [the values]({GUIDES[name]})."
     beginnings = ("V(",) if "default" in option else ("V(", "By default")
-    return _MARKUP.sub(r"`\1`", " ".join([first, *(other for other in others if other.startswith(beginnings))]))
+    return to_markdown(" ".join([first, *(other for other in others if other.startswith(beginnings))]))
 
 
 def _row(name: str, option: dict[str, t.Any]) -> str:
@@ -92,6 +102,12 @@ def _row(name: str, option: dict[str, t.Any]) -> str:
         default = json.dumps(default)
     cells = (f"`{name}`", choices or kind, f"`{default}`" if default else "", _meaning(name, option))
     return f"| {' | '.join(cell.replace('|', chr(92) + '|') for cell in cells)} |"
+
+
+def format_table(options: dict[str, t.Any]) -> str:
+    """Return a table of variables for a page in ``docs/reference``."""
+    rows = [_row(name, option) for name, option in options.items()]
+    return "\n".join(["| variable | type | default | meaning |", "|---|---|---|---|", *rows])
 
 
 def _grouped(role: str, names: t.Iterable[str]) -> dict[str, list[str]]:
@@ -109,13 +125,13 @@ def page() -> str:
     """Return the Markdown of the page."""
     parts = [INTRODUCTION]
     for role in ROLES:
-        specs = yaml.safe_load((ROOT / "roles" / role / "meta" / "argument_specs.yml").read_text())["argument_specs"]
+        specs = read_entry_points(role)
         options = {name: option for spec in specs.values() for name, option in spec["options"].items()}
         parts.append(f"## Role {role}\n")
         for heading, names in _grouped(role, options).items():
-            rows = [_row(name, options[name]) for name in names]
+            table = format_table({name: options[name] for name in names})
             title = [f"### {heading}\n"] if heading else []
-            parts.append("\n".join([*title, "| variable | type | default | meaning |", "|---|---|---|---|", *rows, ""]))
+            parts.append("\n".join([*title, table, ""]))
     return "\n".join(parts)
 
 

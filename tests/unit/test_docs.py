@@ -30,6 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspe
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = sorted((ROOT / "plugins" / "modules").glob("*.*"))
 ROLES = sorted(path.parent for path in ROOT.glob("roles/*/defaults"))
+PLAYBOOKS = {path.stem for path in ROOT.glob("playbooks/[!_]*.yml")}
 MARKED_UP = [*MODULES, *sorted(ROOT.glob("plugins/doc_fragments/*.py")), *sorted(ROOT.glob("roles/*/meta/*_specs.yml"))]
 TOOL = ROOT / "tests" / "tools" / "variables_page.py"
 MANUAL = sorted(page for page in ROOT.glob("docs/*/*.md") if page.parent.name != "docsite")
@@ -190,6 +191,41 @@ def test_the_page_of_variables_matches_the_roles() -> None:
     from ansible_collections.quorum.etcd.tests.tools.variables_page import page
 
     assert (ROOT / "docs" / "reference" / "variables.md").read_text() == page(), f"Run {TOOL.relative_to(ROOT)}"
+
+
+@pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
+def test_the_page_of_playbooks_matches_the_role() -> None:
+    from ansible_collections.quorum.etcd.tests.tools.playbooks_page import PAGE, page
+
+    assert PAGE.read_text() == page(), "Run python -m tests.tools.playbooks_page"
+
+
+@pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
+def test_the_page_of_playbooks_is_complete() -> None:
+    page = (ROOT / "docs" / "reference" / "playbooks.md").read_text()
+    variables_page = (ROOT / "docs" / "reference" / "variables.md").read_text()
+    for_one_run = variables_page.split("### For one run")[1].partition("\n#")[0]
+    variable = re.compile(r"(?m)^\| `(etcd_\w+)`")
+    advice = "Update tests/tools/playbooks_page.yml"
+    assert set(re.findall(r"(?m)^## (\w+)$", page)) == PLAYBOOKS, advice
+    assert set(variable.findall(for_one_run)) <= set(variable.findall(page)), advice
+
+
+@pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
+def test_commands_name_playbooks_and_their_variables() -> None:
+    specs = load((ROOT / "roles" / "etcd" / "meta" / "argument_specs.yml").read_text())["argument_specs"]
+    text = "\n".join(page.read_text() for page in PAGES).replace("\\\n", "")
+    commands = re.findall(r"ansible-playbook [^`\n]*?quorum\.etcd\.([a-z]+)([^`\n]*)", text)
+    assert {playbook for playbook, _options in commands} == PLAYBOOKS
+    for playbook, options in commands:
+        variables = set(re.findall(r"-e (etcd_\w+)=", options)) - {"etcd_inventory_group", "etcd_dns_group"}
+        assert variables <= set(specs["main" if playbook == "site" else playbook]["options"]), playbook + options
+
+
+@pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
+def test_every_page_is_in_the_index() -> None:
+    index = ROOT / "docs" / "README.md"
+    assert set(MANUAL) <= {index.parent / link for link in links(index.read_text())}
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")

@@ -79,7 +79,7 @@ def _format_section(playbook: str, entry_point: dict[str, t.Any], texts: dict[st
         f"## {playbook}",
         _wrap(f"{to_markdown(purpose)} {texts.get('details', '')}"),
         _format_examples(playbook, texts),
-        format_table(options) if options else "The playbook has no variables of its own.",
+        format_table(options),
         f"`quorum.etcd.{playbook}` never:",
         "\n".join(_wrap(f"* {item}", indent="  ") for item in texts["never"]),
         "See also:\n" + ",\n".join(map(_link_guide, texts["guides"])) + ".",

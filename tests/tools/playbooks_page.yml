@@ -86,7 +86,7 @@ defragment:
   examples:
     Show which members would be defragmented: --check
     Defragment these members: ""
-  variables: []
+  variables: [etcd_allow_downtime]
   never:
     - Deletes current keys.
     - Discards old revisions without a `NOSPACE` alarm.

@@ -22,6 +22,7 @@ from ..plugin_utils._pipeline.plan_cluster import Run
 from ..plugin_utils._pipeline.plan_run import evaluate_spec_again, fail_all_hosts, is_postponed, plan_run
 from ..plugin_utils._pipeline.releases.choose_releases import collect_release_answers
 from ..plugin_utils._planner.plan import CONVERGE
+from ..plugin_utils._reports.findings.planned_remedies import PlannedMember, PlannedRemedies
 from ..plugin_utils._reports.protection import Protection, assess_clusters, encode_protection, format_protection
 from ..plugin_utils._reports.status.collect import CaAccess
 
@@ -73,7 +74,7 @@ class ActionModule(Action):
             has_tried_fallbacks=arguments["users_read"] and "users_fallbacks" in last,
         )
         if reports and not is_postponed(result):
-            result = _with_findings(result, reports)
+            result = _with_findings(result, reports, run)
         if result.get("msg"):
             show(result["msg"])
         return {**result, "release_answers": answers} if answers else result
@@ -116,8 +117,20 @@ def _assess_protection(run: Run) -> list[Protection]:
     return assess_clusters(run.hosts, run.variables, CaAccess(paths.__getitem__, run.open_directory))
 
 
-def _with_findings(result: Result, reports: list[Protection]) -> Result:
+def _collect_remedies(result: Result, cluster: str, run: Run) -> PlannedRemedies:
+    """Return what the result of planning does with one cluster."""
+    versions = {host: part["desired"]["version"] for host, part in result["hosts"].items() if "desired" in part}
+    members = [
+        PlannedMember(host.known.host, host.known.name, host.observed, versions.get(host.known.host, ""))
+        for host in run.hosts
+        if host.known.cluster == cluster
+    ]
+    return PlannedRemedies(members, [change for change in result["changes"] if change["cluster"] == cluster])
+
+
+def _with_findings(result: Result, reports: list[Protection], run: Run) -> Result:
     """Return the result of planning with the findings as data, and as text after the plans."""
-    changed = {change["cluster"] for change in result["changes"]}
-    texts = [format_protection(report, result["msg"], has_changes=report.cluster in changed) for report in reports]
+    texts = [
+        format_protection(report, result["msg"], _collect_remedies(result, report.cluster, run)) for report in reports
+    ]
     return {**result, **encode_protection(reports), "msg": "\n".join(filter(None, [result["msg"], *texts]))}

@@ -38,7 +38,7 @@ RETURN:
     description: The printed changes.
     returned: success
     type: str
-    sample: "DNS: converge\n  dnsmasq.service on dns1: restarts"
+    sample: "DNS: changes\n  dnsmasq.service on dns1: restarts"
   changes:
     description: The changes, as in RV(quorum.etcd.plan#module:changes), with an empty C(cluster).
     returned: success

@@ -235,7 +235,7 @@ RETURN:
           text:
             description: What was done, and why.
             type: str
-            sample: restart (is upgraded from 3.5.37 to 3.6.18)
+            sample: restart (to upgrade from 3.5.37 to 3.6.18)
       rows:
         description: One entry for each member, and for each host that has no member.
         type: list

@@ -266,7 +266,7 @@ def test_a_cluster_of_another_tool_is_adopted_and_unadopted(hosts: Cluster, name
         hosts.inventory = adopted(hosts, tmp_path / "user")
         hosts.variables.update(variables)
         plan = hosts.site("--check")
-        assert "is adopted" in plan.output
+        assert "will be adopted" in plan.output
         changes = {line.strip() for line in plan.output.splitlines() if " → " in line}
         changes = {change for change in changes if not change.endswith("→ writable by root only")}
         assert changes == ({"Nice: -10 → (none)"} if name == "etcdadm" else set()), "nothing else changes in effect"
@@ -332,7 +332,7 @@ def test_the_server_of_debians_package_is_adopted_without_changes(hosts: Cluster
     assert play(hosts, directory, "-i", f"{host.address},", "quorum.etcd.adopt").code == 0
     hosts.inventory = yaml.safe_load((directory / "inventory.yml").read_text())
     plan = hosts.site("--check")
-    assert "is adopted" in plan.output
+    assert "will be adopted" in plan.output
     assert " → " not in plan.output, "nothing changes in effect"
     hosts.site()
     assert not hosts.site().changes

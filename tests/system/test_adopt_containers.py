@@ -204,7 +204,7 @@ def test_members_in_containers_are_adopted(cluster: Cluster, writer: Writer) -> 
     cluster.play("quorum.etcd.stop", "--limit=etcd2")
     assert in_containers(cluster) == [True, False, True]
     run = cluster.site()
-    assert "is adopted" in run.output
+    assert "will be adopted" in run.output
     assert in_containers(cluster) == [False] * 3
     assert {server.executable for server in cluster.servers().values()} == {f"/opt/etcd/{VERSION}/etcd"}
     assert pod.run("ls /etc/kubernetes /etc/kubernetes/manifests").split() == [

@@ -103,7 +103,7 @@ def test_the_members_are_adopted_with_their_settings_after_a_refusal_and_a_rollb
     } == units, "each runs by the unit that it had"
 
     run = cluster.site()
-    assert "is adopted" in run.output
+    assert "will be adopted" in run.output
     assert "ETCD_QUOTA_BACKEND_BYTES" not in run.output, "what it had is no change"
     for host, server in cluster.servers().items():
         assert server.executable == f"/opt/etcd/{ETCD_3_6}/etcd"

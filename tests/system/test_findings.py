@@ -164,6 +164,5 @@ def test_a_move_to_a_small_disk_in_memory_is_carried_out_with_warnings(named: Cl
     assert "[disk-space-low]" in planned
     assert threats(named.play(STATUS)) == [("data-in-memory", "etcd2"), ("disk-space-low", "etcd2")]
     del named.members["etcd2"]["etcd_data_dir"]
-    plan, _findings = named.site().output.split("findings before the changes")
-    assert "[data-in-memory]" not in plan
+    assert "[data-in-memory]" not in named.site().output
     assert threats(named.play(STATUS)) == []

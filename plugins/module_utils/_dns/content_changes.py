@@ -13,6 +13,7 @@ from .resolver.resolv_conf import PATH
 from .resolver.resolv_conf_text import parse
 
 RECORDS, SERVICE, RESOLVER = "records", "service", "resolver"
+SAME_NAMESERVERS = "changes, with the same nameservers"
 
 
 class ContentChange(t.NamedTuple):
@@ -96,4 +97,4 @@ def _describe_resolver(change: ContentChange) -> str:
     if change.path != PATH:
         return "is written" if change.after else "is removed"
     before, after = (", ".join(parse(text).nameservers) or "no nameserver" for text in (change.before, change.after))
-    return "changes, with the same nameservers" if before == after else f"now asks {after} (was {before})"
+    return SAME_NAMESERVERS if before == after else f"now asks {after} (was {before})"

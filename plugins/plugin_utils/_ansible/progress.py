@@ -25,10 +25,18 @@ _UNKNOWN_ACTIVITY = "the task is still running"
 # The keys are the name of a module, or its name and its option ``state``.
 _ACTIVITIES = {
     "backup_schedule": "scheduling backups and checking the repository",
+    "certificate_files": "installing certificates",
     "defragment": "defragmenting the member",
+    "discovery_token": "waiting for the discovery service",
+    "dnsmasq": "updating dnsmasq and checking its answers",
     "history_info": "reading the WAL archive",
+    "image": "getting the container image",
     "member": "changing the membership",
     "member voter": "waiting for the member to catch up and vote",
+    "peer_ports": "testing the connections between the members",
+    "proxy": "updating the proxy",
+    "release": "getting the etcd release",
+    "resolv_conf": "checking and updating the resolver settings",
     "restore listed": "listing the backups in the repository",
     "restore provided": "getting the snapshot to restore",
     "restore prepared": "restoring the snapshot into a staging directory",
@@ -41,13 +49,17 @@ _ACTIVITIES = {
     "server_info": "observing the host",
     "snapshot": "taking, verifying and storing a snapshot",
     "snapshot_info": "reading the backups",
+    "srv_info": "checking the DNS records",
+    "switchover": "moving the votes to the standby members",
     "usage_info": "adding up the sizes of the keys",
 }
 
 
 def describe_module_call(module: str, options: t.Mapping[str, t.Any]) -> str:
     """Return a phrase for a progress line that says what a module does, such as "stopping the server"."""
-    return _ACTIVITIES.get(f"{module} {options.get('state')}") or _ACTIVITIES.get(module, f"running {module}")
+    return _ACTIVITIES.get(f"{module} {options.get('state')}") or _ACTIVITIES.get(
+        module, f"running the module {module}"
+    )
 
 
 def describe_module_result(

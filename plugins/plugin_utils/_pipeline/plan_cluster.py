@@ -21,6 +21,7 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.duration import time_text
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
+from ...module_utils._core.settings.exposure import list_open_client_urls
 from ...module_utils._core.settings.server_settings import ServerSettings
 from ...module_utils._core.version import Version
 from .._ansible.compat import command_line_option
@@ -61,10 +62,11 @@ from .._planner.step_changes import list_step_changes
 from .._planner.text import format_members
 from .._planner.upgrade_steps import plan_upgrade_steps
 from .changes.list_changes import PlannedCluster, list_changes
-from .changes.planned_work import PlanRecord, list_work
+from .changes.planned_work import AbsentMember, PlanRecord, list_work
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .dns.changes import DNS_PLAN, decode_changes
+from .dns.notes import may_change_nameservers, note_kept_nameservers
 from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
 from .inputs.backup_directory import with_own_backup_directory
 from .inputs.plan_options import plan_options
@@ -276,17 +278,15 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     cluster = cluster._replace(specs=specs)
     raise_if_invalid(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
     voters = count_voters_after_run(cluster, cluster_plan.proxies)
-    changes_resolvers = any(
-        change.code == "dns-resolver" and not cluster.observed.keys().isdisjoint(change.hosts)
-        for change in decode_changes(run.variables.get(DNS_PLAN))
-    )
+    changes_resolvers = may_change_nameservers(decode_changes(run.variables.get(DNS_PLAN)), cluster.observed)
     notes = [
         *note_unread_variable_files(cluster, run),
-        *warnings(specs, voters, is_new=cluster_plan.kind == "bootstrap"),
+        *warnings(specs, voters, is_new=cluster_plan.kind == "bootstrap", is_open=_is_open_to_anyone(cluster)),
         *note_single_dns_host(specs[0], voters, cluster.observed.values(), changes_resolvers=changes_resolvers),
         *secured.notes,
         *filter(None, [authorities_note]),
         *cluster_plan.warnings,
+        *note_kept_nameservers(specs[0], cluster_plan),
         *note_unread_users(cluster, cluster_plan),
         *list_client_notes(cluster, cluster_plan, desired, run.variables, secured.client_ca),
     ]
@@ -331,6 +331,13 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     if "tls-setting-ineffective" in accepted:
         return planned
     return planned._replace(warnings=warn_of_ineffective_tls_settings(cluster))
+
+
+def _is_open_to_anyone(cluster: Cluster) -> bool:
+    return any(
+        observed.auth_enabled is False and not observed.unused and list_open_client_urls(observed.running)
+        for observed in cluster.observed.values()
+    )
 
 
 def plan_with_tls(
@@ -429,6 +436,7 @@ def _make_cluster_plan(
         continues=bool(hosts[0].again),
         source=_describe_source(cluster.source),
         members=tuple(table),
+        absent=_list_absent_members(cluster),
     )
     client_urls = {plan.desired.host: list(plan.desired.client_urls) for plan in hosts}
     endpoints = {
@@ -437,6 +445,12 @@ def _make_cluster_plan(
         if cluster.operation == CONVERGE
     }
     return ClusterPlan(text, parts, client_urls, endpoints, changes, record)
+
+
+def _list_absent_members(cluster: Cluster) -> tuple[AbsentMember, ...]:
+    """Return the absent hosts with their members, or nothing if the member list is unknown."""
+    listed = {member.name for member in listed_members(cluster.observed.values())}
+    return tuple(AbsentMember(host.host, host.name if host.name in listed else "") for host in cluster.absent if listed)
 
 
 def _describe_source(source: Source) -> str:

@@ -89,9 +89,10 @@ class PlannedChange:
     :ivar code: a key of ``CODES``.
     :ivar subject: what changes, such as ``user app`` or ``firewall``.
     :ivar hosts: the hosts that change. Empty if the change is stored in the cluster, as a user is.
-    :ivar description: a phrase that follows the subject and a colon, such as ``may now write /* (was /app/*)``.
+    :ivar description: a phrase that follows the subject and a colon, such as ``kept for 1d (was 7d)``.
     :ivar certain: false if only the task can find out whether anything changes. The description must say so too.
     :ivar warning: if the change removes protection, the consequence as one or more sentences; otherwise empty.
+    :ivar verb: an imperative that begins the line. The description then continues the sentence, and may be empty.
     """
 
     code: str
@@ -100,6 +101,7 @@ class PlannedChange:
     description: str
     certain: bool = True
     warning: str = ""
+    verb: str = ""
 
     def __post_init__(self) -> None:
         if self.code not in CODES:
@@ -107,6 +109,8 @@ class PlannedChange:
 
     def __str__(self) -> str:
         """Format the change as one line of a plan."""
+        if self.verb:
+            return f"{self.verb} {self.subject}{_format_hosts(self.hosts)} {self.description}".rstrip()
         return f"{self.subject}{_format_hosts(self.hosts)}: {self.description}"
 
 
@@ -126,7 +130,7 @@ def encode_changes(cluster: str, changes: t.Iterable[PlannedChange]) -> list[dic
             "code": change.code,
             "subject": change.subject,
             "hosts": list(change.hosts),
-            "description": change.description,
+            "description": f"{change.verb} {change.description}".strip(),
             "certain": change.certain,
             "removes_protection": bool(change.warning),
         }

@@ -68,17 +68,17 @@ def _find_schemes(side: Side, settings: ServerSettings) -> set[str]:
 def _compare_settings(before: ServerSettings, desired: Desired) -> t.Iterator[PlannedChange]:
     after = ServerSettings(desired.environment)
     losses = [
-        (name, "is removed", consequence)
+        (name, "will be removed", consequence)
         for name, consequence in _PROTECTIVE_SETTINGS.items()
         if before.value(name) and not after.value(name)
     ]
     losses += [
-        (name, "is turned on", consequence)
+        (name, "will be turned on", consequence)
         for name, consequence in _UNSAFE_SETTINGS.items()
         if after.is_enabled(name) and not before.is_enabled(name)
     ]
     if before.value("tls-min-version") == "TLS1.3" != after.value("tls-min-version"):
-        losses.append(("tls-min-version", "is lowered", "TLS 1.2 is accepted again"))
+        losses.append(("tls-min-version", "will be lowered", "TLS 1.2 is accepted again"))
     for name, description, consequence in losses:
         warning = f"The setting {name} {description}: {consequence}."
         yield PlannedChange("protection-off", f"setting {name}", (desired.host,), description, warning=warning)

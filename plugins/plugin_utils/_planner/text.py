@@ -14,7 +14,7 @@ from .plan import CONVERGE, Plan, Step, Turn
 from .planned_changes import PlannedChange
 from .titles import join_phrases, step_phrase
 
-_ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates"}
+_ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates", "sync_files": "sync files"}
 
 
 def plan_text(
@@ -33,7 +33,8 @@ def plan_text(
     :param continues: whether the run has already changed the cluster.
     """
     idle = "nothing more to do" if continues else "nothing to do"
-    summary = plan.kind if plan.turns else CONVERGE if changes else idle
+    kind = plan.kind if plan.turns else CONVERGE if changes else idle
+    summary = "planned changes" if kind == CONVERGE else kind
     lines = [f"cluster {plan.cluster}: {summary}" + "".join(f", {note}" for note in plan.notes)]
     lines += [f"  note: {warning}" for warning in dict.fromkeys(warnings)]
     lines += [f"  {change}" for change in changes]
@@ -56,7 +57,7 @@ def _format_turns(turns: t.Sequence[Turn], prefix: str, *, diff: bool) -> t.Iter
         hosts_by_text: dict[tuple[str, ...], list[str]] = {}
         for step in turn.steps:
             own = [str(change) for change in step.changes if step in changing and change not in common]
-            hosts_by_text.setdefault((step_text(step), *own), []).append(step.host)
+            hosts_by_text.setdefault((step_text(step), *own), []).append(step.removed_label or step.host)
         for (text, *own), hosts in hosts_by_text.items():
             yield f"    {', '.join(hosts)}: {text}"
             yield from (f"      {change}" for change in own)

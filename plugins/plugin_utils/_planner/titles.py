@@ -17,7 +17,7 @@ _PHRASES = {
     "restart": "restart {}",
     "sync_files": "correct the files of {}",
     "join": "add {} to the cluster",
-    "remove": "remove {}",
+    "remove": "remove {} from the cluster",
     "stop": "stop {}",
     CERTIFY: "install certificates on {}",
     BACKUP: "take a snapshot on {}",
@@ -38,7 +38,9 @@ def step_phrase(step: Step) -> str:
     if step.action == "join" and step.remove:
         return "replace the member on {}"
     if step.action == "remove" and not step.decommission:
-        return f"remove {step.removed_label or 'a member'} through {{}}"
+        return f"remove {step.removed_label or 'a member'} from the cluster"
+    if step.action == "remove" and not step.remove:
+        return "decommission the server on {}"
     if step.action == "sync_files" and step.move:
         return "change the peer URL of {}"
     if step.action == "sync_files" and step.promote:

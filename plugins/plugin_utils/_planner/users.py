@@ -26,7 +26,7 @@ from .planned_changes import PlannedChange
 _AUTHENTICATION = "authentication"
 _TURNED_ON = "clients must log in"
 _WITHOUT_AUTHENTICATION = "Every client that can connect may then read, write and delete every key, and change users."
-_PASSWORD_IF_DIFFERENT = "password is set if different"
+_PASSWORD_IF_DIFFERENT = "password will be set if different"
 # By convention, nearly all keys begin with a slash.
 _WIDEST_RANGES = {KeyRange.of_prefix(b""): "every key", KeyRange.of_prefix(b"/"): "every key that begins with /"}
 
@@ -62,13 +62,13 @@ def _plan_difference(difference: AccountsDifference) -> UsersPlan:
     own = difference.own_user
     if difference.enables:
         changes += _describe_root(own)
-        changes.append(PlannedChange("auth-enable", _AUTHENTICATION, (), f"turned on, {_TURNED_ON}"))
+        changes.append(PlannedChange("auth-enable", _AUTHENTICATION, (), f"will be turned on, {_TURNED_ON}"))
     elif difference.sets_new_password:
         description = "password changes" if own.login else _PASSWORD_IF_DIFFERENT
         changes.append(_change("user-password", own.name, description, certain=bool(own.login)))
     if difference.disables:
         warning = f"Authentication is turned off. {_WITHOUT_AUTHENTICATION}"
-        changes.append(PlannedChange("auth-disable", _AUTHENTICATION, (), "turned off", warning=warning))
+        changes.append(PlannedChange("auth-disable", _AUTHENTICATION, (), "will be turned off", warning=warning))
     return UsersPlan(tuple(changes), tuple(user.listed.name for user in users))
 
 
@@ -76,23 +76,25 @@ def _describe_request(request: AuthRequest) -> t.Iterator[PlannedChange]:
     """Yield an uncertain change for everything that a request may change in a cluster whose users are unknown."""
     for user in request.users:
         if user.state == "present":
-            yield _change("user-set", user.name, f"set if different, {_summarize(user)}", certain=False)
+            yield _change("user-set", user.name, f"will be set if different, {_summarize(user)}", certain=False)
         else:
-            yield _change("user-remove", user.name, "removed if it exists", certain=False)
+            yield _change("user-remove", user.name, "will be removed if it exists", certain=False)
     if request.user and (request.new_password or request.state == "enabled"):
         yield _change("user-password", request.user, _PASSWORD_IF_DIFFERENT, certain=False)
     if request.state == "enabled":
-        yield PlannedChange("auth-enable", _AUTHENTICATION, (), f"turned on if it is off, {_TURNED_ON}", certain=False)
+        yield PlannedChange(
+            "auth-enable", _AUTHENTICATION, (), f"will be turned on if it is off, {_TURNED_ON}", certain=False
+        )
     elif request.state == "disabled":
         warning = f"Authentication is turned off if it is on. {_WITHOUT_AUTHENTICATION}"
-        description = "turned off if it is on"
+        description = "will be turned off if it is on"
         yield PlannedChange("auth-disable", _AUTHENTICATION, (), description, certain=False, warning=warning)
 
 
 def _describe_root(root: ObservedUser) -> t.Iterator[PlannedChange]:
     """Yield the changes of the user root, which is created or recreated before authentication is turned on."""
     if root.roles is None:
-        yield _change("user-add", ROOT, "created, logs in with a password, may do everything")
+        yield _change("user-add", ROOT, "will be created, logs in with a password, may do everything")
     else:
         yield _change("user-password", ROOT, _PASSWORD_IF_DIFFERENT, certain=False)
         yield from _describe_roles(ROOT, root.roles)
@@ -105,10 +107,12 @@ def _describe_user(user: UserDifference, *, is_protected: bool) -> t.Iterator[Pl
     """
     listed, observed, desired = user.listed, user.observed, user.listed.permissions
     if desired is None:
-        description = "removed" if observed.roles is not None else "does not exist, but its role is removed"
+        description = (
+            "will be removed" if observed.roles is not None else "does not exist, but its role will be removed"
+        )
         yield _change("user-remove", listed.name, description)
     elif observed.roles is None:
-        yield _change("user-add", listed.name, f"created, {_summarize(listed)}")
+        yield _change("user-add", listed.name, f"will be created, {_summarize(listed)}")
     else:
         before = (decode_permissions(observed.permissions) if listed.name in observed.roles else None) or {}
         if before != desired:
@@ -130,12 +134,12 @@ def _describe_login(user: UserDifference) -> t.Iterator[PlannedChange]:
     """Yield the change of an existing user's password or login method."""
     listed, calls = user.listed, {call.name for call in user.calls}
     if "UserAdd" in calls:
-        description = f"recreated, now logs in with {_login_method(listed)}"
+        description = f"will be recreated, to log in with {_login_method(listed)}"
         yield _change("user-login", listed.name, description)
     elif "UserChangePassword" in calls:
         yield _change("user-password", listed.name, "password changes")
     elif user.has_untested_login and listed.certificate:
-        yield _change("user-login", listed.name, "login by certificate is set if different", certain=False)
+        yield _change("user-login", listed.name, "login by certificate will be set if different", certain=False)
     elif user.has_untested_login:
         yield _change("user-password", listed.name, _PASSWORD_IF_DIFFERENT, certain=False)
 

@@ -12,6 +12,7 @@ import typing as t
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.finding import PERFORMANCE_CODES
 from .._ansible.hosts import PlayHost
+from .findings.planned_remedies import PlannedRemedies
 from .status.collect import CaAccess, build_status, group_selected_clusters
 from .status.status import ClusterStatus
 
@@ -42,16 +43,21 @@ def assess_clusters(hosts: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any
     return reports
 
 
-def format_protection(report: Protection, plan_text: str, *, has_changes: bool) -> str:
+def format_protection(report: Protection, plan_text: str, remedies: PlannedRemedies) -> str:
     """Format the lines that follow the plans, or return an empty string if there is nothing to report.
 
     :param plan_text: the plans, whose notes already show some findings about disks.
-    :param has_changes: whether the plan changes the cluster, and so may remove the findings.
+    :param remedies: what the plan does, which the lines do not advise again.
     """
-    lines = [str(found) for found in report.findings if found.reason not in plan_text]
-    lines += [f"not checked: {subject}" for subject in report.not_checked]
-    title = f"cluster {report.cluster}: findings" + (" before the changes of this run" if has_changes else "")
+    lines = [str(found) for found in report.findings if found.reason not in plan_text and not remedies.covers(found)]
+    lines += [f"not checked: {subject}" for subject in report.not_checked if not _is_moot(subject, remedies)]
+    title = f"cluster {report.cluster}: findings" + (" before the changes of this run" if remedies.changes else "")
     return "\n  ".join([title, *lines]) if lines else ""
+
+
+def _is_moot(not_checked: str, remedies: PlannedRemedies) -> bool:
+    """Return whether the text of a ``NotChecked`` only names members that the plan removes."""
+    return all(map(remedies.removes, not_checked.partition(", because ")[0].split(", ")))
 
 
 def encode_protection(reports: t.Iterable[Protection]) -> dict[str, list[dict[str, str]]]:

@@ -14,6 +14,7 @@ import itertools
 import posixpath
 import typing as t
 
+from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.address import addresses_overlap, is_loopback, url_host
 from ....module_utils._core.model import ObservedHost, ValidationError
 from ....module_utils._core.version import Version
@@ -129,14 +130,21 @@ def check_proxies(
     return tuple(errors)
 
 
-def warnings(specs: t.Sequence[MemberSpec], members: int, *, is_new: bool = False) -> t.Iterator[str]:
+def warnings(
+    specs: t.Sequence[MemberSpec], members: int, *, is_new: bool = False, is_open: bool = False
+) -> t.Iterator[str]:
     """Yield warnings about a valid cluster.
 
     :param members: the number of the cluster's hosts in the inventory.
     :param is_new: whether the run creates the cluster, which therefore has no findings yet.
+    :param is_open: whether the finding ``open-to-anyone`` already reports the missing TLS.
     """
-    if members % 2 == 0:
-        yield f"{members} members tolerate no more failures than {members - 1}"
+    if members == 2:
+        yield "2 members tolerate no failure: writes stop while either member is down (3 members tolerate 1 failure)"
+    elif members and members % 2 == 0:
+        tolerated = members - quorum(members)
+        failures = "1 failure" if tolerated == 1 else f"{tolerated} failures"
+        yield f"{members} members tolerate only {failures}, as {members - 1} members do"
     yield from note_ignored_variables(specs)
     yield from user_warnings(specs[0].users)
     plain = [spec.host for spec in specs if _serves_without_tls(spec)]
@@ -148,7 +156,12 @@ def warnings(specs: t.Sequence[MemberSpec], members: int, *, is_new: bool = Fals
                 "the discovery service has no TLS: let a firewall admit only the members to the client port of "
                 f"{', '.join(plain)} [open-to-anyone]"
             )
-    elif plain:
+    elif plain and specs[0].auth:
+        yield (
+            f"there is no TLS: passwords and data travel to {', '.join(plain)} unencrypted (to change that, begin "
+            "with etcd_tls: optional)"
+        )
+    elif plain and not is_open:
         yield (
             f"there is no TLS: anyone who can connect to the client port of {', '.join(plain)} can read and write "
             "all keys (to change that, begin with etcd_tls: optional)"
@@ -163,7 +176,7 @@ def warnings(specs: t.Sequence[MemberSpec], members: int, *, is_new: bool = Fals
 def note_single_dns_host(
     spec: MemberSpec, members: int, observed: t.Iterable[ObservedHost], *, changes_resolvers: bool = False
 ) -> t.Iterator[str]:
-    """Yield a note if several members begin to depend on a single DNS host, or this run changes their resolvers."""
+    """Yield a note if several members begin to depend on a single DNS host, or this run changes their nameservers."""
     if spec.bootstrap != "dns" or len(spec.dns_hosts) != 1 or members < 2:
         return
     if changes_resolvers or len(list_peer_names(observed)) < 2:

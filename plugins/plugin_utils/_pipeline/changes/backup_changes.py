@@ -47,7 +47,7 @@ def list_restic_installations(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> 
     """Yield a change for each host that installs restic."""
     for host in _with_next_round(cluster, hosts):
         if host.restic:
-            yield PlannedChange("restic-install", "restic", (host.desired.host,), "the package is installed")
+            yield PlannedChange("restic-install", "restic", (host.desired.host,), "", verb="install")
 
 
 def list_backup_changes(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> t.Iterator[PlannedChange]:
@@ -145,13 +145,13 @@ def _describe_update(
             _Difference("backup-units", "backup.env, which has the passwords, becomes readable by root only")
         )
     if is_replaced:
-        differences.append(_Difference("backup-units", "the units are installed again for the new server"))
+        differences.append(_Difference("backup-units", "the units will be installed again for the new server"))
     elif STOPPED in found:
-        differences.append(_Difference("backup-units", "the units are repaired, enabled and started"))
+        differences.append(_Difference("backup-units", "the units will be repaired, enabled and started"))
     elif HOST_TOOL in found:
         differences.append(_Difference("backup-units", "the units restart with this collection's host tool"))
     return differences or [
-        _Difference("backup-units", "the units and their files are written again, with the same settings")
+        _Difference("backup-units", "the units and their files will be written again, with the same settings")
     ]
 
 
@@ -228,7 +228,7 @@ def _compare_variables(spec: MemberSpec, before: ObservedSchedule, after: Observ
                 f"The restic password in {_environment_path(spec)} is overwritten. This does not change the "
                 "repository's password: keep the previous password for as long as a repository needs it."
             )
-            description = f"{name} changes" if new[name] == MASK else f"{name} is now {new[name]} (was {old[name]})"
+            description = f"{name} changes" if new[name] == MASK else f"{name} becomes {new[name]} (was {old[name]})"
             yield _Difference("backup-credentials", description, warning if name == _RESTIC_PASSWORD else "")
     removed = [name for name in old if name not in new]
     if removed:

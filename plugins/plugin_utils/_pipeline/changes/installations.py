@@ -26,12 +26,12 @@ def list_installations(plan: HostPlan, observed: ObservedHost) -> t.Iterator[Pla
             yield _make_package_change("for podman's networks", host, certain=False)
     for release in plan.releases if engine or spec["install"] != "existing" else ():
         if engine:
-            description = f"is pulled as the image {release['release']}"
+            description = f"as the image {release['release']}"
         elif spec["install"] == "package":
-            description = "is installed from the distribution's packages"
+            description = "from the distribution's packages"
         else:
-            description = f"is installed in {release['release']}"
-        yield PlannedChange("release-install", f"etcd {release['version']}", (host,), description)
+            description = f"in {release['release']}"
+        yield PlannedChange("release-install", f"etcd {release['version']}", (host,), description, verb="install")
     bootstraps = any(own is not None and own.step.action == "bootstrap" for own in plan.steps)
     if bootstraps and spec["bootstrap"] == "dns" and observed.system.uid == 0 and "dnspython" in spec["packages"]:
         yield _make_package_change("dnspython", host, certain=False)
@@ -42,9 +42,9 @@ def list_client_installations(hosts: t.Iterable[PlayHost]) -> t.Iterator[Planned
     for host in hosts:
         if host.client_missing and host.spec is not None:
             place = "in a virtual environment" if host.spec.get("python_client") == "venv" else "as a package"
-            yield PlannedChange("package-install", "gRPC client", (host.known.host,), f"is installed {place}")
+            yield PlannedChange("package-install", "gRPC client", (host.known.host,), place, verb="install")
 
 
 def _make_package_change(name: str, host: str, *, certain: bool = True) -> PlannedChange:
-    description = "is installed" if certain else "is installed if missing"
-    return PlannedChange("package-install", f"package {name}", (host,), description, certain)
+    description = "" if certain else "if missing"
+    return PlannedChange("package-install", f"package {name}", (host,), description, certain, verb="install")

@@ -37,6 +37,14 @@ class Work:
 
 
 @dataclasses.dataclass(frozen=True)
+class AbsentMember:
+    """An absent host, and the name of its member, which is empty if the cluster lists no member for the host."""
+
+    host: str
+    name: str
+
+
+@dataclasses.dataclass(frozen=True)
 class PlanRecord:
     """The work of a cluster's latest plan, and of the plans before it in the same run.
 
@@ -55,6 +63,7 @@ class PlanRecord:
     continues: bool = False
     source: str = ""
     members: tuple[str, ...] = ()
+    absent: tuple[AbsentMember, ...] = ()
 
     @property
     def work_before_next_plan(self) -> tuple[Work, ...]:

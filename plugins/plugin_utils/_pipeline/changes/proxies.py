@@ -49,8 +49,8 @@ def _compare_proxy(plan: HostPlan, observed: ObservedHost, unit: str | None) -> 
     settings = summarize_unit(unit)
     yield from _list_release_changes(plan, observed, settings["binary"])
     if proxy is None or not proxy.running:
-        description = f"starts as {settings['kind']} at {settings['address']} for {settings['members']}"
-        yield PlannedChange("proxy-start", "proxy", hosts, description)
+        description = f"as {settings['kind']} at {settings['address']} for {settings['members']}"
+        yield PlannedChange("proxy-start", "proxy", hosts, description, verb="start")
     elif proxy.unit_digest != unit_digest(unit):
         yield _make_settings_change(hosts, proxy.settings, settings)
     elif _loads_new_certificate(plan, unit):
@@ -65,7 +65,7 @@ def list_proxy_removals(plan: HostPlan) -> t.Iterator[PlannedChange]:
     """Yield the removal of the host's proxy, if one of the host's steps removes it."""
     steps = [own.step for own in plan.steps if own is not None]
     if plan.has_proxy and any(step.starts_new_member or step.action == DESTROY for step in steps):
-        yield PlannedChange("proxy-remove", "proxy", (plan.desired.host,), "is stopped and removed")
+        yield PlannedChange("proxy-remove", "proxy", (plan.desired.host,), "", verb="remove")
 
 
 def _list_release_changes(plan: HostPlan, observed: ObservedHost, binary: str) -> t.Iterator[PlannedChange]:
@@ -77,9 +77,11 @@ def _list_release_changes(plan: HostPlan, observed: ObservedHost, binary: str) -
     else:
         is_installed = any(release.path == directory and release.trusted for release in observed.releases)
     if not is_installed and (in_container or plan.spec["install"] == "release"):
-        description = f"is installed in {directory}{' if missing' if in_container else ''}"
+        description = f"in {directory}{' if missing' if in_container else ''}"
         subject = f"etcd {plan.desired.version}"
-        yield PlannedChange("release-install", subject, (plan.desired.host,), description, certain=not in_container)
+        yield PlannedChange(
+            "release-install", subject, (plan.desired.host,), description, certain=not in_container, verb="install"
+        )
 
 
 def _runs_binary(proxy: ObservedProxy | None, binary: str) -> bool:

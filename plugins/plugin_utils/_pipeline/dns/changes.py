@@ -25,7 +25,7 @@ def list_dns_changes(
     """
     hosts = (host,)
     changes = [
-        PlannedChange("package-install", f"package {result['missing']}", hosts, "is installed")
+        PlannedChange("package-install", f"package {result['missing']}", hosts, "", verb="install")
         for result in results
         if result.get("missing")
     ]
@@ -37,7 +37,7 @@ def list_dns_changes(
     ]
     if check_mode and any(change.code in _CODES_NEEDING_PACKAGES for change in changes):
         changes.insert(
-            0, PlannedChange("package-install", "packages", hosts, "are installed if missing", certain=False)
+            0, PlannedChange("package-install", "packages", hosts, "if missing", certain=False, verb="install")
         )
     if closed_port:
         changes.append(
@@ -53,4 +53,4 @@ def decode_changes(result: t.Mapping[str, t.Any] | None) -> list[PlannedChange]:
 
 def format_dns_changes(changes: t.Iterable[PlannedChange]) -> str:
     """Format the changes like the plan of a cluster, with one line for a change that several hosts have."""
-    return "\n".join(["DNS: converge", *(f"  {change}" for change in merge_hosts(changes))])
+    return "\n".join(["DNS: changes", *(f"  {change}" for change in merge_hosts(changes))])

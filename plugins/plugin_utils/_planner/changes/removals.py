@@ -80,7 +80,14 @@ def find_removals(
 
 def _plan_removal_on_own_host(view: ClusterView, member: Member, host: str) -> PendingChanges:
     """Return the step that removes a member and decommissions its host."""
-    step = Step(host, "remove", "leaves the cluster", member_id=member.id, remove=member.id, decommission=True)
+    step = Step(
+        host,
+        "remove",
+        "its server stops, and its data is moved aside",
+        member_id=member.id,
+        remove=member.id,
+        decommission=True,
+    )
     if view.is_healthy(host) and not member.is_learner:
         return PendingChanges(late_removals=(step,))
     return PendingChanges(early_removals=(step,))
@@ -89,7 +96,7 @@ def _plan_removal_on_own_host(view: ClusterView, member: Member, host: str) -> P
 def _plan_removal_from_other_host(view: ClusterView, member: Member, candidates: t.Sequence[Desired]) -> PendingChanges:
     """Return the removal of a member whose host is not available."""
     helper = min(candidates, key=lambda desired: not view.is_healthy(desired.host))
-    reason = f"removes {member.label}, whose host is not available"
+    reason = f"its host is not available, so {helper.host} sends the request"
     absent_hosts = {missing.name: missing.host for missing in view.absent}
     label = absent_hosts.get(member.name, member.label)
     step = Step(helper.host, "remove", reason, remove=member.id, removed_label=label)

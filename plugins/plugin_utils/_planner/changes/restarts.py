@@ -27,7 +27,7 @@ def add_unhealthy_member_restarts(
     """Add a turn for each unhealthy member among the restarts. The quorum does not depend on these members."""
     for desired, member in restarts:
         if not view.is_healthy(desired.host):
-            reason = f"{restart_reason(desired, view.observed[desired.host])} and is unhealthy"
+            reason = f"{restart_reason(desired, view.observed[desired.host])}, and because it is unhealthy"
             step = _make_restart_step(view, desired, member, reason)
             forecast = _add_restart(forecast, desired, step, "an unhealthy member restarts").after_start(member.id)
     return forecast
@@ -107,11 +107,11 @@ def _add_restart(forecast: Forecast, desired: Desired, step: Step, turn_reason: 
 
 
 def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
-    """Return why a healthy member restarts: "is adopted", or else the phrase from ``restart_reason``."""
+    """Return why a healthy member restarts: its adoption, or else the phrase from ``restart_reason``."""
     is_adopted = classify_host(observed) == "unmanaged"
     if observed.process is not None and observed.process.keeper is not None:
-        return f"is {'adopted from' if is_adopted else 'adopted again from'} {observed.process.keeper}"
-    return "is adopted" if is_adopted else restart_reason(desired, observed)
+        return f"will be {'adopted from' if is_adopted else 'adopted again from'} {observed.process.keeper}"
+    return "will be adopted" if is_adopted else restart_reason(desired, observed)
 
 
 def _make_restart_step(

@@ -116,7 +116,7 @@ def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
         if desired in candidates[vacancies:] or (desired not in candidates and view.observed[desired.host].files.proxy)
     )
     view = view.with_desired(desired for desired in view.desired if desired.host not in proxies)
-    notes: list[Message] = [PlanNote(f"proxies {', '.join(proxies)}")] if proxies else []
+    notes: list[Message] = [PlanNote(f"proxies on {', '.join(proxies)}")] if proxies else []
     return dataclasses.replace(view, proxies=proxies), notes
 
 
@@ -127,7 +127,7 @@ def leave_out_standbys(view: ClusterView) -> tuple[ClusterView, list[Message]]:
     """
     standbys = [desired.host for desired in view.desired if desired.stands_by]
     notes: list[Message] = (
-        [PlanNote(f"{', '.join(standbys)} follow as standbys once the cluster has quorum")] if standbys else []
+        [PlanNote(f"{', '.join(standbys)} will join as standby once the cluster has quorum")] if standbys else []
     )
     return view.with_desired(desired for desired in view.desired if not desired.stands_by), notes
 

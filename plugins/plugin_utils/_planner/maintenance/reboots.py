@@ -385,8 +385,9 @@ def _format_group_plan(
         here = [place for place in machine.places if group in place.groups]
         leads = "; transfers leadership first" if any(place.is_leader for place in here) else ""
         stays = "; only runs your tasks" if machine is controller else ""
+        verb = "stop and start" if machine is controller else "reboot"
         hosts = ", ".join(place.host for place in here)
-        lines.append(f"  turn {turns[machine]}: {hosts} ({machine.reason}{leads}{stays})")
+        lines.append(f"  turn {turns[machine]}: {verb} {hosts} ({machine.reason}{leads}{stays})")
     left = [machine for machine in own if machine.reason and machine not in turns and machine is not controller]
     if left:
         hosts = ", ".join(place.host for machine in left for place in machine.places)

@@ -31,7 +31,7 @@ def draft_backup(view: ClusterView) -> Draft:
     if not writers:
         hosts = ", ".join(desired.host for desired, _status in voters)
         raise make_refusal_error(view, make_refusal("backup-directory-unresponsive", view.options.cluster, hosts=hosts))
-    step = Step(view.choose_follower(writers), BACKUP, "is healthy and takes the snapshot", options=BackupOptions())
+    step = Step(view.choose_follower(writers), BACKUP, "is a healthy member", options=BackupOptions())
     warnings = [PlanWarning(text) for text in describe_omitted_v2_keys(view.observed)]
     return Draft(view, BACKUP, [Turn((step,), "the snapshot is compared with the members' data")], warnings)
 

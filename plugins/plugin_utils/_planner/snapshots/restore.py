@@ -82,7 +82,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     turns = [
         *_make_prepare_turns(new, restore, token, _compute_revision_bump(view)),
         _make_restart_turn(view, ids),
-        Turn((verify,), "verify that all members have the same data"),
+        Turn((verify,), "all members must have the same data"),
     ]
     notes += [PlanNote("as a copy")] if restore.declared == COPY else []
     notes += note_unmatched_removals(view)
@@ -183,7 +183,7 @@ def _make_prepare_turns(view: ClusterView, restore: Restore, token: str, revisio
             has_history_file=is_restic,
         )
         steps.append(Step(desired.host, "prepare", "next to the current data", options=options))
-    yield Turn(tuple(steps), "the snapshot is tested, and new data is prepared while the cluster serves")
+    yield Turn(tuple(steps), "the snapshot is tested before any data is replaced")
 
 
 def _make_restart_turn(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
@@ -208,7 +208,7 @@ def _make_restart_turn(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
         )
         for host, new_id in new_ids.items()
     )
-    return Turn(steps, "all members restart with the new data", quorum(len(steps)))
+    return Turn(steps, "all members start together", quorum(len(steps)))
 
 
 def _compute_revision_bump(view: ClusterView) -> int:
@@ -263,7 +263,7 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
     if view.options.source.kind == "data" and view.healthy_voters():
         yield make_refusal("quorum-present", view.options.cluster)
     for risk in _find_data_loss_risks(view):
-        if view.options.check_mode:
+        if view.options.check_mode and not view.options.allow_data_loss:
             yield PlanWarning(f"{risk.reason}. This is only a dry run. {risk.remedy}")
         elif view.options.allow_data_loss:
             yield PlanWarning(risk.reason)
@@ -301,7 +301,8 @@ def _refuse_lost_revisions(view: ClusterView) -> Problem:
     source, voters = view.options.source, view.healthy_voters()
     revision = max(status.revision for _desired, status in voters)
     is_known = 0 < source.revision <= revision
-    lost = f"{revision - source.revision:,} revisions" if is_known else "everything written since then"
+    count = revision - source.revision
+    lost = f"{count:,} revision{'' if count == 1 else 's'}" if is_known else "everything written since then"
     lost = f"at most {lost}" if is_known and source.kind == "moment" else lost
     code = "data-would-be-lost/revisions"
     if source.foreign:

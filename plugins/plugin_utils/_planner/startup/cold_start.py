@@ -348,7 +348,7 @@ def _make_start_step(view: ClusterView, desired: Desired) -> Step:
     if observed.process is None:
         reason = "is down, and the cluster has no quorum"
     elif view.needs_restart(desired):
-        reason = f"{restart_reason(desired, observed)}, and the cluster has no quorum"
+        reason = f"{restart_reason(desired, observed)}, while the cluster has no quorum"
     else:
         reason = "is running and waits for quorum"
     return make_step(view, desired, "start", reason, member_id=observed.data.member_id)

@@ -57,11 +57,11 @@ class VersionPath:
 
 
 def restart_reason(desired: Desired, observed: ObservedHost) -> str:
-    """Return "is upgraded from X to Y", "is downgraded from X to Y", or else "runs with different settings"."""
+    """Return why a member restarts: for another version, or else for other settings."""
     before, after = observed.version, Version.parse(desired.version)
     if before is None or before == after:
-        return "runs with different settings"
-    return f"is {'upgraded' if before < after else 'downgraded'} from {before} to {after}"
+        return "to apply changed settings"
+    return f"to {'upgrade' if before < after else 'downgrade'} from {before} to {after}"
 
 
 def version_path(

@@ -13,13 +13,14 @@ from ....module_utils._core.model import ObservedEndpoint, decode
 from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import OBSERVED, rescued_failure_digest
 from ..._ansible.output import playbook_command
-from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN, PlanRecord, Work
+from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
 from ..._pipeline.site_hosts import DISCOVERY_GROUP
 from ..._pipeline.turn.reports import PLANS, read_reports
 from ..._planner.plan import CONVERGE, FAILOVER
 from .failures import find_failed_result, read_failure
 from .judge import ClusterState, Failure, Progress, judge_progress, update_state
 from .text import Summary
+from .unreachable import advise_on_unreachable_hosts
 
 Variables = t.Mapping[str, t.Any]
 Hosts = t.Mapping[str, Variables]  # the raw variables, by host
@@ -43,6 +44,8 @@ def collect_summaries(operation: str, variables: Variables, *, check_mode: bool)
             summary = dataclasses.replace(
                 summary, failures=tuple(each for each in own_failures if each.host not in expected)
             )
+        elif operation == CONVERGE:
+            summary = advise_on_unreachable_hosts(summary)
         summaries.append(dataclasses.replace(summary, command=_make_command(own, variables)))
     return [*summaries, *_summarize_lost_discovery_service(operation, variables, check_mode=check_mode)]
 
@@ -135,12 +138,14 @@ def _summarize(
         earlier, latest = record.work_before_next_plan, Progress()
     else:
         earlier, latest = record.earlier, judge_progress(record.work, failures)
+    removed = {work.removes: REMOVED for work in earlier if observed.members.get(work.removes) == UNKNOWN}
+    state = observed if check_mode else update_state(observed, latest, failures)
     return Summary(
         f"cluster {cluster}",
         operation,
         progress=dataclasses.replace(latest, done=(*earlier, *latest.done)),
         failures=failures,
-        state=observed if check_mode else update_state(observed, latest, failures),
+        state=dataclasses.replace(state, members={**state.members, **removed}),
         record=record,
         reports=tuple(dict.fromkeys(line for own in hosts.values() if record.kind for line in read_reports(own))),
         check_mode=check_mode,

@@ -18,8 +18,9 @@ from ..._pipeline.dns.changes import DNS_PLAN, decode_changes
 from ..._planner.plan import CONVERGE, FAILOVER
 from .collect import Variables, collect_summaries, list_failures, read_play_hosts
 from .failures import find_failed_result, read_failure
-from .judge import ClusterState
+from .judge import ClusterState, Failure
 from .text import Summary, format_summaries
+from .unreachable import list_removed_hosts
 
 SETUP, BEFORE_CLEANUP, CLEANUP = "setup", "before-cleanup", "cleanup"
 
@@ -103,11 +104,20 @@ def _summarize_dns(operation: str, variables: Variables, *, check_mode: bool) ->
 def _combine(clusters: t.Sequence[Summary], dns: Summary) -> list[Summary]:
     """Add DNS to the summary of a single cluster. Several clusters share the DNS hosts, so DNS gets its own section."""
     reported = {failure.host for cluster in clusters for failure in cluster.failures}
+    reported.update(*map(list_removed_hosts, clusters))
     failures = tuple(failure for failure in dns.failures if failure.host not in reported)
     if len(clusters) == 1:
-        return [dataclasses.replace(clusters[0], dns_work=dns.dns_work, failures=(*failures, *clusters[0].failures))]
+        return [_with_dns_failures(dataclasses.replace(clusters[0], dns_work=dns.dns_work), failures)]
     has_news = dns.dns_work or failures or not clusters
     return [*clusters, *([dataclasses.replace(dns, failures=failures)] if has_news else [])]
+
+
+def _with_dns_failures(cluster: Summary, failures: t.Sequence[Failure]) -> Summary:
+    """Add the failures of DNS hosts. A recovery that has succeeded did not need the unreachable DNS hosts."""
+    has_recovered = cluster.operation != CONVERGE and cluster.progress.done and not cluster.failures
+    if has_recovered and all(failure.is_unreachable for failure in failures):
+        return dataclasses.replace(cluster, reminders=tuple(text for each in failures for text in each.remedies))
+    return dataclasses.replace(cluster, failures=(*failures, *cluster.failures))
 
 
 def _encode_summary(summary: Summary) -> dict[str, t.Any]:

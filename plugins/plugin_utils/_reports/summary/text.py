@@ -40,6 +40,7 @@ class Summary:
     :ivar reports: the lines that steps have reported, such as the revision of a backup.
     :ivar command: the command line for another playbook on the same hosts, with ``{}`` for its short name.
     :ivar dns_work: what the plays for DNS have done.
+    :ivar reminders: what remains to be done about unreachable hosts that the run did not need.
     """
 
     subject: str
@@ -52,6 +53,7 @@ class Summary:
     check_mode: bool = False
     command: str = ""
     dns_work: tuple[Work, ...] = ()
+    reminders: tuple[str, ...] = ()
 
 
 def format_summaries(summaries: t.Iterable[Summary]) -> str:
@@ -76,7 +78,7 @@ def format_summary(summary: Summary) -> str:
         *_label("members", [line.strip() for line in summary.record.members if is_complete and not failures]),
         *_paragraphs("cause", _list_causes(failures), _MAX_CAUSE_LINES),
         *_paragraphs("clients", _advise_applications(summary)),
-        *_paragraphs("next", _list_remedies(failures), _MAX_REMEDY_LINES),
+        *_paragraphs("next", [*_list_remedies(failures), *summary.reminders], _MAX_REMEDY_LINES),
     ]
     label, step = _choose_next_step(summary)
     return "\n".join([*lines, *_label(label, [step] if step else [])])
@@ -114,7 +116,8 @@ def _describe_state(summary: Summary, *, has_changed: bool) -> str:
     by_state = {kind: [name for name in state.members if state.members[name] == kind] for kind in _STATE_ORDER}
     groups = [f"{kind}: {name_hosts(names)}" for kind, names in by_state.items() if names]
     if not groups:
-        return "no server is left" if REMOVED in state.members.values() else "no server exists yet"
+        is_removed = REMOVED in state.members.values() or summary.operation == DESTROY
+        return "no server is left" if is_removed else "no server exists yet"
     if set(state.members.values()) == {UNKNOWN} and not _hosts(summary.progress):
         return "unknown, because the run has not observed any member"
     # A run that disarms an alarm does not observe the cluster again.
@@ -175,7 +178,8 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
     if not summary.progress.done and not summary.dns_work:
         return "next", f"nothing. To see the details: {status}"
     if summary.check_mode:
-        return "next", "To make these changes, run the same command without --check."
+        consent = ", and with -e etcd_allow_data_loss=true" if _replaces_served_data(summary) else ""
+        return "next", f"To make these changes, run the same command without --check{consent}."
     if summary.operation == "stop":
         return "to start", summary.command.replace("{}", "site")
     if summary.operation == DESTROY:
@@ -183,6 +187,11 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
     if summary.operation == "unadopt":
         return "next", "Manage the servers with their previous tool."
     return "to check", status
+
+
+def _replaces_served_data(summary: Summary) -> bool:
+    is_serving = summary.state is not None and bool(summary.state.serves)
+    return is_serving and summary.operation == summary.record.kind == RESTORE
 
 
 def _is_left_stopped(summary: Summary) -> bool:

@@ -46,7 +46,7 @@ def shown_differences(scene: Scene) -> list[Change]:
 def test_a_change_without_a_turn_is_not_nothing_to_do() -> None:
     changes = merge_hosts(PlannedChange("firewall-open", "firewall", (host,), "opens 2380") for host in ("a", "b"))
     lines = plan_text(Plan("etcd", "nothing"), changes=changes).splitlines()
-    assert lines == ["cluster etcd: converge", "  firewall on a, b: opens 2380"]
+    assert lines == ["cluster etcd: planned changes", "  firewall on a, b: opens 2380"]
 
 
 def test_a_run_that_has_made_changes_does_not_say_nothing_to_do() -> None:
@@ -162,3 +162,8 @@ def test_a_change_of_fencing_is_announced(before: str, after: str, code: str) ->
     scene = Scene().change(1, "files", unit=before)
     (change,) = list_protection_changes(dataclasses.replace(scene.desired[0], unit=after), scene.observed["etcd1"])
     assert (change.code, bool(change.warning)) == (code, code == "fencing-off")
+
+
+def test_a_verb_begins_the_line_of_a_change() -> None:
+    change = PlannedChange("release-install", "etcd 3.6.18", ("etcd1",), "in /opt", verb="install")
+    assert str(change) == "install etcd 3.6.18 on etcd1 in /opt"

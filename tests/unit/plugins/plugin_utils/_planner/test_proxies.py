@@ -41,7 +41,7 @@ def test_the_first_hosts_are_members_and_the_others_proxies() -> None:
     made = discovering(5).plan(size=3)
     assert actions(made) == [dict.fromkeys(("etcd1", "etcd2", "etcd3"), "bootstrap")]
     assert made.proxies == ("etcd4", "etcd5")
-    assert "proxies etcd4, etcd5" in made.notes
+    assert "proxies on etcd4, etcd5" in made.notes
 
 
 @pytest.mark.parametrize("size", [0, 5, 7])

@@ -27,7 +27,7 @@ def test_text_of_turns_and_changes() -> None:
         ),
     )
     assert plan_text(made, ["mind this"]).splitlines() == [
-        "cluster etcd: converge",
+        "cluster etcd: planned changes",
         "  note: mind this",
         "  changes on etcd3, etcd1:",
         "    ETCD_SNAPSHOT_COUNT: (none) → 5",
@@ -66,3 +66,9 @@ def test_equal_steps_of_a_turn_are_listed_once_and_a_long_heading_counts_hosts()
 def test_the_table_of_members_is_followed_by_the_proxies() -> None:
     _heading, member, proxies = format_members([make_desired(1)], ["web1"])
     assert (member.split(), proxies.split()[-1]) == (["etcd1", "3.6.16", "http://10.0.0.1:2379"], "web1")
+
+
+def test_the_removal_of_a_dead_member_names_only_that_member() -> None:
+    step = Step("etcd2", "remove", "why", remove="1a", removed_label="etcd1")
+    lines = plan_text(Plan("etcd", "converge", (Turn((step,), "x"),))).splitlines()[1:]
+    assert [("etcd1" in line, "etcd2" in line) for line in lines] == [(True, False)] * 2

@@ -384,3 +384,9 @@ def test_the_discovery_service_is_not_advised_to_use_tls() -> None:
     (note,) = warnings(service, 1, is_new=True)
     assert "etcd_tls" not in note
     assert not list(warnings(service, 1))
+
+
+@pytest.mark.parametrize(("members", "tolerated"), [(2, "no failure"), (4, "only 1 failure,"), (6, "only 2 failures")])
+def test_an_even_number_of_members_is_noted_with_the_tolerated_failures(members: int, tolerated: str) -> None:
+    (note,) = warnings([spec()], members, is_open=True)
+    assert tolerated in note

@@ -52,8 +52,8 @@ def test_only_machines_that_need_a_reboot_are_planned_with_the_leader_last() -> 
     planned = inventory.plan()
     assert planned.text.splitlines() == [
         "cluster etcd: reboot, 2 of 3 machines need it",
-        f"  turn 1: etcd3 ({KERNEL})",
-        f"  turn 2: etcd1 ({KERNEL}; transfers leadership first)",
+        f"  turn 1: reboot etcd3 ({KERNEL})",
+        f"  turn 2: reboot etcd1 ({KERNEL}; transfers leadership first)",
     ]
     last = planned.steps["etcd1"]
     assert (last.after, last.together, last.boot_id) == (("etcd3",), ("etcd1",), "boot-m1")

@@ -52,9 +52,9 @@ def test_the_reason_for_a_version_change_names_both_versions() -> None:
         .set_desired(3, settings={"ETCD_LOG_LEVEL": "debug"})
     )
     steps = steps_of(scene.plan())
-    assert {step.host: re.findall(r"\w+graded|3[.\d]+", step.reason) for step in steps} == {
-        "etcd1": ["upgraded", "3.6.16", "3.6.17"],
-        "etcd2": ["downgraded", "3.6.16", "3.6.11"],
+    assert {step.host: re.findall(r"\w+grade|3[.\d]+", step.reason) for step in steps} == {
+        "etcd1": ["upgrade", "3.6.16", "3.6.17"],
+        "etcd2": ["downgrade", "3.6.16", "3.6.11"],
         "etcd3": [],
     }
 

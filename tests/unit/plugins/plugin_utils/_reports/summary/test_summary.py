@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
     STOPPED,
     UNKNOWN,
     USERS,
+    AbsentMember,
     PlanRecord,
     Work,
     continue_records,
@@ -38,6 +39,8 @@ HOSTS = ("etcd1", "etcd2", "etcd3")
 RESTARTS = tuple(Work("restart {}", host, turn, HEALTHY) for turn, host in enumerate(HOSTS))
 LEFT = {"failed": True, "left": True, "msg": "etcd2 failed earlier.", "turn": 2}
 REFUSED = {"failed": True, "msg": "…", "refusals": [{"code": "port-taken", "reason": "why", "remedy": "Do this."}]}
+UNREACHABLE = {"unreachable": True, "msg": "No route to host"}
+REMOVAL = Work("remove etcd3 from the cluster", "etcd1", 0, removes="etcd3")
 
 Result = t.Dict[str, t.Any]
 
@@ -261,10 +264,25 @@ def test_every_task_that_can_fail_registers_its_result() -> None:
     assert unregistered == ["Validate the tags and variables"]
 
 
-def test_a_removed_member_on_an_unreachable_host_is_no_longer_unknown() -> None:
-    run = Run(Work("remove etcd3 through {}", "etcd1", 0, removes="etcd3"))
-    run.register("__etcd_observed", {"unreachable": True, "msg": "No route to host"}, "etcd3")
+@pytest.mark.parametrize("field", ["work", "earlier"])
+def test_a_removed_member_on_an_unreachable_host_is_neither_unknown_nor_a_failure(field: str) -> None:
+    run = Run(REMOVAL) if field == "work" else Run(earlier=(REMOVAL,))
+    run.register("__etcd_observed", UNREACHABLE, "etcd3")
     assert conclude(run)[2] == [HEALTHY, HEALTHY, REMOVED]
+    (summary,) = run.summarize()
+    assert (summary.failures, ["etcd3" in text for text in summary.reminders]) == ((), [True])
+
+
+@pytest.mark.parametrize(("member", "option"), [("third", "-e etcd_remove_members=third."), ("", "quorum.etcd.site.")])
+def test_remedy_for_a_dead_member_or_proxy(member: str, option: str) -> None:
+    def read_failures(run: Run) -> Result:
+        remedies = [remedy for failure in run.summarize()[0].failures for remedy in failure.remedies]
+        return {"failed": bool(remedies), "remedy": " ".join(remedies)}
+
+    dead = Run(absent=(AbsentMember("etcd3", member),)).register("__etcd_observed", UNREACHABLE, "etcd3")
+    replaced = Run(REMOVAL) if member else Run()
+    replaced.hosts.remove("etcd3")
+    tried(lambda: read_failures(dead), lambda: read_failures(Run()), lambda: read_failures(replaced), mentions=[option])
 
 
 def test_remedy_for_an_unreachable_discovery_service() -> None:
@@ -283,7 +301,7 @@ def test_remedy_for_an_unreachable_discovery_service() -> None:
     )
 
 
-def summarize_plays(run: Run, dns_result: Result, *codes: str) -> list[str]:
+def summarize_plays(run: Run, dns_result: Result, *codes: str, operation: str = "converge") -> list[str]:
     """Return what the play for the clusters and the cleanup print in a run with the DNS host ns1."""
     changes = [{"code": code, "subject": "", "hosts": ["ns1"], "description": ""} for code in codes]
     variables = {
@@ -294,9 +312,9 @@ def summarize_plays(run: Run, dns_result: Result, *codes: str) -> list[str]:
         "ansible_play_batch": run.active,
         "__site_dns": {"dns_hosts": ["ns1"], "changes": changes},
     }
-    first = summarize_with_dns("before-cleanup", "converge", variables, check_mode=False)
+    first = summarize_with_dns("before-cleanup", operation, variables, check_mode=False)
     run.register("__etcd_summary", first, *HOSTS).observe(Scene(), "after the changes")
-    return [first["msg"], summarize_with_dns("cleanup", "converge", variables, check_mode=False)["msg"]]
+    return [first["msg"], summarize_with_dns("cleanup", operation, variables, check_mode=False)["msg"]]
 
 
 def test_the_last_play_prints_the_summary_of_a_run_with_dns_hosts() -> None:
@@ -316,3 +334,14 @@ def test_a_change_to_dns_counts_as_a_change() -> None:
 
 def test_an_unreachable_dns_host_makes_the_run_incomplete() -> None:
     assert "INCOMPLETE without ns1" in summarize_plays(Run(), {"unreachable": True, "msg": "timed out"})[1]
+
+
+def test_a_failover_is_complete_without_an_unreachable_dns_host() -> None:
+    text = summarize_plays(Run(*RESTARTS), UNREACHABLE, operation="failover")[1]
+    assert ("has succeeded" in text, "ns1" in text) == (True, True)
+
+
+@pytest.mark.parametrize(("down", "needs_consent"), [((), True), ((1, 2, 3), False)])
+def test_the_dry_run_of_a_restore_names_the_consent(down: tuple[int, ...], needs_consent: bool) -> None:
+    summaries = Run(*RESTARTS, scene=Scene().down(*down), kind="restore").summarize("restore", check_mode=True)
+    assert ("etcd_allow_data_loss" in format_summaries(summaries)) is needs_consent

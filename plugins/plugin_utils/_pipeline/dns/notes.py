@@ -1,0 +1,37 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Tell in a cluster's plan how its hosts depend on the DNS hosts. This module does no I/O."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._core.model import ObservedHost
+from ....module_utils._dns.content_changes import SAME_NAMESERVERS
+from ..._desired.variables import MemberSpec
+from ..._planner.plan import Plan
+from ..._planner.planned_changes import PlannedChange
+
+
+def may_change_nameservers(changes: t.Iterable[PlannedChange], observed: t.Mapping[str, ObservedHost]) -> bool:
+    """Return whether the changes to DNS may give an existing member other nameservers."""
+    return any(
+        host in observed and observed[host].data.initialised
+        for change in changes
+        if change.code == "dns-resolver" and change.description != SAME_NAMESERVERS
+        for host in change.hosts
+    )
+
+
+def note_kept_nameservers(spec: MemberSpec, plan: Plan) -> t.Iterator[str]:
+    """Yield a note for each removed member's host, whose nameservers no later run will update."""
+    if spec.bootstrap != "dns" or not spec.dns_hosts:
+        return
+    for step in (step for turn in plan.turns for step in turn.steps):
+        if step.action == "remove" and step.remove and step.decommission:
+            yield (
+                f"{step.host} keeps its nameservers: if they are the cluster's DNS hosts, change them before you "
+                "reuse the machine"
+            )

@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Recognize the findings whose remedy a plan already carries out. This module does no I/O."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.model import ObservedHost
+from .releases import diagnose_releases
+
+_START_CODES = ("server-start", "server-restart")
+_LEAVING_CODES = ("member-remove", "server-remove")
+# By the code of a finding, the codes of the changes that its remedy asks for.
+_CLUSTER_REMEDIES = {"open-to-anyone": ("tls-on", "auth-enable"), "ca-rotation-unfinished": ("ca-distrust",)}
+_MEMBER_REMEDIES = {
+    "backup-not-stored": ("backup-repository", "backup-credentials", "backups-end"),
+    "backup-stopped": ("backup-units", "backups-end"),
+    "certificate-expired": ("certificates",),
+    "certificate-expiring": ("certificates",),
+    "package-scripts": ("server-files", *_START_CODES),
+    "peer-address-missing": ("certificates",),
+    "peer-tls-failed": ("certificates",),
+    "proxy-down": ("proxy-start", "proxy-remove"),
+}
+# The plan has its own notes if the new directory is no better.
+_REMEDIED_BY_A_MOVE = ("data-in-memory", "data-in-volume", "disk-space-low")
+
+
+@dataclasses.dataclass(frozen=True)
+class PlannedMember:
+    """A host of the cluster. ``version`` is the version in its plan, and is empty if the host has nothing to do."""
+
+    host: str
+    name: str
+    observed: ObservedHost | None
+    version: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class PlannedRemedies:
+    """The hosts of one cluster, and the changes of its plan as ``encode_changes`` returns them."""
+
+    members: t.Sequence[PlannedMember] = ()
+    changes: t.Sequence[t.Mapping[str, t.Any]] = ()
+
+    def covers(self, found: Problem) -> bool:
+        """Return whether the plan does what a finding advises, or removes the member that the finding is about."""
+        if found.code == "release-has-bugs":
+            staying = [member.observed for member in self.members if member.observed and self._keeps_release(member)]
+            return found not in diagnose_releases(found.subject, staying)
+        if found.code in _CLUSTER_REMEDIES:
+            return any(change["code"] in _CLUSTER_REMEDIES[found.code] for change in self.changes)
+        member = next((member for member in self.members if found.subject in (member.name, member.host)), None)
+        if member is None:
+            return False
+        if found.code == "host-unreachable":
+            return self.removes(member.name)
+        if found.code in _REMEDIED_BY_A_MOVE:
+            return bool(member.observed and member.observed.data.moves) and self._has_change(member, _START_CODES)
+        return self._has_change(member, _MEMBER_REMEDIES.get(found.code, ()))
+
+    def removes(self, name: str) -> bool:
+        """Return whether the plan removes the member with this name."""
+        return any(
+            change["code"] in _LEAVING_CODES and change["subject"] == f"member {name}" for change in self.changes
+        )
+
+    def _has_change(self, member: PlannedMember, codes: t.Container[str]) -> bool:
+        return any(change["code"] in codes and member.host in change["hosts"] for change in self.changes)
+
+    def _keeps_release(self, member: PlannedMember) -> bool:
+        has_planned_version = member.observed is not None and str(member.observed.version) == member.version
+        return has_planned_version or not self._has_change(member, _START_CODES)

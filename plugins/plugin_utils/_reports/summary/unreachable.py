@@ -1,0 +1,43 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Say what to do about the hosts that a run of ``site`` could not reach. This module does no I/O."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from ....module_utils._core.text import format_extra_vars_option
+from .judge import Failure
+from .text import Summary
+
+
+def advise_on_unreachable_hosts(summary: Summary) -> Summary:
+    """Offer the replacement of each unreachable host, and count a host whose member was removed as no failure."""
+    names = {absent.host: absent.name for absent in summary.record.absent}
+    removed = list_removed_hosts(summary)
+    is_serving = summary.state is not None and summary.state.serves
+    failures, reminders = [], []
+    for failure in summary.failures:
+        if failure.is_unreachable and failure.host in removed:
+            reminders.append(f"Delete the unreachable host {failure.host} from the inventory.")
+        elif failure.is_unreachable and failure.host in names and is_serving:
+            failures.append(_offer_replacement(failure, names[failure.host]))
+        else:
+            failures.append(failure)
+    return dataclasses.replace(summary, failures=tuple(failures), reminders=tuple(reminders))
+
+
+def list_removed_hosts(summary: Summary) -> set[str]:
+    """Return the absent hosts whose members the run has removed."""
+    return {work.removes for work in summary.progress.done if work.removes}
+
+
+def _offer_replacement(failure: Failure, member: str) -> Failure:
+    option = f" with {format_extra_vars_option('etcd_remove_members', [member])}" if member else ""
+    remedy = (
+        f"Make {failure.host} reachable for Ansible, and run again. If the machine is lost, replace it with a new host "
+        f"in the inventory, and run quorum.etcd.site{option}."
+    )
+    return dataclasses.replace(failure, remedies=(remedy,))

@@ -22,8 +22,12 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Make and print the reboot plan for ``hosts`` or, with ``plan``, return this host's step for turn ``turn``.
 
-        A refusal only fails a host when the host asks for its step in turn 0.
+        A refusal of the plan only fails a host when the host asks for its step in turn 0.
         """
+        if arguments["refused"] is not None:
+            result = variables[arguments["refused"]]
+            message = f"{variables['inventory_hostname']} was not rebooted. {result['msg']}"
+            return {"failed": True, "msg": message, "remedy": result["remedy"], "refusals": result["refusals"]}
         if arguments["plan"] is not None:
             return host_step_result(variables[arguments["plan"]], arguments["turn"], variables)
         require_linear_strategy(self._task)

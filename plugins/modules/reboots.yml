@@ -56,6 +56,11 @@ DOCUMENTATION:
         - The number of the turn. In turn V(0), the host fails if its cluster would lose its quorum during a reboot.
       type: int
       default: 0
+    refused:
+      description:
+        - The name of the variable that contains a rescued result with refusals. If set, the host fails with these
+          refusals, which M(ansible.builtin.fail) could not return.
+      type: str
   author:
     - The quorum.etcd authors (@quorum-etcd)
   seealso:

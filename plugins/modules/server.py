@@ -165,6 +165,27 @@ options:
         member is back.
     type: bool
     default: false
+  skip_start_checks:
+    description:
+      - The codes of the start checks that only cause a warning, instead of keeping a running server from being stopped.
+        The checks of the data files cannot be skipped.
+      - If a skipped check fails and the quorum needs the member, O(allow_downtime) is also required.
+    type: list
+    elements: str
+    choices:
+      - address-without-interface
+      - binary-unusable
+      - config-file-unusable
+      - container-cannot-start
+      - directory-inaccessible
+      - log-file-unwritable
+      - peer-certificate-invalid
+      - program-not-allowed
+      - tls-file-unusable
+      - token-key-unusable
+      - unit-cannot-start
+    default: []
+    version_added: 1.4.0
   transfer_to:
     description: Names of the members to prefer when leadership is transferred.
     type: list
@@ -468,8 +489,9 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._cluster.skipped_checks import SKIPPABLE_START_CHECKS
 from ..module_utils._core.choices import NO_PEER_CHECK, ROLL_BACK_UNLESS_CONNECTED
-from ..module_utils._core.errors import InvalidInput
+from ..module_utils._core.errors import InvalidInput, refusals_as_failures
 from ..module_utils._core.model import FenceRecord, dataclass_from_mapping, decode, is_masked
 from ..module_utils._deployment.files import PREVIOUS
 from ..module_utils._deployment.relocation import describe_progress
@@ -527,6 +549,12 @@ def server_spec() -> ArgumentSpec:
         "wait_for_quorum": {"type": "bool", "default": True, "aliases": ["gated"]},
         "simultaneous": {"type": "bool", "default": False, "aliases": ["together"]},
         "allow_downtime": {"type": "bool", "default": False},
+        "skip_start_checks": {
+            "type": "list",
+            "elements": "str",
+            "choices": list(SKIPPABLE_START_CHECKS),
+            "default": [],
+        },
         "transfer_to": {"type": "list", "elements": "str", "default": [], "aliases": ["handover"]},
         "downgrade": {"type": "str"},
         "snapshot_index": {"type": "int", "default": 0},
@@ -618,7 +646,8 @@ def update_with_lock(module: AnsibleModule) -> UpdateResult:
     def correct_and_update() -> UpdateResult:
         """Protect the instance's paths from other users, bring the server to ``state``, and return all actions."""
         corrections = _correct_paths(module, context)
-        result = _apply_state(module, context)
+        with refusals_as_failures(lambda: bool(corrections) and not module.check_mode):
+            result = _apply_state(module, context)
         result.actions[:0] = corrections
         return result
 

@@ -31,6 +31,9 @@ cluster etcd: nothing was changed:
 
 **Follow the remedy after `→`, which is specific to your case.** This page explains the cause of each refusal.
 
+Each host also checks its own state immediately before its step. If a host refuses, that step has changed nothing, and
+the run ends for its cluster. Earlier steps are kept, and the run's summary lists them.
+
 The codes do not change between releases, so scripts can rely on them. The result of the failed Ansible task contains
 the list `refusals`. Each entry has the keys `code`, `subject` (the affected host, member or cluster), `reason` and
 `remedy`.

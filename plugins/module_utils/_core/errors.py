@@ -10,6 +10,7 @@ obvious.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import typing as t
 
@@ -62,7 +63,25 @@ class InvalidInput(QuorumError):
 
 
 class Refused(QuorumError):
-    """The request is not safe to carry out; nothing was changed."""
+    """The request is not safe to carry out. With ``details["refusals"]``, the run's outcome is ``refused``."""
+
+    def __init__(self, message: str, *, code: str = "", remedy: str = "", **details: t.Any) -> None:
+        """Store the arguments. A host passes a ``code`` from ``refusals.yml`` if it has not changed anything."""
+        if code:
+            details["refusals"] = [dataclasses.asdict(host_problem(code, message.rstrip("."), remedy))]
+            message = f"{message} [{code}]"
+        super().__init__(message, remedy=remedy, **details)
+
+
+@contextlib.contextmanager
+def refusals_as_failures(has_changed: t.Callable[[], bool]) -> t.Iterator[None]:
+    """Turn a refusal into a failure if it follows a change, because a refusal promises that the host is unchanged."""
+    try:
+        yield
+    except Refused as error:
+        if has_changed():
+            error.details.pop("refusals", None)
+        raise
 
 
 class DataError(QuorumError):

@@ -12,6 +12,7 @@ import os
 import re
 import typing as t
 
+from .._core.errors import refusals_as_failures
 from .._deployment.stateless import Outcome, ServiceContext
 from .._machine.files import read_text
 from .._machine.system import default_address, usable_addresses
@@ -169,12 +170,17 @@ class Host:
         is_deferred = False
         own = request.resolv_conf
         if own is not None:
-            managed = self._resolver.manage(
-                dataclasses.replace(own, domains=None, fallback=True) if added.units else own
-            )
+            with refusals_as_failures(lambda: self._has_written([*hosts, *changes])):
+                managed = self._resolver.manage(
+                    dataclasses.replace(own, domains=None, fallback=True) if added.units else own
+                )
             changes += self._report_resolver(managed.files)
             is_deferred = managed.is_deferred
         return HostOutcome([*hosts, *changes], added.units, is_deferred)
+
+    def _has_written(self, changes: t.Iterable[ContentChange]) -> bool:
+        """Return whether any of these files or services was changed on the host."""
+        return not self._dry and any(change.changed or change.before != change.after for change in changes)
 
     def _add_upstream(self, request: DnsRequest) -> str:
         """Return the configuration of the dedicated service with its upstream nameservers."""
@@ -198,7 +204,8 @@ class Host:
         if is_deferred and not self._dry:
             return HostOutcome(changes, is_deferred=True)
         if has_service and not is_deferred:
-            check_service_removal(served, self._usage, self._resolver, nameservers=restored.nameservers)
+            with refusals_as_failures(lambda: self._has_written(changes)):
+                check_service_removal(served, self._usage, self._resolver, nameservers=restored.nameservers)
         changes.append(self._write_hosts(""))
         removed = self._existing.remove(check_mode=self._dry)
         changes.append(ContentChange(removed.path, removed.before, removed.after, removed.changed))

@@ -18,6 +18,7 @@ import subprocess
 import sys
 import typing as t
 
+from .._cluster.skipped_checks import SKIPPABLE_START_CHECKS
 from .._deployment.host_tool import launcher
 from .._machine.waiting import poll_until
 from .member import change_state
@@ -51,7 +52,7 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
     if is_unit:
         _wait_for_earlier_units(config_dir)
     for number, instance in enumerate(instances):
-        status = _change_member(instance, "away", options.wait)
+        status = _change_member(instance, "away", options.wait, options.skip_start_checks)
         if status:
             _start_again(instances[: number + (status == _EXIT_INTERRUPTED)], options.wait)
             return status
@@ -74,6 +75,14 @@ def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
         metavar="SECONDS",
         help="how long to wait until a member can stop; default: 60",
     )
+    parser.add_argument(
+        "--skip-start-checks",
+        type=lambda text: text.replace(",", " ").split(),
+        action="extend",
+        default=[],
+        metavar="CODE,...",
+        help="the start checks that only warn, by the codes in their refusals",
+    )
     then = parser.add_mutually_exclusive_group()
     then.add_argument("--reboot", action="store_true", help="reboot afterwards; if that fails, start the members again")
     then.add_argument("--back", action="store_true", help="start the members again instead of rebooting")
@@ -82,6 +91,10 @@ def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
     options = parser.parse_args(arguments)
     if not 0 <= options.wait < float("inf"):
         parser.exit(1, f"--wait: {options.wait:g} is not a valid number of seconds.\n")
+    for code in options.skip_start_checks:
+        if code not in SKIPPABLE_START_CHECKS:
+            choices = ", ".join(SKIPPABLE_START_CHECKS)
+            parser.exit(1, f"--skip-start-checks: {code} is not a check that can be skipped. Choose from: {choices}.\n")
     return options
 
 
@@ -114,18 +127,19 @@ def _wait_for_earlier_units(config_dir: str) -> None:
         )
 
 
-def _change_member(config_dir: str, state: str, wait_seconds: float) -> int:
+def _change_member(config_dir: str, state: str, wait_seconds: float, skip_start_checks: t.Sequence[str] = ()) -> int:
     """Drain (``away``) or start (``back``) one instance's member, print the outcome, and return the exit status.
 
     ``wait_seconds`` is the timeout of the quorum gate.
     """
     try:
-        outcome = change_state(config_dir, state, wait_seconds)
+        outcome = change_state(config_dir, state, wait_seconds, skip_start_checks)
     except KeyboardInterrupt:
         return _EXIT_INTERRUPTED
     if outcome.error:
         sys.stderr.write(f"{outcome.error}\n")
         return _EXIT_LATER if outcome.temporary else 1
+    sys.stderr.write("".join(f"warning: {warning}\n" for warning in outcome.warnings))
     sys.stdout.write("".join(f"{line}\n" for line in outcome.lines))
     return 0
 

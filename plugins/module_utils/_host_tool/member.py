@@ -45,9 +45,10 @@ class Outcome:
     lines: tuple[str, ...] = ()
     error: str = ""
     temporary: bool = False
+    warnings: tuple[str, ...] = ()
 
 
-def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
+def change_state(config_dir: str, state: str, wait_seconds: float, skip_start_checks: t.Sequence[str] = ()) -> Outcome:
     """Drain (``away``) or start (``back``) the member of an instance. Errors are returned, not raised.
 
     The options come from ``config_dir``, and the connection from the environment. ``wait_seconds`` is the timeout of
@@ -55,6 +56,7 @@ def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
     """
     try:
         options = {**_DEFAULTS, **read_options(config_dir), "state": state, "gate_timeout": wait_seconds}
+        options["skip_start_checks"] = skip_start_checks
         context = build_context(options, run_command, read_connection(config_dir, os.environ))
         result = run_locked(context, options, lambda: change_drain_state(context, options))
     except QuorumError as error:
@@ -62,7 +64,7 @@ def change_state(config_dir: str, state: str, wait_seconds: float) -> Outcome:
     except Exception as error:  # noqa: BLE001 - the caller must still start the members that it has already stopped
         lacks_privileges = isinstance(error, PermissionError) and os.geteuid() != 0
         return Outcome(error="Run this as root." if lacks_privileges else f"{traceback.format_exc()}{bug_text(error)}")
-    return Outcome((*result.actions, *result.notes))
+    return Outcome((*result.actions, *result.notes), warnings=tuple(result.warnings))
 
 
 def read_connection(config_dir: str, environment: t.Mapping[str, str]) -> Connection:

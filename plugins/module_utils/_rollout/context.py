@@ -118,6 +118,7 @@ class GateRequest:
     transfer_to: tuple[str, ...] = ()
     gate_timeout: float = 60.0
     allow_downtime: bool = False
+    skip_start_checks: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -130,6 +131,7 @@ class UpdateRequest:
     :param bootstrap: the content of ``bootstrap.env``. ``None`` keeps the file, and an empty mapping removes it.
     :param member_id: the expected member ID, or an empty string if it is unknown.
     :param simultaneous: whether other servers of the cluster change at the same time.
+    :param skip_start_checks: the codes of the start checks that only warn.
     :param transfer_to: the names of the preferred members for a leadership transfer.
     :param downgrade: the minor version that the cluster must be ready to downgrade to, or ``cancel``.
     :param snapshot_index: the raft index that a raft snapshot by the previous release must cover before the desired
@@ -161,6 +163,7 @@ class UpdateRequest:
     wait_for_quorum: bool = False
     simultaneous: bool = False
     allow_downtime: bool = False
+    skip_start_checks: tuple[str, ...] = ()
     transfer_to: tuple[str, ...] = ()
     downgrade: str = ""
     snapshot_index: int = 0

@@ -22,7 +22,7 @@ from .._instance.start_check.obstacles import NextStart
 from .._machine.reboot import boot_id, set_drained
 from .._machine.waiting import attempts
 from .context import Context, Servers, UpdateRequest, UpdateResult
-from .gate import Gate, refuse_start_obstacles
+from .gate import Gate
 from .peer_check import PeerCheck
 from .wait import ExpectedProcess, NotConnected, NotHealthy, Wait, read_log_since
 
@@ -82,6 +82,7 @@ class Drain:
         if keeper is not None:
             raise Refused(
                 f"{keeper} runs the server, and would start it again.",
+                code="member-not-adopted",
                 remedy="Adopt the member first: run quorum.etcd.site.",
             )
         data = context.data(request.data_dir, request.wal_dir)
@@ -91,12 +92,12 @@ class Drain:
             return self._result
         stops = [f"stop {service.name}"] if process is not None else []
         is_stopping = service.state == "deactivating"
+        gate = Gate(context, request.gate, self._servers, self._result, everyone=True)
         if process is not None and not is_stopping:
-            self._check_next_start(process)
+            self._check_next_start(gate, process)
         if self._check_mode:
             self._result.actions += stops
             return self._result
-        gate = Gate(context, request.gate, self._servers, self._result, everyone=True)
         try:
             if process is None:
                 gate.wait(request.environment, data.member_id)
@@ -158,7 +159,7 @@ class Drain:
         self._verify_connections(process, self._result.member_id or data.member_id)
         return self._result
 
-    def _check_next_start(self, process: ObservedProcess) -> None:
+    def _check_next_start(self, gate: Gate, process: ObservedProcess) -> None:
         """Raise ``Refused`` if a healthy server could not start again, for a reason that outlasts a reboot."""
         context, request = self._context, self._request
         local = self._servers.observe(local_url(process.environment))
@@ -172,7 +173,7 @@ class Drain:
         )
         obstacles = context.start_obstacles(start)
         if obstacles and local.may_be_healthy:
-            refuse_start_obstacles(request.gate.name, obstacles)
+            gate.check_start(obstacles, is_drain=True)
 
     def _verify_connections(self, process: ObservedProcess, member_id: str) -> None:
         """Wait until the server is connected with the other voters in both directions, unless the request says not to.

@@ -17,7 +17,8 @@ from .._client.gateway import NAME_UNRESOLVED
 from .._client.transport import local_url
 from .._cluster.health import MemberHealth, choose_successor, combine_endpoints, member_health
 from .._cluster.lock import LOCK_HELD_REMEDY
-from .._cluster.quorum import evaluate_quorum_gate, tolerates_restart
+from .._cluster.quorum import GateDecision, evaluate_quorum_gate, tolerates_restart
+from .._cluster.skipped_checks import judge_start_obstacles
 from .._core.errors import ClientError, NoSpace, PermissionDenied, Problem, Refused, Unauthenticated, host_problem
 from .._core.model import Member, ObservedEndpoint
 from .._machine.waiting import Waiting, poll_until
@@ -87,10 +88,31 @@ class Gate:
     everyone: bool = False
     _lockless: bool = False  # the lock cannot be written
     _passed: bool = False  # the gate was passed while the lock was held
+    _has_skipped_obstacle: bool = False
 
     def __post_init__(self) -> None:
         """Turn off ``everyone``, which requires all other voters to be healthy, if the request allows downtime."""
         self.everyone = self.everyone and not self.request.allow_downtime
+
+    def check_start(self, obstacles: t.Sequence[Problem], *, is_drain: bool = False) -> None:
+        """Refuse to stop a server that would not start again, or only warn if the request skips those checks.
+
+        :raises Refused: an obstacle is not skipped.
+        """
+        name = self.request.name
+        refusals, warnings = judge_start_obstacles(obstacles, self.request.skip_start_checks, is_drain=is_drain)
+        if refusals:
+            preface = f"{name} was not stopped, because it could not start again: "
+            raise Refused(
+                preface + "; ".join(f"{refusal.reason} [{refusal.code}]" for refusal in refusals) + ".",
+                remedy=" ".join(dict.fromkeys(refusal.remedy for refusal in refusals)),
+                refusals=[
+                    {**dataclasses.asdict(refusal), "reason": f"{name} could not start again: {refusal.reason}"}
+                    for refusal in refusals
+                ],
+            )
+        self._has_skipped_obstacle = bool(warnings)
+        self.result.warnings += [f"{name} may not start again: {warning}" for warning in warnings]
 
     def wait(self, environment: t.Mapping[str, str], member_id: str, find_obstacle: FindObstacle | None = None) -> None:
         """Wait until the cluster keeps its quorum without the member, and acquire the cluster lock.
@@ -128,6 +150,7 @@ class Gate:
                     reachable=view.reachable,
                     everyone=self.everyone,
                 )
+                self._require_consent(verdict)
                 passes, reason = verdict.passes, verdict.reason
                 if not passes and request.allow_downtime:
                     hopeless = not tolerates_restart(view.members, view.member_id)
@@ -176,6 +199,16 @@ class Gate:
                 temporary=True,
             )
 
+    def _require_consent(self, verdict: GateDecision) -> None:
+        """Raise ``Refused`` if the only voter would stop despite a skipped obstacle, unless downtime is allowed."""
+        if verdict.downtime and self._has_skipped_obstacle and not self.request.allow_downtime:
+            how = "run quorum.etcd.reboot with etcd_skip_start_checks and" if self.everyone else "also add"
+            raise Refused(
+                f"{self.request.name} was not stopped: {verdict.reason}, and a skipped start check has failed.",
+                code="member-cannot-be-spared",
+                remedy=f"Repair what the check reports, or {how} -e etcd_allow_downtime=true.",
+            )
+
     def _find_running_voters(self, view: _View, environment: t.Mapping[str, str]) -> Problem | None:
         """Return the obstacle that voters seem to be down only because this host cannot query them, or ``None``."""
         connected = (self.servers.read_peer_activity(local_url(environment)) if view.unanswered else None) or {}
@@ -200,23 +233,30 @@ class Gate:
         :param busy: the quorum is safe, but the cluster lock could not be acquired.
         """
         if view.denied and not view.members:
-            return Refused(f"{self.request.name} cannot be restarted now: {view.denied}", remedy=_LOGIN_REMEDY)
+            return Refused(
+                f"{self.request.name} cannot be restarted now: {view.denied}",
+                code="members-not-observable",
+                remedy=_LOGIN_REMEDY,
+            )
         waited = f"(waited {self.request.gate_timeout:g} s)"
         if busy:
             return Refused(
                 f"{self.request.name} cannot be restarted now: {reason} {waited}.",
+                code="cluster-locked",
                 remedy=LOCK_HELD_REMEDY,
                 temporary=True,
             )
         if obstacle is not None:
             return Refused(
                 f"{self.request.name} cannot be stopped safely now: {obstacle.reason} {waited}.",
+                code=obstacle.code,
                 remedy=obstacle.remedy,
                 temporary=True,
             )
         how = "run quorum.etcd.reboot with" if self.everyone else "set"
         return Refused(
             f"{self.request.name} cannot be stopped safely now: {reason} {waited}.",
+            code="member-cannot-be-spared",
             remedy="Restore the other members, or fix what prevents this host from querying them."
             if view.self_healthy and not view.members
             else f"Restore the other members, or {how} etcd_allow_downtime=true: writes stop until the member is back.",
@@ -241,6 +281,7 @@ class Gate:
             if self.everyone or isinstance(error, PermissionDenied):
                 raise Refused(
                     f"{self.request.name} cannot be restarted now: {error.message}",
+                    code="lock-not-writable",
                     remedy=error.remedy if isinstance(error, NoSpace) else _LOGIN_REMEDY,
                 ) from None
             self._lockless = True
@@ -345,13 +386,3 @@ def _longest_election_seconds(environment: t.Mapping[str, str]) -> float:
     """
     timeout = environment.get("ETCD_ELECTION_TIMEOUT", "")
     return UNHEALTHY_AFTER_SECONDS * int(timeout) / 1000 if timeout.isdigit() else 0.0
-
-
-def refuse_start_obstacles(name: str, obstacles: t.Sequence[Problem]) -> None:
-    """Raise ``Refused`` if there are any reasons why the server of the member ``name`` would not start again."""
-    if obstacles:
-        problems = "; ".join(obstacle.reason for obstacle in obstacles)
-        raise Refused(
-            f"{name} was not stopped, because it could not start again: {problems}.",
-            remedy=" ".join(dict.fromkeys(obstacle.remedy for obstacle in obstacles)),
-        )

@@ -12,6 +12,7 @@ import typing as t
 from .._client.transport import local_url
 from .._cluster.connectivity import Faults, Survey, find_faults, find_separated_voters
 from .._cluster.quorum import quorum
+from .._cluster.skipped_checks import SKIP_CONNECTION_CHECKS
 from .._core.errors import ClientError, InvalidInput, Problem, Refused, host_problem
 from .._core.formats.log_messages import parse_logged_sources, rejects_peer_certificate
 from .._core.formats.server_log import summarize_failure
@@ -52,7 +53,8 @@ class PeerCheck:
         survey = self._survey(process, request.environment, request.unit, members, member_id, healthy)
         faults = self._without_connected_peers(find_faults(survey, healthy), survey, member_id, healthy)
         faults = self._without_repairable(faults, members, healthy)
-        return _describe(faults, members, member_id, process) or self._find_separation(members, member_id, healthy)
+        obstacle = _describe(faults, members, member_id, process) or self._find_separation(members, member_id, healthy)
+        return _with_way_out(obstacle)
 
     def before_reboot(
         self,
@@ -76,7 +78,8 @@ class PeerCheck:
         if len(faults.outgoing) == len(healthy):
             faults = dataclasses.replace(faults, outgoing=_rejected_certificates(faults).outgoing)
         faults = self._without_repairable(Faults(incoming=faults.incoming) if is_stopping else faults, members, healthy)
-        return _describe(faults, members, member_id, process) or self._find_separation(members, member_id, healthy)
+        obstacle = _describe(faults, members, member_id, process) or self._find_separation(members, member_id, healthy)
+        return _with_way_out(obstacle)
 
     def require_own_urls(self, process: ObservedProcess) -> None:
         """Raise ``Refused`` if a desired peer URL leads to another server, for a member that gets it without a restart.
@@ -88,7 +91,8 @@ class PeerCheck:
             if self.context.leads_elsewhere(process, url):
                 raise Refused(
                     f"{url} leads to another server than {self.request.gate.name}. The member list was not changed.",
-                    remedy="Correct etcd_address, or the DNS record of that name.",
+                    code="peer-url-taken",
+                    remedy=f"Correct etcd_address, or the DNS record of that name. {SKIP_CONNECTION_CHECKS}",
                 )
 
     def after_start(self, process: ObservedProcess, member_id: str, timeout_seconds: float) -> Problem | None:
@@ -239,6 +243,11 @@ class PeerCheck:
             for answer in answers
             if answer.healthy and answer.status is not None
         }
+
+
+def _with_way_out(obstacle: Problem | None) -> Problem | None:
+    """Return the obstacle with a remedy that ends with the way to skip the check."""
+    return obstacle and dataclasses.replace(obstacle, remedy=f"{obstacle.remedy} {SKIP_CONNECTION_CHECKS}")
 
 
 def _rejected_certificates(faults: Faults) -> Faults:

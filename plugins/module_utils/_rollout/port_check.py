@@ -11,6 +11,7 @@ import typing as t
 
 from .._client.peers.probe import Probe
 from .._client.peers.viewpoint import Viewpoint
+from .._cluster.skipped_checks import SKIP_CONNECTION_CHECKS
 from .._core.address import split_http_url
 from .._core.errors import InvalidInput, Refused
 from .._core.links import CLOSED, UNRESOLVED, ObservedLink
@@ -71,8 +72,8 @@ def verify_ports(check: PortCheck, run: RunCommand) -> None:
         remedies = (link.remedy if link.fault == UNRESOLVED else _CLOSED_REMEDY for link in failed.values())
         raise Refused(
             f"{problems}. No member was started or changed.",
-            remedy=f"{' '.join(dict.fromkeys(remedies))} If you are sure that the members can connect, set "
-            "etcd_verify_ports: false.",
+            code="peer-unreachable",
+            remedy=f"{' '.join(dict.fromkeys(remedies))} {SKIP_CONNECTION_CHECKS}",
             closed={name: link.problem for name, link in failed.items()},
         )
 

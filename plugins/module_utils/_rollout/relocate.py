@@ -66,7 +66,11 @@ class Relocation:
         moves = plan_moves(present, self._desired, self._previous) if data.initialised else ()
         for move in moves:
             if move.problem:
-                raise Refused(f"The data in {move.path} cannot move to {move.target}: {move.problem}.", remedy=REMEDY)
+                raise Refused(
+                    f"The data in {move.path} cannot move to {move.target}: {move.problem}.",
+                    code="data-dir-changed",
+                    remedy=REMEDY,
+                )
         return moves
 
     def stop_and_transfer(self, data: ObservedData) -> None:

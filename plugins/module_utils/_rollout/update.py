@@ -23,7 +23,7 @@ from .._client.transport import local_url
 from .._cluster.version import VersionChange
 from .._core.choices import CANCEL_DOWNGRADE, FAIL_UNLESS_CONNECTED, ROLL_BACK_UNLESS_CONNECTED
 from .._core.duration import time_text
-from .._core.errors import ClientError, InvalidInput, QuorumError, Refused
+from .._core.errors import ClientError, InvalidInput, QuorumError, Refused, refusals_as_failures
 from .._core.model import Change, ObservedData, ObservedFiles, ObservedProcess, ObservedService, Supervisor
 from .._core.settings import environment as _environment
 from .._core.settings.listen_addresses import describe_port_settings, listen_addresses, port_conflicts
@@ -37,7 +37,7 @@ from .._machine import service_user as _owner
 from .._machine.process import data_directories
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .defragment import disarm_nospace
-from .gate import Gate, refuse_start_obstacles
+from .gate import Gate
 from .peer_check import PeerCheck
 from .raft_snapshot import RaftSnapshot
 from .relocate import Relocation
@@ -108,7 +108,7 @@ class ServerUpdate:
             been completed, or a downgrade enabled or canceled.
         :raises ServerFailed: the server did not become healthy. The message says whether it was rolled back.
         """
-        with self._context.lock:
+        with self._context.lock, refusals_as_failures(lambda: self._result.changed and not self._check_mode):
             host = self._observe_when_startable()
             if self._phase == "check":
                 self._check(host)
@@ -218,6 +218,7 @@ class ServerUpdate:
             raise Refused(
                 f"{data.path} holds the data of member {data.member_id} of cluster {data.cluster_id}, but this server "
                 f"should be member {request.member_id}.",
+                code="data-of-another-member",
                 remedy="Run again: another run may have started it meanwhile. If that is refused, too, stop "
                 f"{host.service.name} and move the directory aside: {data.aside_command}.",
             )
@@ -225,6 +226,7 @@ class ServerUpdate:
             raise Refused(
                 f"{host.service.name} is drained for a reboot of its machine, and no other run starts it before "
                 f"{time_text(host.service.away)}.",
+                code="member-drained",
                 remedy="Run again once the machine has booted. If the run that stopped it was killed, run "
                 "quorum.etcd.reboot again.",
             )
@@ -234,12 +236,14 @@ class ServerUpdate:
             raise Refused(
                 f"{data.path} holds no data, but this member has already joined the cluster: its data is lost or not "
                 "mounted.",
+                code="member-data-lost",
                 remedy="Mount or restore the data, or replace the member.",
             )
         other_files = [] if data.initialised else find_occupying_files(request.data_dir, request.wal_dir or "")
         if starts and other_files:
             raise Refused(
                 f"The new data would share a directory with {other_files[0]}, which does not belong to etcd.",
+                code="data-dir-taken",
                 remedy="Move the other files away, or choose another directory.",
             )
         if starts:
@@ -250,12 +254,15 @@ class ServerUpdate:
             if conflicts:
                 raise Refused(
                     f"{host.service.name} would not start with the desired settings: {'; '.join(conflicts)}.",
+                    code="drop-in-overrides-unit",
                     remedy="Set them through the role's variables, and remove them from the drop-in.",
                 )
         if starts and request.action == "sync_files":
             what = "is down" if host.process is None else "needs a restart"
             raise Refused(
-                f"{host.service.name} {what}, which was not the case when the plan was made.", remedy="Run again."
+                f"{host.service.name} {what}, which was not the case when the plan was made.",
+                code="plan-outdated",
+                remedy="Run again.",
             )
         if host.process is not None and starts and self._needs_quorum_gate(host):
             start = NextStart(
@@ -266,7 +273,7 @@ class ServerUpdate:
                 is_dry_run=self._check_mode,
                 version=request.version,
             )
-            refuse_start_obstacles(request.gate.name, self._context.start_obstacles(start))
+            self._gate.check_start(self._context.start_obstacles(start))
 
     def _refuse_outdated_plan(self, host: _HostState) -> None:
         """Raise ``Refused`` if another run has changed the server since the plan, and the update may undo that.
@@ -279,6 +286,7 @@ class ServerUpdate:
         if seen is not None and differs and _instance.has_changed_since(changes, seen):
             raise Refused(
                 f"Another run has changed {host.service.name} since the plan was made: {changes[-1].text}.",
+                code="plan-outdated",
                 remedy="Run again, if this run's settings are still the ones you want.",
             )
 
@@ -300,6 +308,7 @@ class ServerUpdate:
             settings = ", and ".join(dict.fromkeys(describe_port_settings(port, request.environment) for port in taken))
             raise Refused(
                 f"{host.service.name} cannot start: {', and '.join(conflicts)}.",
+                code="port-taken",
                 remedy="If the process is this member, set etcd_service to its unit. Otherwise, stop and disable the "
                 f"process, or set {settings}.",
             )
@@ -317,12 +326,14 @@ class ServerUpdate:
         if version and request.version and version != request.version:
             raise Refused(
                 f"{request.release} contains etcd {version}, not {request.version}.",
+                code="installed-version-differs",
                 remedy=f"Set etcd_version to {version}, or install {request.version} there. To pull an image again, "
                 "remove it first.",
             )
         if not version:
             raise Refused(
                 f"The etcd in {request.release} does not report its version.",
+                code="installed-version-unknown",
                 remedy="Install an etcd binary there that is built for this machine and that this user may execute.",
             )
 
@@ -510,6 +521,7 @@ class ServerUpdate:
             state = "is healthy again" if local.healthy else f"does not report its health ({local.problem.rstrip('.')})"
             raise Refused(
                 f"{host.service.name} {state}, but the plan was made while its cluster had no quorum.",
+                code="plan-outdated",
                 remedy="Run again: the members are then restarted one at a time.",
             )
         return local.may_be_healthy

@@ -248,6 +248,7 @@ class Wait:
             text = StartQueued(describe_awaited_units(units), self.request.start_timeout).described(name, ())
         raise Refused(
             f"{text} Nothing was changed.",
+            code="systemd-busy",
             remedy="Run again once that has finished. `systemctl list-jobs` shows the queue.",
             temporary=True,
         )

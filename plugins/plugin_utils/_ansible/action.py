@@ -25,7 +25,7 @@ from .host_tool_builder import build_archive, tool_checksum
 from .injected_facts import is_in_own_role, refuse_injected_facts
 from .output import show, show_detail
 from .progress import ProgressReporter, describe_module_call, describe_module_result
-from .results import escape_control_characters, filter_result
+from .results import escape_control_characters, filter_result, read_refusals
 from .role_wording import reword_for_role
 
 Result = t.Dict[str, t.Any]
@@ -90,6 +90,9 @@ class Action(ActionBase):
             result = filter_result(module, self._execute(module, options, variables))
         outcome = describe_module_result(module, options, result, time.monotonic() - began)
         show_detail(f"{variables.get('inventory_hostname')}: {outcome}")
+        if "refusals" in result:
+            host = self._task.delegate_to or variables.get("inventory_hostname")
+            result["refusals"] = read_refusals(result["refusals"], str(host))
         if not result.get("failed"):
             return result
         if is_in_own_role(variables):

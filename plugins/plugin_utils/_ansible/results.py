@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import ast
+import dataclasses
 import functools
 import re
 import typing as t
@@ -14,6 +15,7 @@ from pathlib import Path
 
 from ansible.module_utils.common.yaml import yaml_load
 
+from ...module_utils._core.errors import Problem
 from ...module_utils._core.text import without_control_characters
 from ...module_utils._core.version import Version
 
@@ -33,7 +35,7 @@ _FILE_KEYS = frozenset({"gid", "group", "mode", "owner", "secontext", "size", "s
 # docs/development/architecture.md.
 DETAIL_KEYS = frozenset(
     {
-        *("challenge", "endpoint", "log", "missing", "reason", "remedy", "root", "temporary", "timeout"),
+        *("challenge", "endpoint", "log", "missing", "reason", "refusals", "remedy", "root", "temporary", "timeout"),
         *("copied", "needs", "traceback", "wanted"),
     }
 )
@@ -72,6 +74,18 @@ def filter_result(module: str, answer: t.Mapping[str, t.Any]) -> Result:
     if "needs" in result:
         result["needs"] = _needed_release(result["needs"])
     return result
+
+
+def read_refusals(records: t.Any, host: str) -> list[Result]:
+    """Return the refusals in a host's answer with that host as their subject, or nothing if they are malformed."""
+    try:
+        texts = [[str(record[key]) for key in ("code", "reason", "remedy")] for record in records]
+    except (KeyError, TypeError):
+        return []
+    return [
+        dataclasses.asdict(Problem(code, host, reason, remedy))
+        for code, reason, remedy in escape_control_characters(texts)
+    ]
 
 
 def filter_facts(answer: t.Mapping[str, t.Any]) -> Result:

@@ -91,7 +91,7 @@ PHRASES_BY_MODULE: t.Mapping[str, Phrases] = {
 
 
 def reword_for_role(module: str, failure: t.Mapping[str, t.Any], roles: t.Container[str]) -> dict[str, t.Any]:
-    """Return a module's failed result with variables instead of options in its message and its remedy.
+    """Return a module's failed result with variables instead of options in its message, remedy and refusals.
 
     :param roles: the task's role, and the roles that have included that role.
     """
@@ -106,6 +106,11 @@ def reword_for_role(module: str, failure: t.Mapping[str, t.Any], roles: t.Contai
         return reworded.replace("etcd_release_", "proxy_release_") if has_proxy_variables else reworded
 
     result = {**failure, **{key: reword(str(failure[key])) for key in ("msg", "remedy") if key in failure}}
+    if "refusals" in failure:
+        result["refusals"] = [
+            {**refusal, "reason": reword(refusal["reason"]), "remedy": reword(refusal["remedy"])}
+            for refusal in failure["refusals"]
+        ]
     if result.get("msg") != failure.get("msg"):
         result.pop("exception", None)  # ansible-core 2.19 and newer would print the original message from there
     return result

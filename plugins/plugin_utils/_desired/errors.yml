@@ -401,7 +401,9 @@ log-outputs:
 
 obstacle:
   problem: "the user {user} cannot read {path}, because of {reason}."
-  remedy: "{create}Give the group of {user} access, or set etcd_user to the owner if that also owns the data."
+  remedy: >-
+    {create}Give the group of {user} access, or set etcd_user to the owner if that also owns the data. If you are sure
+    that the server can read the file, add -e etcd_skip_start_checks=tls-file-unusable.
 
 one-place:
   problem: the upgrade needs the versions {versions}, but all of them would come from {place}.

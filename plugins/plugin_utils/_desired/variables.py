@@ -172,6 +172,7 @@ class MemberSpec:
     start_timeout: int = 120
     shutdown_wait: int = 0
     allow_downtime: bool = False
+    skip_start_checks: tuple[str, ...] = ()
     allow_downgrade: bool = False
     remove: tuple[str, ...] = ()
     replace_lost: bool = False

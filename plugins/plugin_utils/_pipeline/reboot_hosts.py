@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...module_utils._cluster.skipped_checks import describe_skipped_checks
 from ...module_utils._core.model import ObservedHost
 from ...module_utils._deployment.host_tool.launcher import drain_command_name
 from ...module_utils._machine.reboot import INITIAL_PID_NAMESPACE, boot_id, pid_namespace
@@ -69,6 +70,10 @@ def plan_host_reboots(hosts: t.Sequence[PlayHost], request: RebootRequest, hostv
             "etcd_reboot/unknown", names=", ".join(unknown), all=ALL, hosts=", ".join(p.host for p in places)
         )
     reboots = plan_reboots(places, request.selected, with_tasks=request.with_tasks)
+    specs = [read_spec(host) for host in hosts if host.known.host in reboots.steps]
+    skipped_codes = [code for spec in specs if spec for code in spec.skip_start_checks]
+    if skipped_codes:
+        notes.append(f"  note: {describe_skipped_checks(skipped_codes)}")
     return Reboots(reboots.steps, "\n".join([reboots.text, *notes]).strip("\n"), reboots.refused, reboots.turns)
 
 

@@ -177,6 +177,7 @@ def build_host_plan(
             **server_options(spec, desired),
             "cluster_id": cluster_plan.cluster_id,
             "verify_ports": spec.verify_ports,
+            **({"skip_start_checks": list(spec.skip_start_checks)} if spec.skip_start_checks else {}),
             **({"fence_record": encode(cluster_plan.fence_record)} if cluster_plan.fence_record else {}),
             "keep_certificates": runs_proxy
             or any(own.step.action not in ("remove", DESTROY, CERTIFY) for own in steps if own is not None),

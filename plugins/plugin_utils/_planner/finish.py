@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...module_utils._cluster.skipped_checks import describe_skipped_checks
 from ...module_utils._core.address import url_host
 from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.settings.data_directories import DataDirectories
@@ -38,6 +39,8 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
             found = check_start(view, step, is_essential=draft.kind != "cold-start")
             messages += [message for message in found if not (isinstance(message, PlanNote) and message in messages)]
     raise_if_refused(view, messages)
+    if view.options.skip_start_checks and any(step.starts for step in steps):
+        messages.append(PlanWarning(describe_skipped_checks(view.options.skip_start_checks)))
     new_hosts = [step.host for step in steps if step.starts_new_member]
     messages += map(PlanWarning, address_warnings(view.desired, view.observed, new_hosts))
     messages += warn_of_unfit_storage(view, steps)

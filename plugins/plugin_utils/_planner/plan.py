@@ -158,6 +158,7 @@ class PlanOptions:
     cluster: str
     token: str = ""
     allow_downtime: bool = False
+    skip_start_checks: tuple[str, ...] = ()
     allow_downgrade: bool = False
     remove: tuple[str, ...] = ()
     replace: tuple[str, ...] = ()

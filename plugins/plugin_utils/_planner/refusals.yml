@@ -3,6 +3,7 @@
 # is its section in that document, and "reason" and "remedy" are what a run prints. The code fills in the values in
 # braces. "page" explains the cause and links to a guide. It does not repeat the remedy, which the user has just read.
 # {subject} is the host, member or cluster that is refused. A code with several reasons has a named entry for each case.
+# A code that only hosts report has only "page". Its reason and remedy are in module_utils.
 
 Backups and restores:
   data-would-be-lost:
@@ -197,7 +198,7 @@ Variables:
 
   port-taken:
     page: |
-      Another process on the host uses a port that etcd needs.
+      Another process on the host uses a port that etcd or dnsmasq needs.
     reason: "{subject}: {conflict}"
     remedy: >-
       If the process is this member, set etcd_service to its unit: a service cannot be renamed. Otherwise, stop and
@@ -430,7 +431,7 @@ Data:
     adoption:
       reason: >-
         {subject} was read without root privileges, which are needed to see the settings of another user's server
-      remedy: Add --become, or connect as root.
+      remedy: *become
 
   path-untrusted:
     page: |
@@ -862,7 +863,8 @@ Members that join, move or leave:
 
   peer-url-taken:
     page: |
-      etcd rejects a peer URL that another member still uses, so two members cannot swap addresses in one run.
+      etcd rejects a peer URL that another member still uses, so two members cannot swap addresses in one run. A host
+      also refuses a new peer URL at which another server answers.
     move:
       reason: "{subject} cannot move to {urls}: {holder} still has this peer URL at that point"
       remedy: >-
@@ -921,7 +923,7 @@ Members that join, move or leave:
   peer-unreachable:
     page: |
       A running member cannot [open a new connection](../explanations/plan.md#connections-between-members) to another
-      member, as it must after a restart.
+      member, as it must after a restart. Or a host cannot resolve or reach the peer URL of a new member.
     restart:
       reason: "{problem}, so a restart would end connections that cannot be opened again"
       remedy: "{repair} If you are sure that the members can connect, set etcd_verify_ports: false."
@@ -1155,3 +1157,116 @@ TLS:
     reason: >-
       the clock of {subject} is {difference} {side} the controller's, so new certificates would not be valid for both
     remedy: Correct the clock that is wrong, for example with chrony, and run again.
+
+Start checks on a host:
+  unit-cannot-start:
+    page: |
+      The unit is masked, or the unit or a drop-in needs a unit, group, program or path that is not available.
+
+  systemd-busy:
+    page: |
+      systemd would queue the server's start behind other jobs, which did not finish within `etcd_start_timeout`.
+
+  container-cannot-start:
+    page: |
+      Docker or Podman does not work, or lacks the image or the source of a volume.
+
+  binary-unusable:
+    page: |
+      The etcd binary is missing, or the server's user cannot execute it.
+
+  installed-version-unknown:
+    page: |
+      The etcd binary that would start does not report its version. A newer version could upgrade the data irreversibly.
+
+  directory-inaccessible:
+    page: |
+      The server's user may not enter a directory above the binary, or above a file that the server reads.
+
+  config-file-unusable:
+    page: |
+      The file in the setting `config-file` is missing or unreadable.
+
+  tls-file-unusable:
+    page: |
+      A certificate, key, CA file or revocation list is missing, unreadable or invalid, or a certificate does not fit
+      its key.
+
+  peer-certificate-invalid:
+    page: |
+      The peer certificate has expired, or is valid for none of the member's peer URLs.
+
+  token-key-unusable:
+    page: |
+      A key in the setting `auth-token` is missing, unreadable or invalid.
+
+  log-file-unwritable:
+    page: |
+      The server could neither append to nor create a file in `log-outputs`.
+
+  listen-address-unusable:
+    page: |
+      The test of a new peer URL could not listen at the member's address and port.
+
+  data-files-unusable:
+    page: |
+      The database or the WAL was deleted, moved or made read-only while the server was running. The process may hold
+      the only copy of the data, so this check cannot be skipped.
+
+The quorum gate and concurrent runs:
+  cluster-locked:
+    page: |
+      The host did not get the cluster lock within `etcd_gate_timeout`, usually because another run holds the lock.
+
+  lock-not-writable:
+    page: |
+      The cluster lock cannot be written, because etcd rejects the user or the database is full.
+
+  member-not-queryable:
+    page: |
+      Another voter is running, but the host cannot query its health, and so cannot prove that the quorum would hold.
+
+  member-drained:
+    page: |
+      The server was stopped for a reboot of its machine, and the machine has not rebooted yet.
+
+  member-not-adopted:
+    page: |
+      A container engine or the kubelet runs the server, and would start it again after a drain.
+
+  plan-outdated:
+    page: |
+      The server's configuration or health has changed since the plan was made.
+
+DNS:
+  srv-records-wrong:
+    page: |
+      The SRV records that a host receives do not match the inventory. etcd could silently form a smaller cluster.
+
+  dns-address-wrong:
+    page: |
+      A changed record would point a member's name at an address at which the member does not answer.
+
+  dns-record-in-use:
+    page: |
+      The run would remove the records of members that are not in this inventory, and that may be running.
+
+  dns-name-taken:
+    page: |
+      A restore or a failover would point the names of another cluster's members at new machines.
+
+  nameserver-in-use:
+    page: |
+      Members may depend on a nameserver that the run would remove, move or stop using.
+
+  nameserver-unusable:
+    page: |
+      The nameservers do not answer, or do not resolve names that the members need.
+
+  resolver-has-split-zones:
+    page: |
+      systemd-resolved routes other domains to its global nameservers, which the run would replace.
+
+  dns-service-conflicts:
+    page: |
+      The host already has a DNS service that the role can neither extend nor replace.

@@ -49,11 +49,13 @@ def summarize_run(
     """
     results = {host: failures.get(host, {}) for host in sorted(stats.failures)}
     refusals = {
-        (refusal["code"], refusal["subject"]): refusal
+        (refusal["code"], refusal["subject"], refusal.get("reason")): refusal
         for result in results.values()
         for refusal in result.get("refusals") or ()
     }
     errors = {host: str(result.get("msg", "")) for host, result in results.items() if not result.get("refusals")}
+    if refusals and all(results[host].get("left") for host in errors):
+        errors = {}  # these hosts have only stopped because another host has refused
     outcome = "unchanged"
     if errors or not stats.processed:
         outcome = "failed"

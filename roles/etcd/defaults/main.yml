@@ -133,6 +133,7 @@ etcd_replace_members: []
 
 # Consent to changes that a run would otherwise refuse
 etcd_allow_downtime: false
+etcd_skip_start_checks: []
 etcd_allow_downgrade: false
 etcd_allow_data_loss: false
 

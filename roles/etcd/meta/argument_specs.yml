@@ -539,6 +539,27 @@ argument_specs:
             two-member cluster, for example.
         type: bool
         default: false
+      etcd_skip_start_checks:
+        description:
+          - The codes of the start checks that only warn in this run. Use it if a refusal wrongly predicts that a server
+            could not start. The checks of the data files cannot be skipped.
+          - If the quorum needs the member, as in a cluster of one member, O(etcd_allow_downtime) is also required.
+        type: list
+        elements: str
+        default: []
+        choices:
+          - address-without-interface
+          - binary-unusable
+          - config-file-unusable
+          - container-cannot-start
+          - directory-inaccessible
+          - log-file-unwritable
+          - peer-certificate-invalid
+          - program-not-allowed
+          - tls-file-unusable
+          - token-key-unusable
+          - unit-cannot-start
+        version_added: 1.4.0
       etcd_allow_downgrade:
         description:
           - Whether O(etcd_version) may downgrade the cluster to the previous minor version.

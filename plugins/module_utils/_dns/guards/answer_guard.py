@@ -51,6 +51,7 @@ class AnswerGuard:
             raise Refused(
                 "The DNS records were not changed, because these members answer at their present addresses, but not "
                 f"at the new addresses: {', '.join(map(str, harmful))}.",
+                code="dns-address-wrong",
                 remedy="Correct etcd_dns_addresses, or ansible_host if that list is empty. If only this host cannot "
                 "reach the new addresses, set etcd_verify_ports to false.",
             )

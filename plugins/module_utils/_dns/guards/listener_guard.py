@@ -26,6 +26,7 @@ def check_port(served: Served, port: int, usage: Usage) -> None:
         raise Refused(
             f"dnsmasq was not moved to port {port}, because resolvers only ask port {DNS_PORT}, and members may need "
             f"these names from this host: {', '.join(names)}.",
+            code="nameserver-in-use",
             remedy=f"Set dnsmasq_port to {DNS_PORT}. If the members have other nameservers, remove dnsmasq from this "
             "host with dnsmasq_state: absent before you change the port.",
         )
@@ -50,6 +51,7 @@ def choose_retained_addresses(
         raise Refused(
             "dnsmasq goes on listening at its previous addresses, because members get their peers' addresses there: "
             f"{', '.join(askers.known)}.",
+            code="nameserver-in-use",
             remedy="Add these addresses to dnsmasq_listen_addresses, or configure other nameservers on these hosts, "
             "for example with dnsmasq_nameservers.",
         )

@@ -72,6 +72,7 @@ def _refuse_removing_foreign(members: t.Sequence[ServedName], desired_clusters: 
     if running:
         raise Refused(
             f"The records of members that are running would be removed from this host: {', '.join(running)}.",
+            code="dns-record-in-use",
             remedy=f"{_OTHER_INVENTORY} Otherwise, stop these members first.",
         )
     silent = [
@@ -83,6 +84,7 @@ def _refuse_removing_foreign(members: t.Sequence[ServedName], desired_clusters: 
         raise Refused(
             "The records of members that may be running would be removed from this host, which cannot reach them: "
             f"{', '.join(silent)}.",
+            code="dns-record-in-use",
             remedy=f"{_OTHER_INVENTORY} If they are gone for good, remove the lines with their names from {path}.",
         )
 
@@ -105,12 +107,14 @@ def check_service_removal(
         raise Refused(
             "dnsmasq was not removed, because members use names that no other nameserver resolves: "
             f"{', '.join(unresolved)}.",
+            code="nameserver-in-use",
             remedy=KEEP_OR_LEAVE_DNS,
         )
     if unresolved:
         raise Refused(
             "dnsmasq was not removed, because members that this run has not observed may be running, and no other "
             f"nameserver resolves their names: {', '.join(unresolved)}.",
+            code="nameserver-in-use",
             remedy="Run quorum.etcd.site on all members. If no member uses these names any more, remove the lines with "
             f"these names from {served.path}.",
         )
@@ -127,6 +131,7 @@ def check_service_removal(
         raise Refused(
             "dnsmasq was not removed, because members may still get their peers' addresses from it: "
             f"{', '.join(dependents)}.",
+            code="nameserver-in-use",
             remedy="Configure other nameservers on these hosts, for example with dnsmasq_manage_resolv_conf, and run "
             "quorum.etcd.site on all members.",
         )

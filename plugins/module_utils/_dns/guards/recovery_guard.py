@@ -47,6 +47,7 @@ def choose_recovered_names(
     if taken and usage.intent.is_copy:
         raise Refused(
             f"The DNS records were not changed, because the copy has the names of other machines: {', '.join(taken)}.",
+            code="dns-name-taken",
             remedy="Give the copy another etcd_dns_domain.",
             protected_names=taken,
         )
@@ -103,6 +104,7 @@ def _refuse_running_members(members: t.Sequence[ServedName], moved_names: list[s
         raise Refused(
             "The DNS records were not changed, because names would be taken from a cluster whose members still "
             f"answer: {', '.join(running)}.",
+            code="dns-name-taken",
             remedy="To replace these members, stop them first. For a copy of the cluster, set another etcd_dns_domain.",
             protected_names=moved_names,
         )

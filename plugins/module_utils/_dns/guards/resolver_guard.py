@@ -102,6 +102,7 @@ class ResolverGuard:
             raise Refused(
                 "The nameservers of this host were not changed, because its etcd cluster uses names that "
                 f"{', '.join(request.nameservers)} cannot resolve: {', '.join(lost)}.",
+                code="nameserver-unusable",
                 remedy="Keep the previous nameservers (dnsmasq_nameservers) until the members have stopped using these "
                 "names, or add the names to the new nameservers, for example with dnsmasq_records.",
             )
@@ -146,6 +147,7 @@ class ResolverGuard:
             raise Refused(
                 "The nameservers of this host were not changed, because its etcd cluster uses names that the previous "
                 f"nameservers ({', '.join(previous) or 'none'}) do not resolve: {', '.join(lost)}.",
+                code="nameserver-in-use",
                 remedy=KEEP_OR_LEAVE_DNS,
             )
         return ResolverOutcome(self._resolver.restore(check_mode=self._check_mode), previous)

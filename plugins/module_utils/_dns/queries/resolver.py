@@ -384,10 +384,11 @@ def check_nameservers(
     faults = {
         address: _nameserver_problem(resolver_of(address), verify_names, public, timeout) for address in nameservers
     }
-    failures = [f"The nameserver {address} {fault}." for address, fault in faults.items() if fault]
+    failures = [f"The nameserver {address} {fault.rstrip('.')}." for address, fault in faults.items() if fault]
     if len(failures) == len(faults):
         raise Refused(
             f"/etc/resolv.conf was not changed: {' '.join(failures)}",
+            code="nameserver-unusable",
             remedy="Check that it is running, has these records and can reach its upstream nameservers. A dnsmasq may "
             "ignore hosts in other subnets unless it has listen addresses (dnsmasq_listen_addresses).",
         )

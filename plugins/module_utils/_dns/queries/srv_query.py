@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ..._core.address import parse_ip
-from ..._core.errors import InvalidInput, QuorumError
+from ..._core.errors import InvalidInput, Refused
 from ..._machine.waiting import poll_until
 from .records import Expected, ObservedDomain
 from .resolver import Resolver, nameservers, observe, respawn_for_dnspython, system_addresses
@@ -109,19 +109,21 @@ def build_result(observed: ObservedDomain, verdict: DomainCheck) -> dict[str, t.
 def wait_for_correct_records(observe_once: t.Callable[[], dict[str, t.Any]], wait_timeout: float) -> dict[str, t.Any]:
     """Poll the records for up to ``wait_timeout`` seconds until there are no problems, and return the last result.
 
-    :raises QuorumError: there are still problems after the timeout. The error's details contain the last result.
+    :raises Refused: there are still problems after the timeout. The error's details contain the last result.
     """
     result = poll_until(observe_once, lambda seen: seen["ok"], wait_timeout, POLL_INTERVAL_SECONDS)
     resolvers = result.get("resolvers", ())
     if not result["ok"] and resolvers and all(resolver["problem"] for resolver in resolvers):
-        raise QuorumError(
+        raise Refused(
             f"The DNS records of {result['domain']} cannot be looked up. " + " ".join(result["problems"]),
+            code="nameserver-unusable",
             remedy="Make the resolvers answer queries for this domain, or use other resolvers.",
             **result,
         )
     if not result["ok"]:
-        raise QuorumError(
+        raise Refused(
             f"The DNS records of {result['domain']} are not correct. " + " ".join(result["problems"]),
+            code="srv-records-wrong",
             remedy=" ".join(_list_remedies(result)),
             **result,
         )

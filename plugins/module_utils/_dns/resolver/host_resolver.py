@@ -167,6 +167,7 @@ class HostResolver:
             raise Refused(
                 f"systemd-resolved routes {', '.join(settings.split_zones)} to its global nameservers ({replaced}), "
                 "and can have only one list of global nameservers. The host's nameservers were not changed.",
+                code="resolver-has-split-zones",
                 remedy="Configure these zones on a network interface instead of in resolved.conf, or make the host's "
                 "nameservers forward the cluster's domain and set dnsmasq_manage_resolv_conf to false.",
             )

@@ -158,12 +158,14 @@ class Dnsmasq:
             if not server.path and is_managed_stateless_unit(self._dns_service(server.unit).unit()):
                 raise Refused(
                     f"The role has installed dnsmasq on this host as {server.unit}.service, and cannot rename it.",
+                    code="dns-service-conflicts",
                     remedy=f"Set dnsmasq_service to {server.unit}.",
                 )
             if not server.path:
                 raise Refused(
                     f"Records cannot be added to {server.unit}.service, which serves DNS on this host, as it reads no "
                     "configuration directory.",
+                    code="dns-service-conflicts",
                     remedy=f"Create {_DIRECTORY}, add conf-dir={_DIRECTORY},*.conf to its configuration, and run "
                     "again.",
                 )
@@ -262,6 +264,7 @@ class Dnsmasq:
             raise Refused(
                 f"This host already has a {unit} that the role did not install, and it does not serve DNS on port "
                 f"{self._port}.",
+                code="dns-service-conflicts",
                 remedy="Configure it to use this port, or set dnsmasq_service to another name to install a second "
                 "dnsmasq.",
             )
@@ -272,6 +275,7 @@ class Dnsmasq:
                 always = conflicting_address((address,), ("127.0.0.1",))
                 raise Refused(
                     f"dnsmasq cannot listen on {address}, port {self._port}, which is in use by {owner}.",
+                    code="port-taken",
                     remedy="Stop that program, or use another host for DNS."
                     if always
                     else "Stop that program, or set dnsmasq_listen_addresses to other addresses.",

@@ -105,6 +105,7 @@ def _listen(place: Address, own_addresses: t.Sequence[str]) -> list[socket.socke
         if error.errno != errno.EADDRINUSE:
             raise Refused(
                 f"No server can listen at port {port} of {host}: {os.strerror(error.errno or 0)}.",
+                code="listen-address-unusable",
                 remedy="Correct etcd_listen_address, etcd_peer_port or etcd_client_port.",
             ) from error
     return _listen_if_free([(address, port) for address in own_addresses], ()) if is_wildcard else []

@@ -42,7 +42,8 @@ def check_user_certificates(
         environment = desired_member(spec).environment
         desired = ServerSettings(environment)
         running = ServerSettings(server_environment(host) if host.process is not None else {})
-        errors += _unreadable_file_errors(spec, host, environment)
+        if "tls-file-unusable" not in spec.skip_start_checks:
+            errors += _unreadable_file_errors(spec, host, environment)
         for side in SIDES:
             trusted = by_setting.get(side.trusted_ca)
             if trusted is not None and trusted.problem and running.value(side.trusted_ca) != trusted.path:

@@ -82,6 +82,8 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
     )
     result = run_calls(calls, _collect_run_options(request, plan, variables), io.run_module, io.show_progress)
     result = with_remedy(result, step.action)
+    if result["changed"] and not request.check_mode:
+        result.pop("refusals", None)  # a step that stops halfway has failed
 
     warnings = warn_of_missing_release(result) if request.check_mode else []
     if step.action == "bootstrap" and result.get("cluster_id") and not request.check_mode:

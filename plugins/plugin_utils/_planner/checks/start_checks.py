@@ -9,6 +9,7 @@ from __future__ import annotations
 import ipaddress
 import typing as t
 
+from ....module_utils._cluster.skipped_checks import judge_start_obstacles
 from ....module_utils._core.address import parse_ip, url_host
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import MOUNT_POINT, Desired, ObservedHost, Space, format_size
@@ -22,7 +23,7 @@ from ....module_utils._core.settings.listen_addresses import (
 from ....module_utils._core.settings.unit import conflicting_drop_ins
 from ..hosts.adoption import separate_config_dir
 from ..hosts.data_directory import make_space
-from ..messages import Message, PlanWarning
+from ..messages import Message, PlanWarning, select_refusals
 from ..plan import RESTORE, Step, make_correction
 from ..refusals import make_refusal
 from ..view import ClusterView
@@ -35,6 +36,15 @@ def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Itera
     :param is_essential: whether the plan fails without this server. If not, a port or address that is unavailable is
         only a warning.
     """
+    messages = list(_run_checks(view, step, is_essential=is_essential))
+    refusals, warnings = judge_start_obstacles(select_refusals(messages), view.options.skip_start_checks)
+    yield from (message for message in messages if not isinstance(message, Problem))
+    yield from refusals
+    yield from map(PlanWarning, warnings)
+
+
+def _run_checks(view: ClusterView, step: Step, *, is_essential: bool) -> t.Iterator[Message]:
+    """Yield the messages of all checks, including the checks that the user skips."""
     desired, observed = view.get_desired(step.host), view.observed[step.host]
     yield from _check_mounts(step, observed)
     yield from _check_other_files(step, observed)

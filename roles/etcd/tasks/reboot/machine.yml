@@ -11,6 +11,7 @@
       data_dir: "{{ __etcd_observed.spec.data_dir }}"
       owner: "{{ __etcd_observed.spec.user | default(omit, true) }}"
       allow_downtime: "{{ __etcd_observed.spec.allow_downtime }}"
+      skip_start_checks: "{{ __etcd_observed.spec.skip_start_checks }}"
       gate_timeout: "{{ __etcd_observed.spec.gate_timeout }}"
       start_timeout: "{{ __etcd_observed.spec.start_timeout }}"
       peers: "{{ __etcd_reboot.step.peers }}"
@@ -89,6 +90,14 @@
         state: back
         peer_check: none
       register: __etcd_restarted
+
+    - name: End the run for this cluster, because the host has refused to stop its member
+      quorum.etcd.reboots:
+        refused: __etcd_left
+      register: __etcd_task
+      when:
+        - __etcd_left.refusals | default([]) | length > 0
+        - __etcd_restarted is not changed
 
     - name: End the run for this cluster
       ansible.builtin.fail:

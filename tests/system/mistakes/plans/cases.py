@@ -317,6 +317,7 @@ _WITHOUT_EFFECT = (
         etcd_gate_timeout=30,
         etcd_image_registries={"registry.example.test": {"insecure": True}},
         etcd_image_timeout=30,
+        etcd_skip_start_checks=["unit-cannot-start"],
         etcd_release_checksums={ETCD_3_7: {"amd64": "0" * 64}},
         etcd_start_timeout=60,
         etcd_upgrade_through=[ETCD_3_5],

@@ -20,6 +20,7 @@ CACHE = Path(__file__).resolve().parents[4] / ".cache"
 REFUSAL = {"code": "member-data-lost", "subject": "a", "reason": "a has lost its data", "remedy": "Replace it."}
 REFUSED = {"msg": "nothing was changed", "refusals": [REFUSAL]}
 BROKEN = {"msg": "no space left"}
+FOLLOWED = {"msg": "a failed earlier", "left": True}
 
 
 def stats(**hosts: str) -> AggregateStats:
@@ -42,6 +43,9 @@ def stats(**hosts: str) -> AggregateStats:
         ({"a": "failures", "b": "changed"}, {"a": REFUSED}, False, "refused"),
         ({"a": "failures", "b": "dark"}, {"a": REFUSED}, False, "refused"),
         ({"a": "failures", "b": "failures"}, {"a": REFUSED, "b": BROKEN}, False, "failed"),
+        ({"a": "failures", "b": "failures"}, {"a": REFUSED, "b": FOLLOWED}, False, "refused"),
+        ({"a": "failures", "b": "failures"}, {"a": BROKEN, "b": FOLLOWED}, False, "failed"),
+        ({"a": "dark", "b": "failures"}, {"b": FOLLOWED}, False, "failed"),
         ({"a": "changed failures"}, {"a": BROKEN}, False, "failed"),
         ({"a": "changed failures"}, {}, False, "failed"),
         ({"a": "", "b": "dark"}, {}, False, "failed"),

@@ -41,7 +41,7 @@ class Machine:
             (root / service / launcher.OPTIONS).write_text("{}")
             (root / launcher.drain_command_name(service)).symlink_to(root / service / launcher.COMMAND)
 
-    def _change_state(self, config_dir: str, state: str, wait_seconds: float) -> Outcome:
+    def _change_state(self, config_dir: str, state: str, wait_seconds: float, skipped: tuple[str, ...] = ()) -> Outcome:
         service = os.path.basename(config_dir)
         with (self.root / "calls").open("a") as calls:
             calls.write(f"{service} {state}\n")
@@ -49,7 +49,7 @@ class Machine:
             raise KeyboardInterrupt
         if (service, state) == (self.needed, "away"):
             return Outcome(error="etcd1 is down.", temporary=True)
-        return Outcome(("done",))
+        return Outcome(("done",), warnings=tuple(skipped))
 
     def call(self, *words: str, service: str = "etcd", name: str = "etcd-away") -> tuple[int, list[str]]:
         (self.root / "calls").write_text("")
@@ -70,6 +70,18 @@ def test_all_members_of_a_machine_stop_or_none(machine: Machine, capfd: pytest.C
     capfd.readouterr()
     assert machine.call() == (75, ["etcd away", "second away", "etcd back"])
     assert capfd.readouterr().err == "etcd1 is down.\n"
+
+
+def test_start_checks_are_skipped_for_all_members(machine: Machine, capfd: pytest.CaptureFixture[str]) -> None:
+    assert machine.call("--skip-start-checks", "binary-unusable,unit-cannot-start")[0] == 0
+    assert capfd.readouterr().err == "warning: binary-unusable\nwarning: unit-cannot-start\n" * 2
+
+
+@pytest.mark.parametrize("code", ["all", "data-files-unusable"])
+def test_a_code_that_cannot_be_skipped_stops_no_member(machine: Machine, code: str) -> None:
+    with pytest.raises(SystemExit) as caught:
+        machine.call("--skip-start-checks", code)
+    assert (caught.value.code, (machine.root / "calls").read_text()) == (1, "")
 
 
 def test_a_unit_stops_only_its_member_and_after_the_earlier_units(machine: Machine) -> None:

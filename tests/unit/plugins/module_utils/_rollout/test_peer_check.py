@@ -14,6 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import NAME_UNRESOLVED
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.connectivity import Survey
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.version import VersionChange
 from ansible_collections.quorum.etcd.plugins.module_utils._core.choices import (
     FAIL_UNLESS_CONNECTED,
     NO_PEER_CHECK,
@@ -57,6 +58,7 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 ADDRESSES = {B: ("10.0.0.2",), C: ("10.0.0.3",)}
 OWN_URL = "http://a:2380"
 WRONG = {"ETCD_LISTEN_PEER_URLS": "http://192.0.2.9:2380"}
+BROKEN_UNIT = host_problem("unit-cannot-start", "a hook is missing", "Restore the hook.")
 
 
 class Network:
@@ -125,6 +127,10 @@ def network(formed: Host, monkeypatch: pytest.MonkeyPatch) -> Network:
     return Network(formed)
 
 
+def refusal_codes(error: Refused) -> list[str]:
+    return [refusal["code"] for refusal in error.details.get("refusals", ())]
+
+
 # Before a restart
 
 
@@ -133,12 +139,66 @@ def test_a_server_that_could_not_start_again_is_not_stopped(network: Network) ->
     for attempt in (functools.partial(network.restart, allow_downtime=True), network.drain().begin):
         with pytest.raises(Refused, match=r"/peer\.key") as caught:
             attempt()
-        assert (caught.value.remedy, network.host.calls) == ("Correct its mode.", [])
+        assert (refusal_codes(caught.value), network.host.calls) == (["tls-file-unusable"], [])
+        assert caught.value.remedy.startswith("Correct its mode.")
     assert [(start.environment.get("ETCD_X"), start.after_reboot) for start in network.starts] == [
         ("1", False),
         (None, True),
     ]
     assert [start.version for start in network.starts] == ["3.6.14", "3.6.14"]
+
+
+def test_each_start_check_is_skipped_by_its_own_code(network: Network) -> None:
+    network.obstacles = (BROKEN_UNIT, host_problem("binary-unusable", "etcd is missing", "Install etcd."))
+    codes = ("unit-cannot-start", "binary-unusable")
+    tried(
+        lambda: network.restart(skip_start_checks=codes[:1]),
+        lambda: network.restart(skip_start_checks=codes),
+        mentions=["etcd_skip_start_checks=" + ",".join(codes)],
+    )
+    assert network.host.calls == ["restart"]
+    warnings = network.drain(skip_start_checks=codes).begin().warnings
+    assert [code in warning for code, warning in zip(codes, warnings)] == [True, True]
+    assert network.host.calls == ["stop"]
+
+
+def test_the_check_of_the_data_files_is_never_skipped(network: Network) -> None:
+    network.obstacles = (BROKEN_UNIT, host_problem("data-files-unusable", "the WAL was deleted", "Take a backup."))
+    with pytest.raises(Refused) as caught:
+        network.restart(skip_start_checks=("data-files-unusable",), allow_downtime=True)
+    assert (refusal_codes(caught.value), network.host.calls) == (["unit-cannot-start", "data-files-unusable"], [])
+    assert "etcd_skip_start_checks" not in caught.value.remedy
+
+
+@pytest.mark.parametrize("is_drain", [False, True])
+def test_the_only_voter_skips_a_failed_check_only_if_downtime_is_allowed(
+    network: Network, monkeypatch: pytest.MonkeyPatch, is_drain: bool
+) -> None:
+    monkeypatch.setattr(Host, "members", lambda _host: (Member(ME, "infra1", (), (URLS[ME],)),))
+    network.obstacles = (BROKEN_UNIT,)
+
+    def stop(**options: t.Any) -> UpdateResult:
+        assert network.host.calls == []
+        options["skip_start_checks"] = (BROKEN_UNIT.code,)
+        return network.drain(**options).begin() if is_drain else network.restart(**options)
+
+    tried(stop, lambda: stop(allow_downtime=True), mentions=["etcd_allow_downtime=true"])
+
+
+def test_a_failed_connection_check_names_its_way_out(network: Network) -> None:
+    network.outgoing = {B: TLS}
+    with pytest.raises(Refused) as caught:
+        network.restart()
+    assert refusal_codes(caught.value) == ["peer-unreachable"]
+    tried(network.restart, lambda: network.restart(verify_ports=False), mentions=["etcd_verify_ports: false"])
+
+
+def test_a_refusal_after_a_change_is_a_failure(network: Network, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(VersionChange, "cancel_downgrade", lambda _change: ["cancel the downgrade"])
+    network.outgoing = {B: TLS}
+    with pytest.raises(Refused) as caught:
+        network.restart(downgrade="cancel")
+    assert refusal_codes(caught.value) == []
 
 
 def test_nothing_keeps_an_unhealthy_server_from_restarting(network: Network) -> None:

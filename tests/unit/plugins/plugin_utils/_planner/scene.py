@@ -15,6 +15,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.skipped_checks import SKIPPABLE_START_CHECKS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Problem
 from ansible_collections.quorum.etcd.plugins.module_utils._core.links import UNREACHABLE, ObservedLink
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint, Versions
@@ -236,11 +237,12 @@ def cases_of(refusal: Problem) -> set[str]:
         return bool(re.fullmatch(re.sub(r"\\\{\w+\\\}", ".*", re.escape(template)), text, re.DOTALL))
 
     entry = texts()[refusal.code]
+    way_out = "{way_out}" if refusal.code in SKIPPABLE_START_CHECKS else ""
     cases = {f"{refusal.code}/{name}": case for name, case in entry.items() if isinstance(case, dict)}
     return {
         name
         for name, case in (cases or {refusal.code: entry}).items()
-        if matches(case["reason"], refusal.reason) and matches(case["remedy"], refusal.remedy)
+        if matches(case["reason"], refusal.reason) and matches(case["remedy"] + way_out, refusal.remedy)
     }
 
 

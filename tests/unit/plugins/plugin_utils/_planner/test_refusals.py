@@ -32,7 +32,7 @@ def placeholders() -> dict[str, set[str]]:
     needed = {}
     for code, entry in texts().items():
         cases = {f"{code}/{case}": value for case, value in entry.items() if isinstance(value, dict)}
-        for name, case in (cases or {code: entry}).items():
+        for name, case in (cases or ({code: entry} if "reason" in entry else {})).items():
             parts = [part for key in ("reason", "remedy") for part in Formatter().parse(case[key])]
             needed[name] = {field for _text, field, _spec, _conversion in parts if field} - {"subject"}
     return needed

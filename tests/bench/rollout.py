@@ -4,7 +4,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare the run time of the role with minimal baselines.
 
-    tests/bench/rollout.py [--rounds N] [--keep]
+    tests/bench/rollout.py [--rounds N] [--keep] [--against RELEASE]
 
 On three test hosts, the benchmark measures a first rollout, a run without changes, and rolling changes of a setting and
 of the patch version while a client writes. These runs turn TLS off, so that they do the same as tests/bench/floor.sh.
@@ -13,6 +13,9 @@ of examples/production. A run without changes is compared with a play with one m
 
 Wall-clock times depend on the machine and its load, so the measurements alternate, and ratios are computed within each
 round. The report shows medians.
+
+With --against, the baseline is another version of the collection. The two versions take turns to create each kind of
+cluster with TLS, to run without changes, and to change a setting.
 
 The benchmark fails if a write is lost, or if there are more remote tasks than expected. Ratios are only reported.
 """
@@ -39,6 +42,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / ".cache"))
 
 from ansible_collections.quorum.etcd.tests.integration.support import debian_program
+from tests.tools import released
 from tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -79,7 +83,6 @@ def play(directory: Path, *words: str | Path, **env: str) -> float:
     call(
         Path(sys.executable).with_name("ansible-playbook"),
         *words,
-        ANSIBLE_COLLECTIONS_PATH=str(CACHE),
         ANSIBLE_PIPELINING="true",
         ANSIBLE_PRIVATE_KEY_FILE=str(CACHE / "lab/id"),
         ANSIBLE_REMOTE_USER="root",
@@ -87,7 +90,7 @@ def play(directory: Path, *words: str | Path, **env: str) -> float:
         ANSIBLE_SSH_CONTROL_PATH_DIR=str(directory / "cp"),
         ANSIBLE_HOST_KEY_CHECKING="false",
         ANSIBLE_VARS_PLUGINS=str(LAB / "vars_plugins"),
-        **env,
+        **{"ANSIBLE_COLLECTIONS_PATH": str(CACHE), **env},
     )
     return time.monotonic() - begun
 
@@ -139,6 +142,7 @@ class Bench:
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
+        self.collections = CACHE
         self.figures: dict[str, Figures] = {}
         self.inventory = directory / "inventory.json"
         self.use_inventory(build_inventory(etcd_tls=False))
@@ -159,6 +163,7 @@ class Bench:
             playbook,
             ANSIBLE_CALLBACK_PLUGINS=str(LAB / "callbacks"),
             ANSIBLE_CALLBACKS_ENABLED="record",
+            ANSIBLE_COLLECTIONS_PATH=str(self.collections),
             RECORD_FILE=str(record),
         )
         self.of(what).walls.append(wall)
@@ -250,11 +255,56 @@ class Bench:
         return well
 
 
+class ReleaseComparison(Bench):
+    """A benchmark that alternates between the checkout and another version of the collection."""
+
+    def __init__(self, directory: Path, release_collections: Path) -> None:
+        super().__init__(directory)
+        self._collections_by_side = {"checkout": CACHE, "release": release_collections}
+
+    def round(self, number: int) -> None:
+        sides = sorted(self._collections_by_side, reverse=number % 2 == 1)
+        for side in sides:
+            self.collections = self._collections_by_side[side]
+            self.create_cluster(f"default {side}", build_inventory())
+            self.play(f"setting {side}", SITE, **SETTINGS[0])
+        for side in sides:
+            self.collections = self._collections_by_side[side]
+            self.create_cluster(f"production {side}", build_production_inventory(f"{REPOSITORIES}/{side}-{number}"))
+
+    def report(self) -> bool:
+        """Print the table, and return whether the checkout ran no more remote tasks than the release."""
+        rows = {
+            "first rollout, default": "first default",
+            "first rollout, production": "first production",
+            "nothing to do, default": "again default",
+            "nothing to do, production": "again production",
+            "setting, rolling": "setting",
+            "empty play (noise)": "trivial default",
+        }
+        print(f"{'':26}{'checkout, s':>12}{'release, s':>12}{'ratio':>7}  range of the ratios")
+        has_passed = True
+        for label, name in rows.items():
+            checkout, release = self.of(f"{name} checkout"), self.of(f"{name} release")
+            ratios = [new / old for new, old in zip(checkout.walls, release.walls)]
+            medians = f"{checkout.wall:12.1f}{release.wall:12.1f}{statistics.median(ratios):7.2f}"
+            print(f"{label:26}{medians}  {min(ratios):.2f} to {max(ratios):.2f}")
+            if max(checkout.results) > max(release.results):
+                print(f"bench: {label}: more results per host than with the release")
+                has_passed = False
+        return has_passed
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description="What the role costs, beside the smallest thing that does the same.")
     parser.add_argument("--rounds", type=int, default=3, help="how often everything is done (default: %(default)s)")
     parser.add_argument("--keep", action="store_true", help="leave the test hosts up")
+    parser.add_argument("--against", metavar="RELEASE", help="compare the checkout with this tag or commit")
     options = parser.parse_args()
+    try:
+        release_collections = released.checkout(options.against) if options.against else None
+    except LookupError as error:
+        parser.error(str(error))
     os.environ["PATH"] = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     pairs = [f"{host}={address}" for host, address in HOSTS.items()]
     with contextlib.ExitStack() as cleanup:
@@ -268,7 +318,7 @@ def main() -> int:
         if options.keep:
             cleanup.pop_all()
             print(f"The test hosts will stay up. Their restic repositories are in {repositories}.")
-        bench = Bench(directory)
+        bench = ReleaseComparison(directory, release_collections) if release_collections else Bench(directory)
         for number in range(options.rounds):
             print(f"round {number + 1} of {options.rounds}, load {os.getloadavg()[0]:.1f}", flush=True)
             bench.round(number)

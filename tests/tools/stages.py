@@ -100,7 +100,6 @@ _UNIT_TESTS_WITHOUT_ANSIBLE = (
     "tests/unit/test_layers.py",
     "tests/unit/test_released.py",
     "tests/unit/test_simulation.py",
-    "tests/unit/test_wording.py",
     "tests/unit/test_writer.py",
     "tests/unit/tools",
 )

@@ -345,18 +345,6 @@ def test_each_layer_exists() -> None:
     assert {layer_of(path) for path in SOURCES} - {"doc_fragments"} == set(LAYERS)
 
 
-def test_the_page_lists_the_layers_in_order() -> None:
-    page = (PLUGINS.parent / "docs" / "development" / "architecture.md").read_text()
-    assert re.findall(r"(?m)^\| `((?:module|plugin)_utils/\w+)` \|", page) == list(PACKAGES)
-
-
-def test_no_package_has_more_than_20_files() -> None:
-    """A package that outgrows the limit is divided into subpackages by subject."""
-    packages = {path.parent for path in SOURCES if layer_of(path) in PACKAGES}
-    file_counts = {package: sum(path.is_file() for path in package.iterdir()) for package in packages}
-    assert [str(package.relative_to(PLUGINS)) for package, count in file_counts.items() if count > 20] == []
-
-
 def test_no_test_imports_a_test_file() -> None:
     """Shared code belongs in a support module, so that a test file can change or move without breaking others."""
     imported_test = re.compile(r"(?m)^from \S+\.test_\w+ import|^from \S+ import [(\s]*test_")

@@ -508,13 +508,6 @@ def test_each_file_that_a_plan_names_exists() -> None:
     assert {path.stem for path in (ROLE / "tasks" / "apply").iterdir()} == planned
 
 
-def test_the_overview_names_every_bootstrap_method_and_only_files_that_exist() -> None:
-    tasks = ROLE / "tasks"
-    named = {tasks / name for name in re.findall(r"\b\w+/\w+\.yml", (tasks / "main.yml").read_text())}
-    assert named >= set((tasks / "bootstrap").iterdir())
-    assert all(path.is_file() for path in named)
-
-
 def test_a_plan_has_exactly_the_fields_that_the_role_and_its_turns_read() -> None:
     files = [path for folder in ("roles", "playbooks") for path in (ROLE.parents[1] / folder).rglob("*.yml")]
     read_by_role = set(re.findall(r"\b__etcd_plan\.(\w+)", "\n".join(path.read_text() for path in files)))

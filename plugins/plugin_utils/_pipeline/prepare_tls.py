@@ -177,7 +177,4 @@ def update_operator_files(
         return
     yield f"to use the cluster from here: {with_etcdctl_environment(directory, 'etcdctl member list')}"
     if not directory.encrypts:
-        yield (
-            f"{directory.path} has the keys of the cluster's certificate authorities: keep it secret, and keep a "
-            "copy. They are not encrypted, since this run has no vault password"
-        )
+        yield f"{directory.path} has the CA keys (not encrypted, no vault password): keep it secret, and keep a copy"

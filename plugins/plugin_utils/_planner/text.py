@@ -14,6 +14,7 @@ from .plan import CONVERGE, Plan, Step, Turn
 from .planned_changes import PlannedChange
 from .titles import join_phrases, step_phrase
 
+_TITLES = {CONVERGE: "planned changes", "bootstrap": "bootstrap a new cluster", "resume": "resume the bootstrap"}
 _ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates", "sync_files": "sync files"}
 
 
@@ -34,7 +35,7 @@ def plan_text(
     """
     idle = "nothing more to do" if continues else "nothing to do"
     kind = plan.kind if plan.turns else CONVERGE if changes else idle
-    summary = "planned changes" if kind == CONVERGE else kind
+    summary = _TITLES.get(kind, kind)
     lines = [f"cluster {plan.cluster}: {summary}" + "".join(f", {note}" for note in plan.notes)]
     lines += [f"  note: {warning}" for warning in dict.fromkeys(warnings)]
     lines += [f"  {change}" for change in changes]

@@ -110,7 +110,8 @@ def needed_certificates(
         expired = expired or (
             in_use and (bool(unreadable) or any(path in server_environment(host).values() for path in altered))
         )
-        causes = list(own.values())[:1]
+        is_new_host = not host.data.initialised and not any(contents.values())
+        causes = ["has none yet"] if own and is_new_host else list(own.values())[:1]
         replaced = tuple(leaf for leaf in own if _needs_new_key(spec, host, leaf, trusts))
         if replaced:
             new_keys[spec.host] = replaced

@@ -84,7 +84,7 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
     forecast = add_unhealthy_member_restarts(view, forecast, changes.restarts)
     for step in changes.early_removals:
         is_alive = step.decommission and view.is_healthy(step.host)
-        reason = "a member is removed" if is_alive else "a dead member leaves"
+        reason = "one member at a time" if is_alive else "a dead member leaves"
         forecast = forecast.with_turn([step], reason).after_removal(step.remove)
     forecast = add_healthy_member_restarts(view, forecast, urgent_restarts, leaving_ids)
     forecast = _add_peer_url_turns(view, forecast, urgent_updates)
@@ -92,7 +92,7 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
     forecast = _add_peer_url_turns(view, forecast, other_updates)
     forecast = add_healthy_member_restarts(view, forecast, other_restarts, leaving_ids)
     for step in changes.late_removals:
-        forecast = forecast.with_turn([step], "a member is removed").after_removal(step.remove)
+        forecast = forecast.with_turn([step], "one member at a time").after_removal(step.remove)
     return forecast
 
 

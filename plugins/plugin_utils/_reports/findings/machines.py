@@ -79,7 +79,11 @@ def _describe_lost_host(row: Row, peers: t.Sequence[Peer], observed: t.Mapping[s
 def _describe_quorum(peers: t.Sequence[Peer]) -> str:
     voters = [peer for peer in peers if not peer.is_learner]
     running, needed = sum(_is_running(voter, peers) for voter in voters), quorum(len(voters))
-    risk = ", so one more failure can stop all writes" if running <= needed else ""
+    risk = ""
+    if running < needed:
+        risk = ", so writes may have stopped"
+    elif running == needed:
+        risk = ", so one more failure can stop all writes"
     return f"{running} of {len(voters)} voters are known to run, and the quorum needs {needed}{risk}"
 
 

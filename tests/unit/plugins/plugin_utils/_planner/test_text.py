@@ -43,7 +43,7 @@ def test_diff_shows_changes_of_a_first_start() -> None:
     made = Plan("etcd", "bootstrap", (Turn((Step("etcd1", "bootstrap", "first start", (COUNT,)),), "x"),), ("token t",))
     assert "→" not in plan_text(made)
     assert plan_text(made, diff=True).splitlines() == [
-        "cluster etcd: bootstrap, token t",
+        "cluster etcd: bootstrap a new cluster, token t",
         "  turn 1: start etcd1 for the first time (x)",
         "    etcd1: first start",
         "      ETCD_SNAPSHOT_COUNT: (none) → 5",

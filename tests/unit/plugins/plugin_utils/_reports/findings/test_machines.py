@@ -128,3 +128,10 @@ def test_an_unreachable_host_may_have_a_member_with_another_name() -> None:
     changes = {"etcd1": host(1, members=members), "etcd2": host(2, members=members), "etcd3": None}
     (finding,) = status_with("static", changes).findings
     assert "2 of 3" in finding.reason
+
+
+@pytest.mark.parametrize(("second", "has_quorum"), [(member(2, fault=UNREACHABLE), True), (stopped(2), False)])
+def test_a_further_failure_is_only_a_risk_while_a_quorum_runs(second: ObservedHost, has_quorum: bool) -> None:
+    status = status_with("static", {"etcd1": member(1, fault=UNREACHABLE), "etcd2": second, "etcd3": None})
+    (reason,) = (found.reason for found in status.findings if found.code == "host-unreachable")
+    assert ("one more failure" in reason) is has_quorum

@@ -167,18 +167,18 @@ class PeerCheck:
     def _without_connected_peers(
         self, faults: Faults, survey: Survey, member_id: str, healthy: t.Mapping[str, str]
     ) -> Faults:
-        """Return the faults without the missing peers whose own servers report that they can connect to the member.
+        """Return the faults without the missing peers whose own servers do not confirm that they cannot connect.
 
         Members at several addresses of one machine all connect from the same address.
         """
         if not any(map(survey.is_source, survey.addresses)):
             return faults
 
-        def is_connected(peer: str) -> bool:
-            activity = self.servers.read_peer_activity(healthy[peer]) if peer in healthy else None
-            return activity is not None and activity.get(member_id, False)
+        def is_disconnected(peer: str) -> bool:
+            activity = self.servers.read_peer_activity(healthy[peer]) if peer in healthy else {}
+            return activity is not None and not activity.get(member_id, False)
 
-        return dataclasses.replace(faults, incoming=tuple(peer for peer in faults.incoming if not is_connected(peer)))
+        return dataclasses.replace(faults, incoming=tuple(filter(is_disconnected, faults.incoming)))
 
     def _without_repairable(self, faults: Faults, members: t.Sequence[Member], healthy: t.Sized) -> Faults:
         """Return the faults that this run does not expect to repair.

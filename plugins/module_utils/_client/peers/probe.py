@@ -24,6 +24,9 @@ TIMEOUT_SECONDS = 2.0  # etcd's own timeout for a peer connection, with the defa
 CLOSED_AFTER_HANDSHAKE = "it closes the connection after the handshake"
 _REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
 _SUCCESS = re.compile(rb"HTTP/1\.[01] 200")
+# OpenSSL's X509_V_ERR_* codes
+_HOST_NAME_MISMATCH = 62
+_KEY_TOO_SMALL = (66, 67)
 _ANSWER_BYTES = 4096
 # A server with TLS closes a plain connection at once, so a longer wait would only be spent on servers that hang.
 _PLAIN_ANSWER_TIMEOUT_SECONDS = 0.5
@@ -134,7 +137,8 @@ class Probe:
                     if not _request_version(secured):  # etcd checks a peer's source address after the handshake
                         return TLS, CLOSED_AFTER_HANDSHAKE
             except ssl.SSLCertVerificationError as error:
-                return TLS, f"its certificate is not accepted: {error.verify_message.rstrip('.')}"
+                if _is_rejected_by_etcd_too(error, host):
+                    return TLS, f"its certificate is not accepted: {error.verify_message.rstrip('.')}"
             except ssl.SSLError as error:
                 if _is_alert(error) and ("CERT" in error.reason or "_CA" in error.reason):
                     return TLS, f"it rejects the certificate: {error.reason}"
@@ -202,3 +206,13 @@ def _speaks_tls(connection: socket.socket) -> bool:
 def _is_alert(error: ssl.SSLError) -> bool:
     """Return whether the server has sent a TLS alert."""
     return "ALERT" in (error.reason or "")
+
+
+def _is_rejected_by_etcd_too(error: ssl.SSLCertVerificationError, host: str) -> bool:
+    """Return whether OpenSSL's verdict on a certificate also holds for Go.
+
+    Only Go accepts 1024-bit RSA keys, a wildcard such as ``*.internal``, and a wildcard for a name with underscores.
+    """
+    if error.verify_code == _HOST_NAME_MISMATCH:
+        return host.rstrip(".").count(".") != 1 and "_" not in host
+    return error.verify_code not in _KEY_TOO_SMALL

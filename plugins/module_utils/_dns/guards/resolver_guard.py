@@ -96,6 +96,7 @@ class ResolverGuard:
         domains = None if request.domains is None else (*request.domains, *retained)
         # In check mode, the nameservers may not have been set up yet.
         lost = [] if self._check_mode else self._find_lost_names(request.nameservers, domains)
+        lost = [name for name in lost if not self._resolves_with_search(name, request.nameservers, request.search)]
         if lost and set(lost) <= set(self._usage.intent.awaited_names):
             return self._keep_settings()
         if lost:
@@ -134,6 +135,7 @@ class ResolverGuard:
         names = self._needing_dns([*usage.own_names, *(request.verify_names if usage.may_need_other_names else ())])
         leaving = [address for address in current if address not in previous]
         unresolved = self.find_unresolved(names, previous) if leaving else []
+        unresolved = [name for name in unresolved if not self._resolves_with_search(name, previous)]
         # If the present nameservers are down, it is unknown whether they have a name.
         lost = [name for name in unresolved if self._ask_first(name, leaving) is not False]
         if lost and successors:
@@ -238,6 +240,20 @@ class ResolverGuard:
                     continue
             return True
         return False
+
+    def _resolves_with_search(
+        self, name: str, nameservers: t.Sequence[str], search: t.Sequence[str] | None = None
+    ) -> bool:
+        """Return whether a name without a dot resolves in a search domain.
+
+        For a name with a dot, such an answer would most likely come from a wildcard record.
+
+        :param search: the search domains. ``None`` stands for the domains of the original resolv.conf.
+        """
+        domains = self._resolver.resolv_conf.observe().previous.search if search is None else search
+        return "." not in name and any(
+            self._ask_first(f"{name}.{domain}", nameservers) for domain in filter(None, map(normalize_name, domains))
+        )
 
     def _ask_first(self, name: str, nameservers: t.Sequence[str]) -> bool | None:
         """Return the result of ``_ask`` for the first nameserver that answers, which a C library would accept."""

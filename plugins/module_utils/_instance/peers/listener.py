@@ -96,11 +96,12 @@ def _wait_for_exit(pid: int) -> None:
 def _listen(place: Address, own_addresses: t.Sequence[str]) -> list[socket.socket]:
     """Return the listening sockets for an address and port, without the addresses that are in use."""
     host, port = place
-    is_ipv6, ip = ":" in host, parse_ip(host)
+    ip = parse_ip(host)
     is_wildcard = ip is not None and ip.is_unspecified
     try:
-        family = socket.AF_INET6 if is_ipv6 else socket.AF_INET
-        return [socket.create_server(place, family=family, dualstack_ipv6=is_ipv6 and is_wildcard)]
+        if is_wildcard:
+            return [_listen_at_all_addresses(port)]
+        return [socket.create_server(place, family=socket.AF_INET6 if ":" in host else socket.AF_INET)]
     except OSError as error:
         if error.errno != errno.EADDRINUSE:
             raise Refused(
@@ -109,6 +110,13 @@ def _listen(place: Address, own_addresses: t.Sequence[str]) -> list[socket.socke
                 remedy="Correct etcd_listen_address, etcd_peer_port or etcd_client_port.",
             ) from error
     return _listen_if_free([(address, port) for address in own_addresses], ()) if is_wildcard else []
+
+
+def _listen_at_all_addresses(port: int) -> socket.socket:
+    """Listen with all IP versions that the kernel has, as etcd does for both ``0.0.0.0`` and ``::``."""
+    if socket.has_dualstack_ipv6():
+        return socket.create_server(("", port), family=socket.AF_INET6, dualstack_ipv6=True)
+    return socket.create_server(("", port))
 
 
 def _listen_if_free(places: t.Iterable[Address], own_addresses: t.Sequence[str]) -> list[socket.socket]:

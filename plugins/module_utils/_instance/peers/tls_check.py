@@ -35,6 +35,8 @@ def check_peer_tls(
     try:
         probe = Probe(tls=tls_context(connection))
     except InvalidInput as error:
+        if "KEY_TOO_SMALL" in error.message:  # etcd accepts shorter keys than OpenSSL does
+            return {}
         return dict.fromkeys(urls.values(), error.message)
     # After the handshake, a peer checks the source address, which may be another address for this host's server.
     return {

@@ -253,6 +253,14 @@ def test_a_peer_may_connect_from_the_address_of_another_member(network: Network)
     assert network.host.process is None
 
 
+def test_a_missing_source_address_is_no_proof_without_the_metrics_of_that_peer(
+    network: Network, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Client, "peer_activity", lambda _client, **_options: None)
+    network.sources = ["10.0.0.2"]
+    assert network.restart().changed
+
+
 def test_a_member_that_connects_the_others_is_not_stopped(network: Network) -> None:
     network.host.activity = {B: {ME: True, C: False}, C: {ME: True}}
     with pytest.raises(Refused, match=f"{NAMES[B]} and {NAMES[C]}"):

@@ -171,3 +171,19 @@ def test_a_host_keeps_the_address_at_which_it_asks_a_dns_host(
     network.names[OTHER] = {NAME}
     network.use(dns_host.own or dns_host.connection, dataclasses.replace(IN_USE, dns_hosts=(dns_host,)))
     assert network.nameserver == expected
+
+
+def test_a_short_name_may_resolve_through_a_search_domain(tmp_path: Path) -> None:
+    network = Network(Host(tmp_path))
+    network.host.write("/etc/resolv.conf", f"nameserver {UPSTREAM}\nsearch . old.test\n")
+    network.names = {UPSTREAM: {NAME}, DNSMASQ: {"etcd1"}, OTHER: {NAME}}
+    usage = dataclasses.replace(UNUSED, local_names=("etcd1",))
+    network.use(DNSMASQ, usage)
+    network.guard(usage).restore(None)
+    assert network.nameserver == UPSTREAM
+
+    network.use(DNSMASQ, usage)
+    with pytest.raises(Refused):
+        network.guard(usage).manage(ResolverRequest((OTHER,), search=("new.test",), fallback=False))
+    network.use(OTHER, usage)
+    assert network.nameserver == OTHER

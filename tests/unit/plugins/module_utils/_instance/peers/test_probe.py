@@ -269,3 +269,22 @@ def test_no_listener_starts_at_an_address_of_another_host() -> None:
         lambda: os.waitpid(start_listener([("127.0.0.1", free_port())], (), 0.0), 0),
         mentions=["etcd_listen_address"],
     )
+
+
+@pytest.mark.parametrize("wildcard", ["0.0.0.0", "::"])
+@pytest.mark.parametrize("has_ipv6", [True, False])
+def test_a_temporary_listener_at_a_wildcard_accepts_all_ip_versions_of_the_kernel(
+    monkeypatch: pytest.MonkeyPatch, wildcard: str, has_ipv6: bool
+) -> None:
+    port = free_port()
+    if has_ipv6 and fault_at(port, "[::1]") != CLOSED:
+        pytest.skip("needs IPv6 on loopback")
+    monkeypatch.setattr(socket, "has_dualstack_ipv6", lambda: has_ipv6)
+    pid = start_listener([(wildcard, port)], (), 60)
+    try:
+        with socket.create_connection(("127.0.0.1", port)) as connection:
+            assert connection.recv(1) == b""
+        assert (fault_at(port, "[::1]") == "") == has_ipv6
+    finally:
+        stop_listeners(listeners(), {port})
+    os.waitpid(pid, 0)

@@ -2,18 +2,18 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run the parts of ``make soak`` one after another, and resume an earlier run of the same code.
+"""Run the parts of ``make soak`` one after another, and skip what has passed with the same files.
 
     python -m tests.tools.soak [PART...]    run these parts, or all parts
     python -m tests.tools.soak --list       print the name and the subject of each part
+    python -m tests.tools.soak --status     print the product on which each stage has passed
 
-The progress is kept in ``.cache/soak``, separately for each commit and its uncommitted changes.
+The results are in ``.cache/soak``, and stay valid in a copy of that directory in another checkout.
 """
 
 from __future__ import annotations
 
 import dataclasses
-import hashlib
 import subprocess
 import sys
 import time
@@ -22,7 +22,8 @@ from pathlib import Path
 
 from . import environment, runner
 from .environment import CACHE, MAIN, ROOT, RULEBOOK
-from .runner import PASSED, Command, Outcome, Stage
+from .runner import FAILED, PASSED, Command, Outcome, Stage
+from .soak_inputs import Tree
 from .stages import CORES_ONLY_IN_SOAK, PREPARE_MACHINES, PYTEST, RELEASES, TEST_HOSTS, select_stages
 
 PROGRESS_DIRECTORY = CACHE / "soak"
@@ -254,30 +255,56 @@ def select_parts(names: t.Sequence[str]) -> list[Part]:
     return selected or list(PARTS)
 
 
-def identify_code(checkout: Path) -> str:
-    """Return the commit of a checkout, followed by a digest if tracked files have uncommitted changes."""
-    commit = subprocess.check_output(["git", "rev-parse", "--short=12", "HEAD"], cwd=checkout, text=True).strip()
-    changes = subprocess.check_output(["git", "diff", "--binary", "HEAD"], cwd=checkout)
-    return f"{commit}-{hashlib.sha256(changes).hexdigest()[:12]}" if changes else commit
+def _locate_record(stage: Stage, progress: Path, tree: Tree) -> Path:
+    """Return the file that exists if a stage has passed with the files of a tree. The file names the commit."""
+    return progress / stage.name / f"{tree.identify_product()}-{tree.identify_inputs(stage)}.passed"
 
 
-def run_parts(parts: t.Sequence[Part], progress: Path) -> dict[str, Outcome]:
+def run_parts(parts: t.Sequence[Part], progress: Path, checkout: Path) -> dict[str, Outcome]:
     """Run the stages that have not passed according to the directory ``progress``, and return all outcomes by name."""
-    progress.mkdir(parents=True, exist_ok=True)
     outcomes: dict[str, Outcome] = {}
     for part in parts:
+        tree = Tree(checkout)
+        records = {stage.name: _locate_record(stage, progress, tree) for stage in part.stages}
         remaining = []
         for stage in part.stages:
-            if (progress / f"{stage.name}.passed").exists():
+            record = records[stage.name]
+            record.parent.mkdir(parents=True, exist_ok=True)
+            if record.exists():
                 outcomes[stage.name] = Outcome(PASSED, reason="passed in an earlier run")
             else:
-                remaining.append(_with_results_file(stage, progress / f"{stage.name}.results"))
+                remaining.append(_with_results_file(stage, record.with_suffix(".results")))
         preparations = select_stages(name for stage in remaining for name in stage.needs if name not in outcomes)
         outcomes = runner.Runner([*preparations, *remaining], outcomes).run()
-        for stage in remaining:
-            if outcomes[stage.name].status == PASSED:
-                (progress / f"{stage.name}.passed").touch()
+        for stage in part.stages:
+            record = records[stage.name]
+            if record.exists():
+                continue
+            if record != _locate_record(stage, progress, Tree(checkout)):
+                record.with_suffix(".results").unlink(missing_ok=True)
+                outcomes[stage.name] = Outcome(FAILED, reason="its files changed while it ran")
+            elif outcomes[stage.name].status == PASSED:
+                commit = subprocess.check_output(["git", "describe", "--always", "--dirty"], cwd=checkout, text=True)
+                record.write_text(commit)
     return outcomes
+
+
+def print_status(parts: t.Sequence[Part], progress: Path, checkout: Path) -> int:
+    """Print the products and commits on which each stage has passed, and return 0 if all results are current."""
+    tree = Tree(checkout)
+    print(f"product of this checkout: {tree.identify_product()}")
+    exit_status = 0
+    for stage in (stage for part in parts for stage in part.stages):
+        current = _locate_record(stage, progress, tree)
+        if current.exists():
+            state, records = "passed", [current]
+        else:
+            records = sorted(current.parent.glob("*.passed"))
+            state = "outdated" if records else "missing"
+            exit_status = 1
+        products = [f"{record.name.partition('-')[0]} (commit {record.read_text().strip()})" for record in records]
+        print(f"{stage.name:24}{state:10}{', '.join(products)}".rstrip())
+    return exit_status
 
 
 def _with_results_file(stage: Stage, path: Path) -> Stage:
@@ -289,11 +316,13 @@ def main(arguments: t.Sequence[str]) -> int:
     if list(arguments) == ["--list"]:
         print(*(f"{part.name:16}{part.subject}" for part in PARTS), sep="\n")
         return 0
+    if list(arguments) == ["--status"]:
+        return print_status(PARTS, PROGRESS_DIRECTORY, ROOT)
     start = time.monotonic()
     parts = select_parts(arguments)
     environment.ensure(MAIN)
     environment.link_collection()
-    outcomes = run_parts(parts, PROGRESS_DIRECTORY / identify_code(ROOT))
+    outcomes = run_parts(parts, PROGRESS_DIRECTORY, ROOT)
     return runner.report(" ".join(["soak", *arguments]), outcomes, time.monotonic() - start)
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import collections
 import os
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -69,7 +70,34 @@ def test_parts_are_selected_by_name() -> None:
         soak.select_parts(["back"])
 
 
-def test_only_the_parts_that_have_not_passed_run_again(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+SAMPLE_FILES = {
+    "plugins/modules/kv.py": "",
+    "requirements.txt": "",
+    "docs/backup.md": "",
+    "tests/conftest.py": "",
+    "tests/harness.py": "",
+    "tests/backups/repository.py": "from ..harness import Cluster",
+    "tests/backups/test_backup.py": "from ansible_collections.quorum.etcd.tests.backups import repository",
+    "tests/backups/test_page.py": "PAGE = DOCS / 'backup.md'",
+    "tests/users/test_users.py": "",
+}
+
+
+@pytest.fixture
+def checkout(tmp_path: Path) -> Path:
+    directory = tmp_path / "checkout"
+    for name, text in SAMPLE_FILES.items():
+        (directory / name).parent.mkdir(parents=True, exist_ok=True)
+        (directory / name).write_text(text)
+    identity = ["-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
+    for arguments in (["init"], ["add", "."], [*identity, "commit", "--message=Start"]):
+        subprocess.run(["git", *arguments], cwd=directory, check=True, capture_output=True)
+    return directory
+
+
+def test_only_the_parts_that_have_not_passed_run_again(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, checkout: Path
+) -> None:
     calls = tmp_path / "calls"
 
     def make_stage(name: str, exit_status: int) -> Stage:
@@ -81,25 +109,49 @@ def test_only_the_parts_that_have_not_passed_run_again(monkeypatch: pytest.Monke
     parts = [soak.Part(name, "", [make_stage(name, status)]) for name, status in exit_statuses.items()]
     for expected_calls in ("lab good bad impossible", "lab bad impossible"):
         calls.write_text("")
-        outcomes = soak.run_parts(parts, tmp_path / "progress")
+        outcomes = soak.run_parts(parts, tmp_path / "progress", checkout)
         assert calls.read_text().split() == expected_calls.split()
         assert [outcomes[name].status for name in exit_statuses] == [PASSED, FAILED, SKIPPED]
 
 
-def test_a_commit_or_an_edit_starts_a_new_run(tmp_path: Path) -> None:
-    def commit() -> None:
-        identity = ["-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
-        for arguments in (["init"], ["add", "code"], [*identity, "commit", "--message=Change"]):
-            subprocess.run(["git", *arguments], cwd=tmp_path, check=True, capture_output=True)
+def make_sample_parts(checkout: Path) -> list[soak.Part]:
+    return [
+        soak.Part(name, "", [Stage(name, (("true", f"{checkout}/.venv", f"tests/{name}"),))])
+        for name in ("backups", "users")
+    ]
 
-    (tmp_path / "code").write_text("first")
-    commit()
-    first = soak.identify_code(tmp_path)
-    assert soak.identify_code(tmp_path) == first
-    (tmp_path / "code").write_text("second")
-    edited = soak.identify_code(tmp_path)
-    commit()
-    assert len({first, edited, soak.identify_code(tmp_path)}) == 3
+
+@pytest.mark.parametrize(
+    ("edited_file", "outdated_parts"),
+    [
+        ("plugins/modules/kv.py", ["backups", "users"]),
+        ("plugins/modules/untracked.py", ["backups", "users"]),
+        ("requirements.txt", ["backups", "users"]),
+        ("tests/conftest.py", ["backups", "users"]),
+        ("tests/harness.py", ["backups"]),
+        ("docs/backup.md", ["backups"]),
+        ("tests/users/test_roles.py", ["users"]),
+        ("docs/tls.md", []),
+    ],
+)
+def test_a_result_is_valid_in_another_checkout_until_an_input_changes(
+    tmp_path: Path, checkout: Path, edited_file: str, outdated_parts: list[str]
+) -> None:
+    progress, copy = tmp_path / "progress", tmp_path / "copy"
+    soak.run_parts(make_sample_parts(checkout), progress, checkout)
+    shutil.copytree(checkout, copy)
+    (copy / edited_file).write_text("edited")
+
+    parts = make_sample_parts(copy)
+    assert [part.name for part in parts if soak.print_status([part], progress, copy)] == outdated_parts
+    outcomes = soak.run_parts(parts, progress, copy)
+    assert [name for name, outcome in outcomes.items() if not outcome.reason] == outdated_parts
+
+
+def test_a_part_whose_files_change_while_it_runs_has_not_passed(tmp_path: Path, checkout: Path) -> None:
+    part = soak.Part("edit", "", [Stage("edit", (("touch", f"{checkout}/plugins/new.py"),))])
+    assert soak.run_parts([part], tmp_path / "progress", checkout)["edit"].status == FAILED
+    assert list(tmp_path.rglob("*.passed")) == []
 
 
 SAMPLE_TESTS = """

@@ -15,8 +15,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.
     HostTool,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_builder import (
-    build_archive,
     collect_entries,
+    pack_entries,
 )
 
 
@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_bui
 def archive_of_version(version: int = VERSION, change: str = "") -> str:
     """Build the tool with another version, or with a ``change`` that gives it another checksum."""
     changed = {"CHANGE": change.encode()} if change else {}
-    return build_archive({**collect_entries(), VERSION_ENTRY: f"{version}\n".encode(), **changed})
+    return pack_entries({**collect_entries(), VERSION_ENTRY: f"{version}\n".encode(), **changed})
 
 
 def host_tool(release_dir: Path, version: int = VERSION, change: str = "") -> HostTool:

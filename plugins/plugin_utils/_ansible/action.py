@@ -6,7 +6,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
+import gc
 import os
 import time
 import typing as t
@@ -109,7 +111,10 @@ class Action(ActionBase):
         while True:
             if offers_parser:
                 options = {**options, config_file_exchange.OPTION: config_file_exchange.option_value(parsed)}
-            answer: Result = self._execute_module(f"quorum.etcd.{module}", options, task_vars=variables, **execution)
+            with _pause_cycle_collection():
+                answer: Result = self._execute_module(
+                    f"quorum.etcd.{module}", options, task_vars=variables, **execution
+                )
             request = answer.pop(config_file_exchange.RESULT_KEY, None)
             if not offers_parser or len(parsed) >= config_file_exchange.MAX_FILES:
                 return answer
@@ -158,6 +163,22 @@ class ModuleAction(Action):
     def _execution_options(self) -> Result:
         """Return ``wrap_async``, which is true if the task uses ``async`` and the connection has no native support."""
         return {"wrap_async": bool(self._task.async_val) and not self._connection.has_native_async}
+
+
+@contextlib.contextmanager
+def _pause_cycle_collection() -> t.Iterator[None]:
+    """Keep Python from searching for reference cycles in the ``with`` block.
+
+    To pack a module, Ansible builds a syntax tree of each imported file. These trees would start many searches, which
+    also make a forked worker copy the memory that it shares with the controller's main process.
+    """
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        yield
+    finally:
+        if was_enabled:
+            gc.enable()
 
 
 def _explain_syntax_error(failure: Result) -> Result:

@@ -44,11 +44,17 @@ def tool_checksum() -> str:
     return compute_checksum(collect_entries())
 
 
-def build_archive(entries: t.Mapping[str, bytes] | None = None) -> str:
-    """Build the host tool's zip archive, and return it in Base64. The order is fixed and there are no timestamps."""
+@functools.lru_cache(maxsize=None)
+def build_archive() -> str:
+    """Return the archive of this collection's host tool."""
+    return pack_entries(collect_entries())
+
+
+def pack_entries(entries: t.Mapping[str, bytes]) -> str:
+    """Build a zip archive, and return it in Base64. The order is fixed and there are no timestamps."""
     stream = io.BytesIO()
     with zipfile.ZipFile(stream, "w") as archive:
-        for name, content in sorted((entries or collect_entries()).items()):
+        for name, content in sorted(entries.items()):
             archive.writestr(zipfile.ZipInfo(name), content, zipfile.ZIP_DEFLATED)
     return base64.b64encode(stream.getvalue()).decode()
 

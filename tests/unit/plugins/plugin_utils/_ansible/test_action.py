@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import base64
+import gc
 import itertools
 import types
 import typing as t
@@ -141,6 +142,19 @@ def test_a_module_that_dies_is_not_run_again() -> None:
     plugin = make_plugin(run_module.ActionModule, state="stopped")
     assert plugin.run(task_vars={})["failed"]
     plugin._execute_module.assert_called_once()
+
+
+def test_the_cycle_collector_pauses_only_while_a_module_runs() -> None:
+    states = []
+
+    def crash(*_arguments: object, **_options: object) -> None:
+        states.append(gc.isenabled())
+        raise OSError
+
+    plugin = make_plugin(run_module.ActionModule, state="stopped")
+    plugin._execute_module.side_effect = crash
+    assert plugin.run(task_vars={})["failed"]
+    assert [*states, gc.isenabled()] == [False, True]
 
 
 def test_a_module_without_the_role_gets_the_host_tool_and_can_run_in_the_background() -> None:

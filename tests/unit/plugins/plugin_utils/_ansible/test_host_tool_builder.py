@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_bui
     _find_imports,
     build_archive,
     collect_entries,
+    pack_entries,
     tool_checksum,
 )
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES
@@ -40,7 +41,7 @@ MAX_SIZE_BYTES = 500_000
 def test_the_archive_is_small_and_reproducible(monkeypatch: pytest.MonkeyPatch) -> None:
     first = build_archive()
     monkeypatch.setattr("time.time", lambda: 2e9)
-    assert build_archive(dict(reversed(collect_entries().items()))) == first
+    assert pack_entries(dict(reversed(collect_entries().items()))) == first
     assert len(base64.b64decode(first)) < MAX_SIZE_BYTES
 
 

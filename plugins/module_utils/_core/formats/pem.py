@@ -17,6 +17,9 @@ import typing as t
 _BLOCK = re.compile(rb"^-----BEGIN ([^\n]*?)-----[ \t\r]*\n((?:(?!-----).*\n)*)-----END \1-----", re.MULTILINE)
 # Unlike _BLOCK, this also matches keys that are indented or cut off, because such keys are still secrets.
 _PRIVATE_KEY = re.compile(r"-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?(?:-----END \1-----|\Z)", re.DOTALL)
+_CERTIFICATE_BEGIN, _CERTIFICATE_END = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
+_TEXT_BEFORE_MARKER = re.compile(f"(?<=.)(?={_CERTIFICATE_BEGIN}|{_CERTIFICATE_END})")
+_TEXT_AFTER_BEGIN = re.compile(rf"(?<={_CERTIFICATE_BEGIN})(?!\r?\n)")
 _HEADER = re.compile(rb"^.*:.*\n", re.MULTILINE)
 _PUBLIC_LABELS = ("CERTIFICATE", "PUBLIC KEY")
 _SEQUENCE_TAG = b"\x30"
@@ -45,9 +48,24 @@ def parse_blocks(content: bytes) -> list[Block]:
     return blocks
 
 
+def list_certificates(content: bytes) -> list[bytes]:
+    """Return the DER encoding of each certificate that etcd finds in a file."""
+    return [block.der for block in parse_blocks(content) if block.label == "CERTIFICATE"]
+
+
 def first_certificate(content: bytes) -> bytes:
     """Return the DER encoding of the certificate that a server presents from a file, or ``b""`` if there is none."""
-    return next((block.der for block in parse_blocks(content) if block.label == "CERTIFICATE"), b"")
+    return next(iter(list_certificates(content)), b"")
+
+
+def has_skipped_certificate(text: str) -> bool:
+    """Return whether a file has a certificate block that etcd would skip without an error."""
+    return len(list_certificates(text.encode(errors="replace"))) < text.count(_CERTIFICATE_END)
+
+
+def separate_certificate_markers(text: str) -> str:
+    """Put the markers of certificates on lines of their own, which makes indented or joined certificates readable."""
+    return _TEXT_AFTER_BEGIN.sub("\n", _TEXT_BEFORE_MARKER.sub("\n", text))
 
 
 def is_pem(text: str) -> bool:

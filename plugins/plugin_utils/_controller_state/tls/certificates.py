@@ -15,10 +15,10 @@ import dataclasses
 import datetime as dt
 import functools
 import hashlib
-import re
 import typing as t
 
 from ....module_utils._core.address import parse_ip
+from ....module_utils._core.formats.pem import list_certificates
 from ..._desired.errors import make_fatal_error
 from .acceptance import find_extension, general_name, rejected_names, signing_problem
 
@@ -41,7 +41,6 @@ CLOCK_SKEW_ALLOWANCE = dt.timedelta(days=1)
 _MAX_CA_NAME_BYTES = 48  # a common name has at most 64 bytes, and a digest is appended
 
 _SERIAL_NUMBER_LIMIT = 2**159  # a serial number is a signed integer of at most 20 bytes
-_PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -200,12 +199,12 @@ def sign(
 
 
 def read_certificates(text: str) -> tuple[x509.Certificate, ...]:
-    """Parse all PEM certificates in a string.
+    """Parse the PEM certificates that etcd would find in a string.
 
     :raises ValueError: the string has no certificate, or a certificate cannot be parsed.
     """
     try:
-        loaded = tuple(x509.load_pem_x509_certificate(block.encode()) for block in _PEM.findall(text))
+        loaded = tuple(map(x509.load_der_x509_certificate, list_certificates(text.encode(errors="replace"))))
     except x509.InvalidVersion as error:
         raise ValueError(str(error)) from error
     if not loaded:

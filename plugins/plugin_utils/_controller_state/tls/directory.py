@@ -29,7 +29,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 
 from ....module_utils._core.errors import InvalidInput, Refused
-from ....module_utils._core.formats.pem import is_pem
+from ....module_utils._core.formats.pem import has_skipped_certificate, is_pem
 from ....module_utils._instance.tls.lock_file import LOCK_FILE, locked_directory
 from ....module_utils._machine.files import list_directory_strict, sync, write_atomically
 from ..._ansible.compat import Vault, ansible_setting, get_vault, is_extra_variable, is_vault_data
@@ -596,6 +596,10 @@ class Directory:
 
     def _parse_certificates(self, name: str, text: str) -> tuple[x509.Certificate, ...]:
         """Parse the PEM content of the file ``name``, and raise ``InvalidInput`` if that fails."""
+        if has_skipped_certificate(text):  # otherwise, the members would silently stop trusting that CA
+            raise make_fatal_error(
+                "authority/no-certificate", path=self._display_name(name), error="a PEM block is damaged"
+            )
         try:
             return certificates.read_certificates(text)
         except ValueError as error:

@@ -12,6 +12,7 @@ import contextlib
 import re
 import typing as t
 
+from ....module_utils._core.formats.pem import separate_certificate_markers
 from . import certificates
 
 with contextlib.suppress(ImportError):  # see the same import in certificates.py
@@ -39,7 +40,7 @@ def to_text(data: bytes) -> str:
         encoding = "utf-16"
     elif b"\0" in data[:2]:
         encoding = "utf-16-be" if data[:1] == b"\0" else "utf-16-le"
-    return _PKCS7.sub(_from_pkcs7, data.decode(encoding, errors="replace"))
+    return separate_certificate_markers(_PKCS7.sub(_from_pkcs7, data.decode(encoding, errors="replace")))
 
 
 def _from_pkcs7(block: re.Match[str]) -> str:

@@ -40,6 +40,7 @@ USABLE_FILES = {
 UNUSABLE_FILES = {
     "empty": "",
     "only a key": KEY,
+    "indented": "".join(f"  {line}" for line in LINES),
     "no end": "".join(LINES[:-1]),
     "cut off": "".join([*LINES[:-2], LINES[-1]]),
     "commented out": "".join(f"# {line}" for line in LINES),
@@ -78,6 +79,7 @@ def test_listen_urls_are_trimmed_and_have_a_default(text: str, urls: tuple[str, 
 def test_a_usable_certificate_is_found(tmp_path: Path, case: str) -> None:
     path = tmp_path / "file.pem"
     path.write_text(USABLE_FILES[case])
+    assert certificates.readable_certificates(USABLE_FILES[case]) == (CA.certificate,)
     assert not find_certificate_fault(path.read_bytes())
     assert certificate_expiry(str(path)) == certificates.not_after(CA.certificate).timestamp()
     assert common_name(str(path)) == certificates.common_name(CA.certificate)
@@ -87,6 +89,7 @@ def test_a_usable_certificate_is_found(tmp_path: Path, case: str) -> None:
 def test_an_unusable_certificate_is_rejected(tmp_path: Path, case: str) -> None:
     path = tmp_path / "file.pem"
     path.write_text(UNUSABLE_FILES[case])
+    assert certificates.readable_certificates(UNUSABLE_FILES[case]) == ()
     assert find_certificate_fault(path.read_bytes())
     assert certificate_expiry(str(path)) == 0
     with pytest.raises(InvalidInput):

@@ -83,7 +83,11 @@ def test_a_ca_is_read_in_each_format_from_files_and_variables(tmp_path: Path, na
     assert (Directory("", texts=read).trusts() or {})[CLIENTS].text == CERTIFICATE
 
 
-@pytest.mark.parametrize("data", [b"x", b"\x30\x82\x01\x00junk", b"\xff\xfe", binary(KEY)])
+@pytest.mark.parametrize(
+    "data",
+    [b"x", b"\x30\x82\x01\x00junk", b"\xff\xfe", binary(KEY), (CERTIFICATE.replace("M", "?") + CERTIFICATE).encode()],
+    ids=["text", "DER", "mark", "key", "damaged block"],
+)
 @pytest.mark.parametrize("name", ["ca.crt", "accepted/company.crt"])
 def test_a_file_without_a_certificate_is_refused_with_its_path(tmp_path: Path, name: str, data: bytes) -> None:
     directory = Directory(str(tmp_path))
@@ -106,6 +110,12 @@ def test_a_file_without_a_certificate_is_refused_with_its_path(tmp_path: Path, n
 def test_a_der_key_of_less_than_128_bytes_is_converted(key: t.Any, key_format: serialization.PrivateFormat) -> None:
     data = key.private_bytes(serialization.Encoding.DER, key_format, serialization.NoEncryption())
     assert to_text(data) == certificates.key_text(key)
+
+
+@pytest.mark.parametrize("line_end", ["\n", "\r", " "])
+def test_certificates_are_read_from_joined_lines(line_end: str) -> None:
+    joined = CERTIFICATE.strip().replace("\n", line_end) * 2
+    assert certificates.read_certificates(to_text(joined.encode())) == (COMPANY.certificate,) * 2
 
 
 def test_text_that_starts_like_der_stays_text() -> None:

@@ -102,6 +102,8 @@ options:
     description:
       - The data directory of an unmanaged server, which is a server that the role has not set up.
       - Requires O(programs) and O(endpoint).
+      - If the server is running, the module records the paths of its certificates for the metric of their expiry. Run
+        the module again after these paths have changed.
     type: path
     version_added: 1.1.0
   wal_dir:
@@ -186,6 +188,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._backup.repository_check import find_repository_problem
 from ..module_utils._backup.schedule import Schedule, diff_text
 from ..module_utils._backup.snapshot.binaries import require_trusted_binary
+from ..module_utils._backup.unmanaged_certificates import with_certificate_paths
 from ..module_utils._deployment.host_tool.installer import DEFAULT_DIRECTORY, HostTool
 from ..module_utils._machine.files import reporting_os_errors
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
@@ -223,16 +226,17 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     params = module.params
     tool = HostTool(params["release_dir"], archive=params["host_tool"] or "")
     schedule = Schedule(params["service"], params["config_dir"], module.run_command, tool=tool)
-    before, after = schedule.read_diff_text(), diff_text(params["files"])
+    files = with_certificate_paths(params["files"], params["config_dir"])
+    before, after = schedule.read_diff_text(), diff_text(files)
     with reporting_os_errors(params["config_dir"], "written"):
-        if params["files"]:
-            binaries = json.loads(params["files"]["config"]).get("programs")
+        if files:
+            binaries = json.loads(files["config"]).get("programs")
             if binaries:  # the role itself verifies the binaries of the instances that it manages
                 require_trusted_binary(os.path.join(binaries, "etcdctl"))
-            problem = find_repository_problem(schedule, params["files"], check_mode=module.check_mode)
+            problem = find_repository_problem(schedule, files, check_mode=module.check_mode)
             if problem:
                 module.warn(f"Backups cannot be stored in the repository: {problem}")
-            actions = schedule.write(params["files"], check_mode=module.check_mode, service_user=params["owner"])
+            actions = schedule.write(files, check_mode=module.check_mode, service_user=params["owner"])
         else:
             actions = schedule.remove(check_mode=module.check_mode)
     return {"changed": bool(actions), "actions": actions, "diff": {"before": before, "after": after}}

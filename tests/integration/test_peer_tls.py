@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test what the callers of the peer probe conclude from the peer ports of a running member."""
+"""Test what the collection concludes from the peer ports and peer certificates of a running member."""
 
 from __future__ import annotations
 
+import json
 import os
 import shutil
 import typing as t
@@ -15,6 +16,11 @@ from unittest import mock
 import pytest
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import (
+    certificate_expiry,
+    write_certificate_metrics,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.unmanaged_certificates import with_certificate_paths
 from ansible_collections.quorum.etcd.plugins.module_utils._client.name_lookup import Lookup
 from ansible_collections.quorum.etcd.plugins.module_utils._client.peers import probe as probe_module
 from ansible_collections.quorum.etcd.plugins.module_utils._client.peers import viewpoint
@@ -183,3 +189,20 @@ def test_peers_that_would_reject_each_other_after_a_restart_are_found(
 
     server.stop()
     assert reasons(new.path, ours) == reasons(tmp_path / "missing", ours) == {}
+
+
+def test_the_certificate_of_an_unmanaged_server_gets_an_expiry_metric(clusters: Clusters, tmp_path: Path) -> None:
+    certificate, key = Authority(tmp_path, "own").issue("peer")
+    server = clusters(ETCD_3_7).bootstrap(1, ETCD_PEER_CERT_FILE=certificate, ETCD_PEER_KEY_FILE=key).servers["n1"]
+    config = {"cluster": "a", "service": "m1", "metrics": str(tmp_path), "programs": "/usr/bin"}
+    other_schedule = {"config": json.dumps({**config, "data_dir": str(tmp_path)})}
+    assert with_certificate_paths(other_schedule, str(tmp_path)) == other_schedule
+
+    schedule = {"config": json.dumps({**config, "data_dir": str(server.data)})}
+    installed = with_certificate_paths(schedule, str(tmp_path))
+    write_certificate_metrics(json.loads(installed["config"]), str(tmp_path))
+    assert int((tmp_path / "etcd_certificate_m1.prom").read_text().split()[-1]) == certificate_expiry(certificate)
+
+    (tmp_path / "backup.json").write_text(installed["config"])
+    server.stop()
+    assert with_certificate_paths(schedule, str(tmp_path)) == installed

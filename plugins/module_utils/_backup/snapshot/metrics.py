@@ -49,7 +49,11 @@ def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -
 
 def write_certificate_metrics(config: Config, config_dir: str) -> None:
     """Write the earliest expiry of the certificates that a server presents, or remove the metric without them."""
-    ends = [certificate_expiry(path) for path in _list_certificate_files(config.get("service", ""), config_dir)]
+    if config.get("programs"):  # an unmanaged server
+        paths = config.get("certificates", [])
+    else:
+        paths = _list_certificate_files(config.get("service", ""), config_dir)
+    ends = [certificate_expiry(path) for path in paths]
     if any(ends):
         write_gauges(config, "certificate", {"expiration_timestamp_seconds": min(filter(None, ends))})
     else:
@@ -57,7 +61,7 @@ def write_certificate_metrics(config: Config, config_dir: str) -> None:
 
 
 def _list_certificate_files(service: str, config_dir: str) -> list[str]:
-    """Return the paths on this host of the certificates in an instance's settings."""
+    """Return the paths on this host of the certificates in a managed server's settings."""
     unit = read_text(os.path.join(_UNIT_DIRECTORY, f"{service}.service"))
     dialect = RAW if in_container(unit) else QUOTED
     settings = ServerSettings(dialect.parse(read_text(os.path.join(config_dir, "etcd.env"))))

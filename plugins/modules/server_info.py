@@ -1102,6 +1102,7 @@ server:
       description:
         - The file systems of the present data directory, WAL directory and release, and of O(data_dir), O(wal_dir),
           O(config_dir), O(release_dir) and O(release_path).
+        - The list also has the directories of certificates, keys and other files that the server needs for a start.
         - A directory that does not exist yet has the file system of its nearest ancestor.
         - A directory is left out if it cannot be read, or if its file system is configured but not mounted.
       type: list
@@ -1868,7 +1869,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     servers = running_servers(instance.service, run) if params["any_service"] else []
     if params["any_service"]:
         instance = match_managed_unit(match_running_server(instance, servers), run)
-    connect = build_connect_function(instance, connection_from_params(params), run, transport=params["transport"])
+    connection = dataclasses.replace(connection_from_params(params), reads_before_login=True)
+    connect = build_connect_function(instance, connection, run, transport=params["transport"])
     backup = BackupQuery(
         directory=params["backup_dir"],
         cluster=params["cluster"],

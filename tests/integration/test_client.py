@@ -388,13 +388,19 @@ def test_logins_and_permissions_are_checked_and_tokens_are_renewed(
     anyone = to(server)
     root = to(server, user="root", password="secret-r")
     reader = to(server, user="reader", password="secret-u")
+    observer = to(server, user="root", password="secret-r", reads_before_login=True)
     assert not anyone.is_auth_enabled()
+    assert not observer.is_auth_enabled()
+    assert check_endpoint(observer).members
     failures = re.findall(r'grpc_server_handled_total{grpc_code="(?!OK).*} (\d+)', anyone.metrics())
     assert set(failures) <= {"0"}, "etcd's standard alerts count failed requests"
     assert root.put(b"k", b"before"), "credentials are harmless while users are off"
     assert (anyone.is_auth_enabled(), root.is_auth_enabled()) == (False, False)
     _switch_users_on(anyone)
     assert (anyone.is_auth_enabled(), reader.is_auth_enabled(), root.is_auth_enabled()) == (True, True, True)
+    for client in (observer, to(server, user="root", password="secret-r", reads_before_login=True)):
+        assert client.is_auth_enabled()
+        assert check_endpoint(client).members
 
     assert anyone.healthy() == (True, "")
     observed = check_endpoint(anyone)

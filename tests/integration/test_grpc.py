@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+import re
 import signal
 import subprocess
 import sys
@@ -89,7 +91,13 @@ def test_a_user_logs_in_with_the_common_name_of_its_certificate(
     reader = Connection(authority.path, *authority.issue("reader", "reader"))
     client = to(endpoint, root)
     assert eventually(lambda: check_endpoint(client).healthy)
+    stranger_login = dataclasses.replace(root, user="stranger", password="secret", reads_before_login=True)
+    for transport in ("grpc", "gateway"):
+        assert not to(endpoint, stranger_login, transport).is_auth_enabled()
+    assert set(re.findall(r'grpc_method="Authenticate".*} (\d+)', client.metrics())) <= {"0"}
     switch_users_on(client, "reader")
+    with pytest.raises(Unauthenticated):  # the certificate's user must not replace the login
+        to(endpoint, stranger_login).get(b"k")
 
     assert client.put(b"k", b"v") > 0
     assert check_endpoint(client).problem == ""

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import http.client
 import json
@@ -52,6 +53,9 @@ _SERVER_TIMEOUT_FRACTION = 0.9
 
 # If tokens are valid for only a second, a token can expire before a busy server has handled the request.
 _MAX_LOGIN_RETRIES = 4
+
+_TRIAL_READ = {"key": base64.b64encode(b"health").decode(), "serializable": True, "keys_only": True}
+_INVALID_TOKEN = "invalid"
 
 # etcd's messages
 AUTHENTICATION_OFF = "authentication is not enabled"
@@ -271,7 +275,7 @@ class GatewayTransport:
         """
         self.endpoint = endpoint
         self._connection = connection
-        self._token: str | None = None
+        self._token: str | None = None  # empty while authentication is off
         self._passwords = [connection.password or ""]
         if connection.new_password is not None:
             self._passwords.append(connection.new_password)
@@ -280,7 +284,7 @@ class GatewayTransport:
     @property
     def is_anonymous(self) -> bool:
         """Whether calls have no login. The gateway never takes a certificate for a user."""
-        return self._connection.user is None
+        return self._connection.user is None or self._token == ""
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a call, and return the decoded response.
@@ -292,6 +296,8 @@ class GatewayTransport:
         limit = self._start_deadline(timeout)
         if self._connection.user is None:
             return self._post(rpc, request, limit)
+        if self._token is None and self._connection.reads_before_login and self._reads_without_user(limit):
+            self._token = ""
         for _login in range(_MAX_LOGIN_RETRIES):
             if self._token is None:
                 self._authenticate(limit)
@@ -319,6 +325,22 @@ class GatewayTransport:
     def _start_deadline(self, timeout: float | None) -> Deadline:
         """Start the deadline for a call, by default with the timeout of the connection."""
         return Deadline(self._connection.timeout if timeout is None else timeout)
+
+    def _reads_without_user(self, limit: Deadline) -> bool:
+        """Return whether a read succeeds without any user, which proves that authentication is off."""
+        try:
+            self._post("KV/Range", _TRIAL_READ, limit)
+            if self._connection.client_cert is not None:
+                # A certificate may have named a user. A token takes precedence, but is ignored without authentication.
+                self._token = _INVALID_TOKEN
+                self._post("KV/Range", _TRIAL_READ, limit)
+        except Unreachable:
+            raise
+        except ClientError:
+            return False
+        finally:
+            self._token = None
+        return True
 
     def _authenticate(self, limit: Deadline) -> None:
         """Log in and store the token."""

@@ -31,6 +31,8 @@ class Connection:
     * ``cluster_id``: the ID of the expected cluster, or an empty string for any cluster.
     * ``new_password``: tried if the server rejects ``password``.
     * ``server_name``: the name or address that the server's certificate must have. By default, the endpoint's host.
+    * ``reads_before_login``: whether to skip the login if a read shows that authentication is off. etcd's standard
+      alerts count such a login as a failure of the server, but not a read that lacks a user.
     """
 
     ca_path: str | None = None
@@ -43,6 +45,7 @@ class Connection:
     cluster_id: str = ""
     new_password: str | None = dataclasses.field(default=None, repr=False)
     server_name: str = ""
+    reads_before_login: bool = False
 
 
 class Transport(t.Protocol):

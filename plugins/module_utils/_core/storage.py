@@ -11,7 +11,8 @@ import typing as t
 
 from .errors import Problem
 from .finding import finding
-from .model import ObservedDisk, format_size
+from .model import ObservedDisk, ObservedHost, format_size
+from .settings.named_files import list_needed_directories
 
 _WAL_FILE_BYTES = 64_000_000  # etcd allocates each WAL file in full
 _DEFAULT_MAX_WALS = 5
@@ -29,6 +30,7 @@ class Storage:
     :ivar database_bytes: the size of the largest database in the cluster, which the leader may send to the member.
     :ivar has_database: whether the disk ``data`` already holds the member's database.
     :ivar wal_bytes: the space that the member's WAL already takes on the disk ``wal``.
+    :ivar named_files: the known disks of the files that settings name, each with the names of these settings.
     :ivar is_service: whether the server should outlast a reboot, unlike a server that runs from a Procfile.
     """
 
@@ -40,6 +42,7 @@ class Storage:
     wal_bytes: int
     binaries: ObservedDisk | None
     configuration: ObservedDisk | None
+    named_files: t.Mapping[ObservedDisk, t.Sequence[str]]
     is_service: bool
 
 
@@ -49,6 +52,15 @@ class _Demand(t.NamedTuple):
     content: str
     disk: ObservedDisk
     needed_bytes: int
+
+
+def locate_named_files(
+    host: ObservedHost, environment: t.Mapping[str, str], unit: str
+) -> dict[ObservedDisk, list[str]]:
+    """Return ``Storage.named_files`` for a server with these settings and this unit."""
+    directories = list_needed_directories(environment, unit)
+    located = ((host.find_disk(directory), settings) for directory, settings in directories.items())
+    return {disk: settings for disk, settings in located if disk is not None}
 
 
 def diagnose_storage(subject: str, storage: Storage) -> t.Iterator[Problem]:
@@ -78,6 +90,16 @@ def _diagnose_installation(subject: str, storage: Storage) -> t.Iterator[Problem
             _report_erased(subject, storage.configuration, "the configuration"),
             remedy="A run cannot move etcd_config_dir. Copy its files to a disk, and mount that disk in its place.",
         )
+    erased = [disk for disk in (storage.data, storage.configuration) if disk is not None and _is_erased(disk, storage)]
+    reported_paths = tuple(f"{disk.path}/" for disk in erased)
+    for disk, settings in storage.named_files.items():
+        if _is_erased(disk, storage) and not f"{disk.path}/".startswith(reported_paths):
+            yield dataclasses.replace(
+                _report_erased(subject, disk, f"the files for {', '.join(settings)}"),
+                remedy="Move these files to a permanent directory, correct etcd_settings or etcd_container_mounts, and "
+                "run quorum.etcd.site. If another service provides the files at each boot, add data-in-memory to "
+                "etcd_accepted_findings.",
+            )
 
 
 def _is_erased(disk: ObservedDisk, storage: Storage) -> bool:

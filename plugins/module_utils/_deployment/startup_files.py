@@ -13,17 +13,17 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import os
-import re
 import typing as t
 
 from .._core.settings.environment import FILE_DIGEST
+from .._core.settings.server_settings import ServerSettings
 from .._machine.files import read_bytes
 
 OnHost = t.Callable[[str], str]
 
 _CA_SETTINGS = ("PEER_TRUSTED_CA_FILE", "TRUSTED_CA_FILE")
-_TOKEN_KEY = re.compile(r",(pub|priv)-key=([^,]+)")
 _SECRET_DIGEST_NAME = "TOKEN_PRIV_KEY"
+_TOKEN_DIGEST_NAMES = {"pub-key": "TOKEN_PUB_KEY", "priv-key": _SECRET_DIGEST_NAME}
 
 
 def digests(environment: t.Mapping[str, str], on_host: OnHost) -> dict[str, str]:
@@ -56,8 +56,8 @@ def find_changed_files(environment: t.Mapping[str, str], on_host: OnHost) -> tup
 def _startup_files(environment: t.Mapping[str, str]) -> dict[str, str]:
     """Return the paths of the files that etcd reads only at startup, by the name suffix of their digest variable."""
     paths = {name: environment[f"ETCD_{name}"] for name in _CA_SETTINGS if environment.get(f"ETCD_{name}")}
-    keys = _TOKEN_KEY.findall(environment.get("ETCD_AUTH_TOKEN", ""))
-    return {**paths, **{f"TOKEN_{kind.upper()}_KEY": path for kind, path in keys}}
+    keys = ServerSettings(environment).token_key_files
+    return {**paths, **{_TOKEN_DIGEST_NAMES[option]: path for option, path in keys.items()}}
 
 
 def _digest(path: str, *, secret: bool) -> str:

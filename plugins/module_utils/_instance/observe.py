@@ -57,6 +57,7 @@ from .._core.settings import environment as _environment
 from .._core.settings.data_directories import DataDirectories
 from .._core.settings.exposure import list_open_client_urls
 from .._core.settings.flags import variable_for_flag
+from .._core.settings.named_files import list_needed_directories
 from .._core.settings.unit import has_fencing, is_managed_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
@@ -278,6 +279,8 @@ def observe(
                 instance.release_dir,
                 release_path,
                 files.release or "",
+                *list_needed_directories(uses, files.unit or ""),
+                *list_needed_directories(_tls_variables(tls_files or {}), files.unit or ""),
             ]
         ),
         container_engines=tuple(filter(shutil.which, CONTAINER_ENGINES)),

@@ -129,3 +129,9 @@ class ServerSettings:
     def certificate_files(self) -> tuple[str, ...]:
         """The paths of all certificates that the server presents, as the server sees them."""
         return tuple(filter(None, (self.value(pair.certificate) for pair in KEY_PAIRS)))
+
+    @property
+    def token_key_files(self) -> dict[str, str]:
+        """The paths in ``auth-token``, by the options ``pub-key`` and ``priv-key``."""
+        options = (option.partition("=") for option in split_list(self.value("auth-token")))
+        return {name: path for name, _equals, path in options if name in ("pub-key", "priv-key") and path}

@@ -156,12 +156,17 @@ def path_on_host(unit: str, path: str) -> str:
 
     ``unit`` is the text of the unit.
     """
+    return path_in_volume(unit, path) or path
+
+
+def path_in_volume(unit: str, path: str) -> str:
+    """Return the path on the host for a path in a volume of the unit's container, or else an empty string."""
     for outside, inside in _VOLUME.findall(unit):
         if path == inside:
             return str(outside)
         if path.startswith(inside.rstrip("/") + "/"):
             return posixpath.join(outside, posixpath.relpath(path, inside))
-    return path
+    return ""
 
 
 def is_managed_stateless_unit(unit: str | None) -> bool:

@@ -12,7 +12,7 @@ import typing as t
 
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedDisk, ObservedHost
-from ....module_utils._core.storage import Storage, diagnose_storage
+from ....module_utils._core.storage import Storage, diagnose_storage, locate_named_files
 from ..messages import PlanWarning
 from ..plan import CONVERGE, RESTORE, Step
 from ..view import ClusterView
@@ -53,6 +53,7 @@ def _forecast_storage(desired: Desired, observed: ObservedHost, database_bytes: 
         # If the plan has chosen the version, only the directory of all releases was observed.
         binaries=observed.find_disk(desired.release) or observed.find_disk(posixpath.dirname(desired.release)),
         configuration=observed.find_disk(desired.config_dir),
+        named_files=locate_named_files(observed, desired.environment, desired.unit),
         is_service=desired.deployment != "procfile",
     )
 

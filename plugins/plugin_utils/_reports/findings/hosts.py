@@ -16,7 +16,7 @@ from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ....module_utils._core.settings.unit import parse_managed_unit
-from ....module_utils._core.storage import Storage, diagnose_storage
+from ....module_utils._core.storage import Storage, diagnose_storage, locate_named_files
 from ..._controller_state.tls.source_addresses import rejected_source_addresses
 
 
@@ -60,5 +60,6 @@ def _present_storage(host: ObservedHost, database_bytes: int) -> Storage:
         wal_bytes=wal_bytes,
         binaries=host.find_disk(host.files.release or ""),
         configuration=host.find_disk(unit.config_dir) if unit is not None else None,
+        named_files=locate_named_files(host, host.environment or {}, host.files.unit or ""),
         is_service=unit is not None,
     )

@@ -61,7 +61,10 @@ def test_a_blank_host_has_no_data_and_no_process(tmp_path: Path, capfd: pytest.C
 
 
 def test_the_disks_of_future_directories_are_observed(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
-    observed = decode(ObservedHost, call(capfd, wal_dir=str(tmp_path / "wal"), **options(tmp_path))["server"])
+    tls_files = {"key-file": f"{tmp_path}/pki/key.pem"}
+    result = call(capfd, wal_dir=str(tmp_path / "wal"), tls_files=tls_files, **options(tmp_path))
+    observed = decode(ObservedHost, result["server"])
+    assert observed.find_disk(f"{tmp_path}/pki") is not None
     assert observed.find_disk(f"{tmp_path}/m1/data") is not None
     assert observed.find_disk(f"{tmp_path}/wal/") is not None
     for option in ("config_dir", "release_dir"):

@@ -67,6 +67,26 @@ def test_each_directory_that_a_restart_needs_is_judged(
     assert warnings(scene.plan()) == ([("data-in-memory", ["etcd2"])] if is_erased else [])
 
 
+@pytest.mark.parametrize(
+    ("variable", "value", "volume", "is_erased"),
+    [
+        ("ETCD_KEY_FILE", "/run/own/key.pem", "", True),
+        ("ETCD_PEER_CRL_FILE", "/run/own/revoked.crl", "", True),
+        ("ETCD_AUTH_TOKEN", "jwt,priv-key=/run/own/key.pem,sign-method=RS256", "", True),
+        ("ETCD_KEY_FILE", "/pki/key.pem", "/run/own:/pki", True),
+        ("ETCD_KEY_FILE", "/run/own/key.pem", "/etc/own:/run/own", False),
+        ("ETCD_LOG_OUTPUTS", "stderr,/run/own/etcd.log", "/run/own:/run/own", True),
+        ("ETCD_LOG_OUTPUTS", "/run/own/etcd.log", "/etc/own:/pki", False),  # the container's own tmpfs
+        ("ETCD_LOG_OUTPUTS", "/run/own/etcd.log", "", False),  # the unit creates the directory
+    ],
+)
+def test_the_files_that_settings_name_are_judged(variable: str, value: str, volume: str, is_erased: bool) -> None:
+    unit = f"docker run --env-file=etcd.env --volume={volume}:ro" if volume else "ExecStart=/etc/etcd/release/etcd"
+    scene = Scene(formed=False).set_desired(2, settings={variable: value}, unit=unit)
+    scene.change(2, disks=holding(MEMORY, "/run/own"))
+    assert warnings(scene.plan()) == ([("data-in-memory", ["etcd2"])] if is_erased else [])
+
+
 def test_a_move_is_judged_by_its_target() -> None:
     scene = Scene().set_desired(2, data_dir="/new")
     scene.change(2, disks=(*holding(ROOT), *holding(MEMORY, "/new")))

@@ -66,10 +66,12 @@ def test_an_obstacle_is_reported_first_with_its_own_remedy() -> None:
     tried(lambda: check(obstacles=(obstacle,)), check, mentions=[obstacle.remedy])
 
 
+MANAGED_UNIT = "# etcd: etcd1. Written by quorum.etcd;\nEnvironmentFile=/etc/etcd/etcd.env\n"
+
+
 def check_installation(release: str, config_disk: ObservedDisk) -> None:
-    unit = "# etcd: etcd1. Written by quorum.etcd;\nEnvironmentFile=/etc/etcd/etcd.env\n"
     disks = dataclasses.replace(ROOT, path=release), dataclasses.replace(config_disk, path="/etc/etcd")
-    check(files=dataclasses.replace(host(1).files, unit=unit, release=release), disks=disks)
+    check(files=dataclasses.replace(host(1).files, unit=MANAGED_UNIT, release=release), disks=disks)
 
 
 def test_remedy_for_binaries_that_a_reboot_erases() -> None:
@@ -85,6 +87,19 @@ def test_remedy_for_a_configuration_in_memory() -> None:
         lambda: check_installation("/opt/etcd/3.6.18", MEMORY),
         lambda: check_installation("/opt/etcd/3.6.18", SECOND),
         mentions=["etcd_config_dir"],
+    )
+
+
+def test_remedy_for_a_key_that_a_reboot_erases() -> None:
+    def check_key(directory: str) -> None:
+        environment = {"ETCD_KEY_FILE": f"{directory}/key.pem"}
+        files = dataclasses.replace(host(1).files, unit=MANAGED_UNIT, environment=environment)
+        check(files=files, process=None, disks=(dataclasses.replace(ROOT, path=directory),))
+
+    tried(
+        lambda: check_key("/tmp/pki"),
+        lambda: check_key("/etc/pki"),
+        mentions=["etcd_settings", "etcd_container_mounts", "quorum.etcd.site", "etcd_accepted_findings"],
     )
 
 

@@ -1,7 +1,7 @@
 ---
 bugfixes:
   - backup_schedule - correct the owner and mode of ``backup.env`` if other users can read its passwords.
-  - etcd role - the finding ``data-in-memory`` also covers etcd's binaries, the configuration directory, and directories
-    in ``/tmp``.
+  - etcd role - the finding ``data-in-memory`` also covers etcd's binaries, the configuration directory, your own
+    certificates and keys, a container's log directory, and directories in ``/tmp``.
   - server_info - find out that authentication is off without a failing login, which could fire etcd's alert
     ``etcdHighNumberOfFailedGRPCRequests``.

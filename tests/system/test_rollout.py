@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Cluster,
     HostCommandError,
     MakeCluster,
+    Run,
     Writer,
     restarted,
     soak,
@@ -52,6 +53,10 @@ def configuration(cluster: Cluster) -> dict[str, str]:
         host: cluster.hosts[host].run("stat --format='%A %U %N' /etc/etcd/*; cat /etc/etcd/*.env")
         for host in cluster.members
     }
+
+
+def refusal_codes(run: Run) -> set[str]:
+    return {refusal["code"] for failure in run.failures for refusal in failure.result.get("refusals", ())}
 
 
 def test_members_are_reached_past_the_proxy_of_the_machine(cluster: Cluster) -> None:
@@ -96,11 +101,41 @@ def test_a_member_that_could_not_start_again_keeps_running(cluster: Cluster) -> 
         host.write(drop_in, "[Service]\nEnvironmentFile=/etc/default/removed\n")
         host.run("chmod 400 /var/lib/etcd/member/snap/db")
     run = cluster.site(fails=True, etcd_settings={"snapshot-count": 30000})
+    assert refusal_codes(run) == {"unit-cannot-start", "data-files-unusable"}
     assert drop_in in run.messages
     assert "/var/lib/etcd/member/snap/db" in run.messages
     assert restarted(before, cluster.servers()) == []
     for host in cluster.hosts.values():
         host.run(f"rm {drop_in}; systemctl daemon-reload; chmod 600 /var/lib/etcd/member/snap/db")
+
+
+@soak
+def test_a_wrong_prediction_of_a_failed_start_can_be_skipped(cluster: Cluster) -> None:
+    name, before = cluster.followers[0], cluster.servers()
+    host, drop_in = cluster.hosts[name], "/etc/systemd/system/etcd.service.d/own.conf"
+    # The program of the second hook exists only while the unit starts.
+    hooks = ("/bin/cp /bin/true /srv/hooks/ready", "/srv/hooks/ready", "/bin/rm /srv/hooks/ready")
+    host.write(drop_in, "[Service]\nReadWritePaths=/srv/hooks\n" + "".join(f"ExecStartPre={hook}\n" for hook in hooks))
+    host.run("install -d -o etcd /srv/hooks; systemctl daemon-reload")
+    code, settings = "unit-cannot-start", {"snapshot-count": 40000}
+
+    def restart(*options: str, fails: bool = False) -> Run:
+        return cluster.site(f"--limit={name}", *options, fails=fails, etcd_settings=settings)
+
+    for refused in (restart(fails=True), cluster.play("quorum.etcd.reboot", fails=True, etcd_reboot=name)):
+        assert [refusal["code"] for refusal in refused.failures[-1].result["refusals"]] == [code]
+        assert f"etcd_skip_start_checks={code}" in refused.messages
+    assert "data-files-unusable" in restart("-e", "etcd_skip_start_checks=data-files-unusable", fails=True).messages
+    assert f"--skip-start-checks {code}" in host.run("! etcd-away 2>&1")
+    assert restarted(before, cluster.servers()) == []
+
+    assert code in restart("-e", f"etcd_skip_start_checks=binary-unusable,{code}").output
+    assert restarted(before, cluster.servers()) == [name]
+    host.run("! etcd-away")  # the host has not stored the variable
+    assert code in host.run(f"etcd-away --skip-start-checks {code} 2>&1 && etcd-away --back")
+    assert code in cluster.play("quorum.etcd.reboot", etcd_reboot=name, etcd_skip_start_checks=code).output
+    host.run(f"rm -r {drop_in} /srv/hooks; systemctl daemon-reload")
+    cluster.site()
 
 
 @soak

@@ -18,6 +18,7 @@ site:
     - etcd_remove_members
     - etcd_replace_members
     - etcd_allow_downtime
+    - etcd_skip_start_checks
     - etcd_allow_downgrade
     - etcd_tls_new_authority
     - etcd_auth_new_password
@@ -97,7 +98,7 @@ reboot:
   examples:
     Reboot the machines that need a reboot: ""
     Run your update tasks on all machines, and reboot them: -e etcd_reboot=all -e etcd_reboot_tasks=patch.yml
-  variables: [etcd_reboot*, etcd_allow_downtime]
+  variables: [etcd_reboot*, etcd_allow_downtime, etcd_skip_start_checks]
   never:
     - Reboots the controller.
     - Goes on with a cluster after one of its machines has failed to return.

@@ -38,6 +38,7 @@ FIELDS = (
     "data_dir",
     "user",
     "allow_downtime",
+    "skip_start_checks",
     "gate_timeout",
     "start_timeout",
     "verify_ports",
@@ -50,6 +51,7 @@ def carry_out(place: Path, tasks: list[t.Any], **failures: dict[str, t.Any]) -> 
     modules = place / "ansible_collections/quorum/etcd/plugins/modules"
     modules.mkdir(parents=True)
     (modules / "server.py").write_text(SERVER)
+    (modules / "reboots.py").touch()  # Ansible also resolves the modules of skipped tasks
     (place / "failures").write_text(json.dumps(failures))
     (place / "tasks.yml").write_text(json.dumps(tasks))
     step = {

@@ -940,6 +940,11 @@ Members that join, move or leave:
     too-few:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Set etcd_allow_downtime to true: writes then stop during the restart."
+    unchecked:
+      reason: "{subject} is the only voter, and would restart although start checks are skipped"
+      remedy: >-
+        Repair what the checks report, and leave out etcd_skip_start_checks. Or also add -e etcd_allow_downtime=true: if
+        the server cannot start, the cluster stays down.
     reboot:
       reason: "{subject} cannot reboot without putting the quorum at risk: {reason}"
       remedy: >-

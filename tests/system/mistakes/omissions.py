@@ -48,6 +48,7 @@ OMISSIONS: dict[str, tuple[str, ...]] = {
         "etcd_history_*",
         "etcd_inventory_file",
         "etcd_reboot*",
+        "etcd_skip_start_checks",
         "etcd_remove_members",
         "etcd_replace_members",
         "etcd_restore*",

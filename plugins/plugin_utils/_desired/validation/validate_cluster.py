@@ -43,6 +43,7 @@ _CLUSTER_WIDE_FIELDS = (
     *("bootstrap", "token", "discovery_protocol", "discovery_size", "dns_domain", "dns_service_name", "tls", "tls_dir"),
     *("upgrade_through", "allow_downgrade", "allow_downtime", "remove", "replace", "replace_lost", "switchover_to"),
     *("failover_to", "restore", "restore_as", "restore_keys", "allow_data_loss", "destroy", "destroy_data"),
+    "skip_start_checks",
 )
 
 

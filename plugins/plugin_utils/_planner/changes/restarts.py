@@ -79,6 +79,8 @@ def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, 
         code = "member-cannot-be-spared/others-down" if is_large_enough else "member-cannot-be-spared/too-few"
         refusal = make_refusal(code, desired.host, reason=verdict.reason)
         return forecast.with_messages([refusal])
+    if verdict.downtime and view.options.skip_start_checks and not view.options.allow_downtime:
+        return forecast.with_messages([make_refusal("member-cannot-be-spared/unchecked", desired.host)])
     if verdict.downtime:
         forecast = forecast.with_messages([PlanWarning(f"writes stop while {desired.host} restarts: {verdict.reason}")])
     forecast = forecast.with_messages(_warn_of_unreachable_members(view, forecast, step.member_id))

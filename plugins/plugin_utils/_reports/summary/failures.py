@@ -44,7 +44,7 @@ def read_failure(host: str, host_variables: Result) -> Failure:
         remedies,
         stage=_find_stage(name, result),
         follows=bool(result.get("left")),
-        is_in_observation=name == OBSERVED,
+        is_about_host=name == OBSERVED or _omits_own_host(host, result),
         is_refusal=bool(result.get("refusals")),
         server=_find_server_state(name, result),
     )
@@ -62,6 +62,12 @@ def find_failed_result(host_variables: Result) -> tuple[str, Result]:
         if isinstance(result, dict) and (result.get("failed") or result.get("unreachable")):
             return name, result
     return "", {}
+
+
+def _omits_own_host(host: str, result: Result) -> bool:
+    """Return whether the refusals are all about this host, but their reasons do not name the host."""
+    refusals = result.get("refusals") or ()
+    return all(refusal.get("subject") == host and host not in refusal["reason"] for refusal in refusals)
 
 
 def _find_stage(name: str, result: Result) -> int | None:

@@ -19,6 +19,7 @@ class Failure:
 
     :ivar stage: the stage of the plan in which the host has failed, or ``None`` if that is unknown.
     :ivar follows: whether the host only stopped because of another host's failure.
+    :ivar is_about_host: whether a refusal needs the host's name before its reasons.
     :ivar server: the state in which a failed step has left the server, or an empty string if the step changed nothing.
     """
 
@@ -28,7 +29,7 @@ class Failure:
     stage: int | None = None
     follows: bool = False
     is_refusal: bool = False
-    is_in_observation: bool = False
+    is_about_host: bool = False
     is_unreachable: bool = False
     server: str = ""
 

@@ -141,7 +141,7 @@ def _list_causes(failures: t.Sequence[Failure]) -> list[str]:
     """Return the causes of the first failures, and the names of the other hosts that have failed."""
     groups, causes = _group_failures(failures), []
     for failure, hosts in groups[:_MAX_DISTINCT_FAILURES]:
-        is_refused_plan = failure.is_refusal and not failure.is_in_observation
+        is_refused_plan = failure.is_refusal and not failure.is_about_host
         is_about_cluster = is_refused_plan or failure.causes[0].startswith("cluster ")
         prefix = "" if is_about_cluster else f"on {name_hosts(hosts)}: "
         causes += [prefix + failure.causes[0], *failure.causes[1:]]

@@ -83,6 +83,18 @@ def test_keys_that_steer_ansible_are_dropped(tmp_path: Path) -> None:
     }
 
 
+def test_a_host_refuses_only_for_itself(tmp_path: Path) -> None:
+    refusal = {"code": "port-taken", "subject": "etcd2", "reason": "taken\x1b", "remedy": "Free it.", "more": 1}
+    assert Host(tmp_path, {"failed": True, "refusals": [refusal]}).run(run_module)["refusals"] == [
+        {"code": "port-taken", "subject": "etcd1", "reason": "taken\\x1b", "remedy": "Free it."}
+    ]
+
+
+@pytest.mark.parametrize("refusals", [1, "text", [{"code": "port-taken"}], [None]])
+def test_malformed_refusals_are_dropped(tmp_path: Path, refusals: t.Any) -> None:
+    assert Host(tmp_path, {"failed": True, "refusals": refusals}).run(run_module)["refusals"] == []
+
+
 def test_gathered_facts_have_no_other_names() -> None:
     facts = {"ansible_fqdn": "a.test", "module_setup": True}
     assert filter_facts({"ansible_facts": {**facts, "etcd_tls_dir": "/production"}})["ansible_facts"] == facts

@@ -174,12 +174,14 @@ def failover(to: str) -> t.Iterable[object]:
     return check_failover([spec(1, datacenter="ams", failover_to=to)])
 
 
-def unreadable(obstacle: str, user: str = "etcd") -> t.Iterable[object]:
+def unreadable(obstacle: str, user: str = "etcd", skipped: tuple[str, ...] = ()) -> t.Iterable[object]:
     """Return the errors for a user-provided certificate that only root can read."""
     shown = own.observed(own.signed())
     found = dataclasses.replace(shown.certificates[0], obstacle="" if user == "root" else obstacle)
     shown = dataclasses.replace(shown, certificates=(found, shown.certificates[1]))
-    return check_user_certificates([dataclasses.replace(own.SPEC, user=user)], {"etcd1": shown}, own.NOW)[0]
+    return check_user_certificates(
+        [dataclasses.replace(own.SPEC, user=user, skip_start_checks=skipped)], {"etcd1": shown}, own.NOW
+    )[0]
 
 
 # --- errors that end a task -----------------------------------------------------------------------------------------
@@ -894,7 +896,11 @@ CASES: dict[str, Case] = {
     "obstacle": Case(
         unreadable,
         {"obstacle": "/pki (0700 of root:root)"},
-        {"Give the group of etcd access": {"obstacle": ""}, "set `etcd_user` to the owner": {"user": "root"}},
+        {
+            "Give the group of etcd access": {"obstacle": ""},
+            "set `etcd_user` to the owner": {"user": "root"},
+            "`etcd_skip_start_checks=tls-file-unusable`": {"skipped": ("tls-file-unusable",)},
+        },
     ),
     "one-place": Case(
         steps, {"release": "/opt/etcd/current"}, {"Use `etcd_version` in the value": {"release": "/opt/etcd/{}"}}

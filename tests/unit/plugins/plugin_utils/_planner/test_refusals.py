@@ -5,11 +5,14 @@
 from __future__ import annotations
 
 import ast
+import re
 from pathlib import Path
 from string import Formatter
 
 import pytest
+import yaml
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.skipped_checks import SKIPPABLE_START_CHECKS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import (
     PlanRefused,
@@ -62,6 +65,20 @@ def test_each_refusal_gets_the_values_for_its_placeholders() -> None:
                     used.add(name)
                     assert needed[name] <= values, f"{path.name}:{call.lineno}: {name}"
     assert used == needed.keys()
+
+
+def test_the_manual_lists_the_codes_of_the_hosts() -> None:
+    source = "".join(path.read_text() for path in (ROOT / "plugins/module_utils").rglob("*.py"))
+    codes = set(re.findall(r'(?:\bcode=|host_problem\(\s*)"([a-z-]+)"', source)) | set(SKIPPABLE_START_CHECKS)
+    assert codes - texts().keys() == {"client-url-closed"}, "this problem follows a restart, and so is no refusal"
+    assert {code for code, entry in texts().items() if entry.keys() == {"page"}} <= codes
+
+
+def test_the_role_accepts_exactly_the_skippable_checks() -> None:
+    options = yaml.safe_load((ROOT / "roles/etcd/meta/argument_specs.yml").read_text())["argument_specs"]["main"][
+        "options"
+    ]
+    assert tuple(options["etcd_skip_start_checks"]["choices"]) == SKIPPABLE_START_CHECKS
 
 
 def test_refusals_are_reported_as_text_and_as_data() -> None:

@@ -598,7 +598,12 @@ CASES: dict[str, Case] = {
     ),
     "program-not-allowed": Case(
         lambda: Scene(formed=False).change(2, policy=ObservedPolicy({"/opt/etcd": "var_t"})),
-        {"`restorecon -Rv /opt/etcd`": shows(2, policy=ObservedPolicy({"/opt/etcd": "usr_t"}))},
+        {
+            "`restorecon -Rv /opt/etcd`": shows(2, policy=ObservedPolicy({"/opt/etcd": "usr_t"})),
+            "`etcd_skip_start_checks=program-not-allowed`": lambda _scene: {
+                "skip_start_checks": ("program-not-allowed",)
+            },
+        },
     ),
     "log-beside-others": Case(
         lambda: (
@@ -1124,6 +1129,14 @@ CASES: dict[str, Case] = {
     ),
     "member-cannot-be-spared/too-few": Case(
         lambda: Scene(2).set_desired(0, settings=CHANGED), {"set `etcd_allow_downtime` to true": again}
+    ),
+    "member-cannot-be-spared/unchecked": Case(
+        lambda: Scene(1).set_desired(0, settings=CHANGED),
+        {
+            "leave out `etcd_skip_start_checks`": lambda _scene: {"skip_start_checks": ()},
+            "add `-e etcd_allow_downtime=true`": again,
+        },
+        options={"skip_start_checks": ("unit-cannot-start",)},
     ),
     "member-cannot-be-spared/reboot": Case(
         lambda: rebooting(down={"etcd3"}, need={}, selected="etcd1"),

@@ -58,3 +58,10 @@ def test_a_restore_may_take_the_port_that_the_running_container_publishes() -> N
 def test_a_restore_does_not_overwrite_the_configuration_of_another_tool() -> None:
     scene = Scene(formed=False).change(2, "files", unmanaged=True)
     assert scene.refusal(operation=RESTORE, source=SNAPSHOT) == {"config-dir-taken": ["etcd2"]}
+
+
+def test_a_plan_names_the_skipped_checks_if_it_starts_a_server() -> None:
+    codes = ("unit-cannot-start", "binary-unusable")
+    (warning,) = Scene().set_desired(2, settings=CHANGED).plan(skip_start_checks=codes).warnings
+    assert all(code in warning for code in codes)
+    assert Scene().plan(skip_start_checks=codes).warnings == ()

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 # Scripts rely on these codes, so a released code cannot be renamed. After a change, run
-# tests/tools/change_codes_table.py, which writes the table in docs/explanations/plan.md.
+# tests/tools/change_codes_table.py, which writes the table in docs/reference/changes.md.
 CODES = {
     # Servers and members
     "server-start": "A server starts that is new or down.",

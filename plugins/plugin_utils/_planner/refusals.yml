@@ -49,7 +49,7 @@ Backups and restores:
   snapshot-missing:
     page: |
       The restore found no [backup](../guides/disaster.md#choose-the-backup) of the cluster, or
-      [cannot tell which cluster you mean](files.md#which-backups-a-restore-uses).
+      [cannot tell which cluster you mean](../explanations/backup-history.md).
     none:
       reason: no snapshot of the cluster was found on its hosts or on the controller
       remedy: >-
@@ -83,7 +83,7 @@ Backups and restores:
 
   cluster-serves-elsewhere:
     page: |
-      The restore would [fence](../guides/datacenters.md#fencing-no-split-brain) members that still serve on other
+      The restore would [fence](../explanations/fencing.md) members that still serve on other
       machines. This happens if you use a former member's machine for a drill without erasing its data.
     reason: the hosts have data of a cluster that still serves on {members}, which this restore would stop
     remedy: >-
@@ -180,7 +180,7 @@ Variables:
 
   quota-exceeded:
     page: |
-      The database or snapshot, including its free space, exceeds `quota-backend-bytes` (2 GiB by default). If even one
+      The database or snapshot, including its free space, exceeds `quota-backend-bytes`. If even one
       member exceeds its quota, the cluster rejects all writes.
     reason: >-
       {subject} would stop all writes to the cluster: its database size is {size}, and quota-backend-bytes is {limit}
@@ -922,7 +922,7 @@ Members that join, move or leave:
 
   peer-unreachable:
     page: |
-      A running member cannot [open a new connection](../explanations/plan.md#connections-between-members) to another
+      A running member cannot [open a new connection](../explanations/connections.md) to another
       member, as it must after a restart. Or a host cannot resolve or reach the peer URL of a new member.
     restart:
       reason: "{problem}, so a restart would end connections that cannot be opened again"
@@ -993,7 +993,7 @@ Versions:
 
   downgrade-not-supported:
     page: |
-      Releases before 3.4.32 cannot start with data that 3.5 has written.
+      [Older releases of 3.4](../guides/upgrades.md#downgrade) cannot start with data that 3.5 has written.
     reason: "{subject}: {after} is older than the running {old}, and etcd can only be downgraded to {oldest} or newer"
     remedy: >-
       If you did not intend a downgrade, your inventory is out of date: update it, or set etcd_version to a release of

@@ -10,15 +10,12 @@ The members have TLS, scheduled backups and a separate data disk, and SELinux is
 from __future__ import annotations
 
 import contextlib
-import datetime as dt
 import re
 import time
 import typing as t
 from pathlib import Path
 
 import pytest
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
 
 from ansible_collections.quorum.etcd.tests.lab.machine_image import Image
 from ansible_collections.quorum.etcd.tests.lab.machines import (
@@ -32,6 +29,7 @@ from ansible_collections.quorum.etcd.tests.lab.machines import (
 from ansible_collections.quorum.etcd.tests.machines.witness import Witness
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, SITE, VERSION, Run, eventually, soak
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6
+from ansible_collections.quorum.etcd.tests.unit import pki
 
 pytestmark = soak
 
@@ -171,18 +169,7 @@ def test_a_power_cut_during_certificate_renewal(cluster: MachineCluster, witness
 
 def due_for_renewal(certificate: str, ca_key: bytes) -> str:
     """Return a copy of a certificate that is still valid, but past half of its lifetime."""
-    original, now = x509.load_pem_x509_certificate(certificate.encode()), dt.datetime.now(dt.timezone.utc)
-    builder = x509.CertificateBuilder(
-        issuer_name=original.issuer,
-        subject_name=original.subject,
-        public_key=original.public_key(),
-        serial_number=x509.random_serial_number(),
-        not_valid_before=now - dt.timedelta(days=700),
-        not_valid_after=now + dt.timedelta(days=100),
-        extensions=list(original.extensions),
-    )
-    signer: t.Any = serialization.load_pem_private_key(ca_key, None)
-    return builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
+    return pki.with_validity(certificate, ca_key, pki.from_now(-700 * pki.DAY, 100 * pki.DAY))
 
 
 def test_all_machines_lose_power_at_once(cluster: MachineCluster, witness: Witness) -> None:

@@ -6,17 +6,12 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import json
 import math
 import subprocess
 import sys
 import time
-import typing as t
 from pathlib import Path
-
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import RepositoryProof
 from ansible_collections.quorum.etcd.tests.system.harness import (
@@ -29,6 +24,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     eventually,
     ssh_options,
 )
+from ansible_collections.quorum.etcd.tests.unit import pki
 
 TLS = "/etc/etcd/tls"
 REPOSITORY = "gcr.io/etcd-development/etcd"
@@ -43,7 +39,6 @@ runtime = "runc"
 MIB = 1 << 20
 FILL = "head -c 1000000 /dev/zero | tr '\\0' x >/tmp/v; for n in $(seq {count}); do {etcdctl} put big </tmp/v; done"
 FAILOVER = "quorum.etcd.failover"
-REQUEST = ("openssl", "req", "-x509", "-nodes", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1")
 
 
 def play(cluster: Cluster, directory: Path, *arguments: str) -> Run:
@@ -57,13 +52,7 @@ def play(cluster: Cluster, directory: Path, *arguments: str) -> Run:
 
 def expired(certificate: str, key: str) -> str:
     """Return an expired copy of a certificate. ``key`` is the private key of its CA."""
-    leaf, now = x509.load_pem_x509_certificate(certificate.encode()), dt.datetime.now(dt.timezone.utc)
-    builder = x509.CertificateBuilder(leaf.issuer, leaf.subject, leaf.public_key(), x509.random_serial_number())
-    for extension in leaf.extensions:
-        builder = builder.add_extension(extension.value, extension.critical)
-    builder = builder.not_valid_before(now - dt.timedelta(days=2)).not_valid_after(now - dt.timedelta(hours=1))
-    signer: t.Any = serialization.load_pem_private_key(key.encode(), None)
-    return builder.sign(signer, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
+    return pki.with_validity(certificate, key.encode(), pki.from_now(-2 * pki.DAY, -pki.HOUR))
 
 
 def fill(cluster: Cluster, count: int) -> str:

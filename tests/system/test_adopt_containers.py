@@ -29,8 +29,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     eventually,
     soak,
 )
-from ansible_collections.quorum.etcd.tests.system.steps import CONTAINERS, REQUEST, STORAGE
+from ansible_collections.quorum.etcd.tests.system.steps import CONTAINERS, STORAGE
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
+from ansible_collections.quorum.etcd.tests.unit.openssl import MEMBER_EXTENSIONS, create_self_signed, issue_certificate
 
 VERSION = ETCD_3_5
 IMAGE = "registry.example/etcd:v" + VERSION
@@ -71,24 +72,9 @@ def make_certificates(cluster: Cluster) -> None:
     """Create a CA in ``etcd_tls_dir``, and certificates for each host and for the writer."""
     directory = Path(cluster.variables["etcd_tls_dir"])
     directory.mkdir(parents=True)
-
-    def request(name: str, *words: str) -> None:
-        files = ("-keyout", f"{directory}/{name}.key", "-out", f"{directory}/{name}.crt")
-        subprocess.run([*REQUEST, "-subj", f"/CN={name}", *files, *words], check=True, capture_output=True)
-
-    request("ca")
+    create_self_signed(directory, "ca")
     for name, address in [("operator", "127.0.0.1"), *((host.name, host.address) for host in cluster.hosts.values())]:
-        request(
-            name,
-            *("-CA", f"{directory}/ca.crt", "-CAkey", f"{directory}/ca.key"),
-            *("-addext", "basicConstraints=critical,CA:FALSE"),
-            *(
-                "-addext",
-                f"subjectAltName=IP:{address},IP:127.0.0.1",
-                "-addext",
-                "extendedKeyUsage=serverAuth,clientAuth",
-            ),
-        )
+        issue_certificate(directory, name, extensions=[*MEMBER_EXTENSIONS, f"subjectAltName=IP:{address},IP:127.0.0.1"])
     for host in cluster.hosts.values():
         for source, name in (
             (f"{host.name}.crt", "server.crt"),

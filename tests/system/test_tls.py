@@ -10,13 +10,12 @@ by default.
 
 from __future__ import annotations
 
-import subprocess
 from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, restarted, soak
-from ansible_collections.quorum.etcd.tests.system.steps import REQUEST
+from ansible_collections.quorum.etcd.tests.unit.openssl import MEMBER_EXTENSIONS, create_self_signed, issue_certificate
 
 CERTIFICATES = {
     "peer-cert-file": "/etc/ssl/etcd/own.pem",
@@ -37,20 +36,10 @@ CLIENTS = {
 
 def make_certificates(cluster: Cluster, directory: Path) -> None:
     """Create a CA, and install a certificate on each host that is valid only for the host's address."""
-
-    def request(name: str, *words: str) -> None:
-        files = ("-keyout", f"{directory}/{name}.key", "-out", f"{directory}/{name}.pem")
-        subprocess.run([*REQUEST, "-subj", f"/CN={name}", *files, *words], check=True, capture_output=True)
-
-    request("ca")
+    create_self_signed(directory, "ca")
     for host in cluster.hosts.values():
-        request(
-            host.name,
-            *("-CA", f"{directory}/ca.pem", "-CAkey", f"{directory}/ca.key"),
-            *("-addext", "basicConstraints=critical,CA:FALSE", "-addext", f"subjectAltName=IP:{host.address}"),
-            *("-addext", "extendedKeyUsage=serverAuth,clientAuth"),
-        )
-        for source, name in (("ca.pem", "ca.pem"), (f"{host.name}.pem", "own.pem"), (f"{host.name}.key", "own.key")):
+        issue_certificate(directory, host.name, extensions=[*MEMBER_EXTENSIONS, f"subjectAltName=IP:{host.address}"])
+        for source, name in (("ca.crt", "ca.pem"), (f"{host.name}.crt", "own.pem"), (f"{host.name}.key", "own.key")):
             host.write(f"/etc/ssl/etcd/{name}", (directory / source).read_text())
 
 

@@ -6,15 +6,13 @@
 
 from __future__ import annotations
 
-import datetime as dt
-import ipaddress
 import typing as t
 from pathlib import Path
 
 from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
+from cryptography.x509.oid import ExtendedKeyUsageOID
+
+from ansible_collections.quorum.etcd.tests.unit import pki
 
 PLAIN = "plain"
 """A CA without the key usage extension, as from ``openssl req -x509``."""
@@ -37,11 +35,10 @@ class PeerCa:
         self.kind = kind
         self._directory = directory / name
         self._directory.mkdir(parents=True)
-        self._key, self._name = _generate_key(), _name(name)
-        issuer, issuer_key = (_name(f"{name} root"), _generate_key()) if kind == INTERMEDIATE else (None, None)
-        builder = _builder(self._name, issuer or self._name, self._key, (-60, 3650))
-        builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=None), critical=True)
-        self.path = self._write("ca.crt", _sign(builder, issuer_key or self._key))
+        self._issuer = pki.make_issuer(name)
+        root = pki.make_issuer(f"{name} root") if kind == INTERMEDIATE else self._issuer
+        certificate = root.sign_ca(self._issuer, pki.from_now(-60 * pki.DAY, 3650 * pki.DAY))
+        self.path = self._write("ca.crt", pki.encode_certificate(certificate))
 
     def issue(self, name: str, address: str = "127.0.0.1", validity: tuple[int, int] = VALID) -> dict[str, str]:
         """Issue the certificates of a member. Return the paths by the names of etcd's settings."""
@@ -49,14 +46,13 @@ class PeerCa:
         if self.kind == SEPARATE_CLIENT:
             usages = {"peer": [_SERVER], "peer-client": [_CLIENT]}
         settings = {"peer-trusted-ca-file": self.path}
+        period = pki.from_now(*(days * pki.DAY for days in validity))
         for prefix, usage in usages.items():
-            key = _generate_key()
-            names = x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address(address))])
-            builder = _builder(_name(name), self._name, key, validity).add_extension(names, critical=False)
-            builder = builder.add_extension(x509.ExtendedKeyUsage(usage), critical=False)
-            form = (serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
-            settings[f"{prefix}-cert-file"] = self._write(f"{name}-{prefix}.crt", _sign(builder, self._key))
-            settings[f"{prefix}-key-file"] = self._write(f"{name}-{prefix}.key", key.private_bytes(*form))
+            key = pki.make_key()
+            extensions = (pki.alternative_names(address), x509.ExtendedKeyUsage(usage))
+            certificate = self._issuer.sign(pki.make_subject(name), key.public_key(), period, *extensions)
+            settings[f"{prefix}-cert-file"] = self._write(f"{name}-{prefix}.crt", pki.encode_certificate(certificate))
+            settings[f"{prefix}-key-file"] = self._write(f"{name}-{prefix}.key", pki.encode_key(key))
         return settings
 
     def _write(self, name: str, content: bytes) -> str:
@@ -68,22 +64,3 @@ class PeerCa:
 def as_environment(settings: t.Mapping[str, str]) -> dict[str, str]:
     """Convert settings to etcd's environment variables."""
     return {f"ETCD_{name.upper().replace('-', '_')}": value for name, value in settings.items()}
-
-
-def _generate_key() -> ec.EllipticCurvePrivateKey:
-    return ec.generate_private_key(ec.SECP256R1())
-
-
-def _name(common_name: str) -> x509.Name:
-    return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name)])
-
-
-def _builder(
-    subject: x509.Name, issuer: x509.Name, key: ec.EllipticCurvePrivateKey, validity: tuple[int, int]
-) -> x509.CertificateBuilder:
-    first, last = (dt.datetime.now(dt.timezone.utc) + dt.timedelta(days=days) for days in validity)
-    return x509.CertificateBuilder(issuer, subject, key.public_key(), x509.random_serial_number(), first, last)
-
-
-def _sign(builder: x509.CertificateBuilder, key: ec.EllipticCurvePrivateKey) -> bytes:
-    return builder.sign(key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM)

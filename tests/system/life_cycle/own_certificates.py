@@ -9,8 +9,10 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from ansible_collections.quorum.etcd.tests.unit.pki import make_key
+
 from ..harness import Host
-from ..mistakes.certificates import Authority, encode_key, make_key
+from ..mistakes.certificates import Authority, encode_key
 
 HOST_DIRECTORY = "/etc/pki/etcd"
 

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import subprocess
 import typing as t
 from pathlib import Path
 
@@ -23,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unauthenticated,
     Unavailable,
 )
+from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -157,9 +157,7 @@ def test_a_certificate_that_authentication_would_lock_out_is_refused(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     for name, subject in (("named", "/CN=app"), ("nameless", "/O=app")):
-        files = ["-keyout", f"{tmp_path}/{name}.key", "-out", f"{tmp_path}/{name}.crt"]
-        command = ["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", subject, *files]
-        subprocess.run(command, check=True, capture_output=True)
+        create_self_signed(tmp_path, name, subject=subject, key_type="ed25519")
 
     def check(name: str, transport: str = "auto") -> None:
         check_certificate("https://h:2379", Connection(client_cert=f"{tmp_path}/{name}.crt"), transport=transport)

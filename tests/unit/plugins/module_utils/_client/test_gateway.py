@@ -39,11 +39,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unreachable,
 )
 from ansible_collections.quorum.etcd.tests.unit.gateway_paths import PATHS
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._client.gateway_support import (
-    EC,
-    openssl,
-    read_request,
-)
+from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed, openssl
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._client.gateway_support import read_request
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 RECORDED: dict[str, dict[str, dict[str, t.Any]]] = {
@@ -421,7 +418,7 @@ def test_a_server_that_requires_a_certificate_closes_the_connection(error: Excep
 
 
 def test_remedies_for_a_server_that_requires_a_certificate(served: Serve, tmp_path: Path) -> None:
-    openssl(tmp_path, f"{EC} -subj /CN=h -keyout own.key -out own.crt")
+    create_self_signed(tmp_path, "own", subject="/CN=h")
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(tmp_path / "own.crt", tmp_path / "own.key")
     context.load_verify_locations(tmp_path / "own.crt")
@@ -587,14 +584,14 @@ def test_remedies_for_unreadable_certificates(tmp_path: Path) -> None:
     def client(**files: str) -> t.Any:
         return connect("h:2379", Connection(**{option: f"{tmp_path}/{name}" for option, name in files.items()}))  # type: ignore[arg-type]
 
-    openssl(tmp_path, f"{EC} -subj /CN=h -keyout own.key -out own.crt")
-    openssl(tmp_path, f"{EC} -subj /CN=h -keyout other.key -out other.crt")
-    openssl(tmp_path, "x509 -in own.crt -outform der -out own.cer")
-    openssl(tmp_path, "ec -in own.key -aes256 -passout pass:secret -out encrypted.key")
+    create_self_signed(tmp_path, "own", subject="/CN=h")
+    create_self_signed(tmp_path, "other", subject="/CN=h")
+    openssl(tmp_path, "x509", "-in", "own.crt", "-outform", "der", "-out", "own.cer")
+    openssl(tmp_path, "ec", "-in", "own.key", "-aes256", "-passout", "pass:secret", "-out", "encrypted.key")
 
     def converted() -> t.Any:
         (tmp_path / "converted.crt").write_bytes(
-            openssl(tmp_path, "x509 -inform der", (tmp_path / "own.cer").read_bytes())
+            openssl(tmp_path, "x509", "-inform", "der", given=(tmp_path / "own.cer").read_bytes())
         )
         return client(ca_path="converted.crt")
 

@@ -23,11 +23,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._client.gateway_support import (
-    EC,
-    openssl,
-    read_request,
-)
+from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._client.gateway_support import read_request
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 MIB = 2**20
@@ -266,7 +263,7 @@ def ask(url: str, **options: t.Any) -> None:
 
 def test_remedies_for_tls_errors(tmp_path: Path) -> None:
     for name in ("own", "other"):
-        openssl(tmp_path, f"{EC} -subj /CN=h -addext subjectAltName=IP:127.0.0.1 -keyout {name}.key -out {name}.crt")
+        create_self_signed(tmp_path, name, "-addext", "subjectAltName=IP:127.0.0.1", subject="/CN=h")
     own, other = (
         {"client_cert": f"{tmp_path}/{name}.crt", "client_key": f"{tmp_path}/{name}.key"} for name in ("own", "other")
     )

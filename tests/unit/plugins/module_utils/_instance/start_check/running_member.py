@@ -9,7 +9,6 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
-import subprocess
 import tempfile
 import typing as t
 from pathlib import Path
@@ -22,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.
     find_start_obstacles,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
+from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed, issue_certificate
 
 IMAGE_ID = "sha256:" + "1" * 64
 WAL_FILE = "member/wal/0000000000000000-0000000000000000.wal"
@@ -146,14 +146,9 @@ def make_certificate(
 
     :param key_type: ``ec``, ``ed25519``, or like ``rsa:2048``.
     """
-    new_key = ["-nodes", "-newkey", key_type, *(["-pkeyopt", "ec_paramgen_curve:P-256"] if key_type == "ec" else [])]
-    signing = ["-CA", "ca.crt", "-CAkey", "ca.key", "-set_serial", "1", "-days", "0" if is_expired else "30"]
-    with tempfile.TemporaryDirectory() as directory:
-        Path(directory, "extensions").write_text(f"subjectAltName={names}\n")
-        for arguments in (
-            ["req", "-x509", *new_key, "-subj", "/CN=ca", "-keyout", "ca.key", "-out", "ca.crt"],
-            ["req", *new_key, "-subj", f"/CN={name}", "-keyout", "key", "-out", "request"],
-            ["x509", "-req", "-in", "request", *signing, "-extfile", "extensions", "-out", "certificate"],
-        ):
-            subprocess.run(["openssl", *arguments], cwd=directory, capture_output=True, check=True)
-        return Path(directory, "certificate").read_text(), Path(directory, "key").read_text()
+    options = ["-set_serial", "1", "-days", "0" if is_expired else "30"]
+    with tempfile.TemporaryDirectory() as temporary:
+        directory = Path(temporary)
+        create_self_signed(directory, "ca", key_type=key_type)
+        issue_certificate(directory, name, *options, extensions=[f"subjectAltName={names}"], key_type=key_type)
+        return (directory / f"{name}.crt").read_text(), (directory / f"{name}.key").read_text()

@@ -11,8 +11,6 @@ import datetime as dt
 import typing as t
 
 from cryptography import x509
-from cryptography.hazmat.primitives.asymmetric import ec
-from cryptography.x509.oid import NameOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedCertificate,
@@ -34,6 +32,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
+from ansible_collections.quorum.etcd.tests.unit import pki
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
 
 NOW = dt.datetime(2030, 1, 1, tzinfo=dt.timezone.utc)
@@ -55,13 +54,14 @@ def build_certificate(
     critical: bool = False,
 ) -> SigningCA:
     """Build a certificate with only the given extensions, valid for 1,000 days from ``NOW``, with its key."""
-    key = key or ec.generate_private_key(ec.SECP256R1())
-    subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)])
-    issuer_name, issuer_key = (issuer.certificate.subject, issuer.key) if issuer else (subject, key)
-    builder = x509.CertificateBuilder(issuer_name, subject, key.public_key(), 1, NOW, NOW + 1000 * DAY)
-    for extension in extensions:
-        builder = builder.add_extension(extension, critical=critical)
-    return SigningCA(builder.sign(issuer_key, certificates._signature_hash(issuer_key)), key)
+    key = key or pki.make_key()
+    subject = pki.make_subject(name)
+    signer = pki.Issuer(issuer.certificate.subject, issuer.key) if issuer else pki.Issuer(subject, key)
+    validity = (NOW, NOW + 1000 * DAY)
+    certificate = signer.sign(
+        subject, key.public_key(), validity, *extensions, critical=extensions if critical else (), serial_number=1
+    )
+    return SigningCA(certificate, key)
 
 
 def bundle(*authorities: SigningCA) -> str:

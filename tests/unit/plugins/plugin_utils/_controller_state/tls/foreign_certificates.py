@@ -15,6 +15,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.tests.unit.openssl import openssl
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
     NOW,
     YEAR,
@@ -45,10 +46,6 @@ def authority_of_openssl(
     command = ["req", "-x509", "-config", "cnf", "-key", "ca.key", "-days", "3000", "-subj", name]
     openssl(path, *command, "-set_serial", str(serial), "-out", "ca.crt")
     return (path / "ca.crt").read_text(), (path / "ca.key").read_text()
-
-
-def openssl(path: Path, *command: str) -> None:
-    subprocess.run(["openssl", *command], cwd=path, check=True, capture_output=True)
 
 
 def authority_with(key: t.Any, name: str = "etcd-ca") -> certificates.SigningCA:

@@ -18,12 +18,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     rejected_names,
     signing_problem,
 )
+from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     IS_CA,
     build_certificate,
-)
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
-    openssl,
 )
 
 SERVER, CLIENT = ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH
@@ -52,8 +50,7 @@ def test_a_member_certificate_may_allow_any_usage() -> None:
 
 def test_a_self_signed_member_certificate_may_use_sha1(tmp_path: Path) -> None:
     """Go does not verify the signature of a certificate that is trusted directly."""
-    (tmp_path / "key").write_text(certificates.make_key()[0])
-    openssl(tmp_path, "req", "-x509", "-sha1", "-key", "key", "-subj", "/CN=etcd1", "-out", "etcd1.crt")
+    create_self_signed(tmp_path, "etcd1", "-sha1")
     (certificate,) = certificates.read_certificates((tmp_path / "etcd1.crt").read_text())
     assert not member_certificate_problem(certificate, connects=True)
 

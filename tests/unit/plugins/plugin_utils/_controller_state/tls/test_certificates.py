@@ -20,6 +20,7 @@ from cryptography.x509.oid import ExtensionOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.tests.unit.openssl import issue_certificate, openssl
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     DAY,
@@ -32,7 +33,6 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     CA,
     IDENTIFIER,
     authority_of_openssl,
-    openssl,
     verify,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern, is_error
@@ -211,10 +211,7 @@ def test_a_renewed_ca_of_another_tool_may_sign_the_same(tmp_path: Path) -> None:
     renewed = certificates.renew_ca(certificates.load_ca(*texts, now, path="ca.crt"), now)
     assert not certificates.can_cross_sign([renewed.certificate])
 
-    (tmp_path / "extensions").write_text("authorityKeyIdentifier=keyid,issuer:always")
-    openssl(tmp_path, "req", "-new", "-config", "cnf", "-key", "ca.key", "-subj", "/CN=app", "-out", "request")
-    command = ["x509", "-req", "-in", "request", "-CA", "ca.crt", "-CAkey", "ca.key", "-CAcreateserial"]
-    openssl(tmp_path, *command, "-extfile", "extensions", "-out", "app.crt")
+    issue_certificate(tmp_path, "app", extensions=["authorityKeyIdentifier=keyid,issuer:always"])
     (tmp_path / "renewed.crt").write_text(certificates.to_pem(renewed.certificate))
     openssl(tmp_path, "verify", "-CAfile", "renewed.crt", "app.crt")
 

@@ -12,7 +12,6 @@ import fcntl
 import os
 import ssl
 import stat
-import subprocess
 import threading
 import traceback
 import typing as t
@@ -43,6 +42,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, spec
+from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     CLIENT_CA,
@@ -174,9 +174,8 @@ def test_a_ca_that_may_not_sign_others_is_replaced_in_turns(tmp_path: Path) -> N
     """Whatever only trusts the previous one would reject certificates of the new one."""
     company = tmp_path / "pki"
     company.mkdir()
-    command = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-noenc", "-days", "9000", "-subj", "/CN=company"]
-    command += ["-addext", "basicConstraints=critical,CA:TRUE,pathlen:0", "-keyout", "ca.key", "-out", "ca.crt"]
-    subprocess.run(command, cwd=company, check=True, capture_output=True)
+    options = ["-days", "9000", "-addext", "basicConstraints=critical,CA:TRUE,pathlen:0"]
+    create_self_signed(company, "ca", *options, subject="/CN=company", key_type="rsa:2048")
     directory = Directory(str(company))
     now = dt.datetime.now(dt.timezone.utc)
     directory.apply(CREATE, now)

@@ -6,13 +6,11 @@ from __future__ import annotations
 
 import dataclasses
 import datetime as dt
-import subprocess
 import typing as t
 from pathlib import Path
 
 import pytest
 from cryptography import x509
-from cryptography.hazmat.primitives import hashes
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
@@ -29,6 +27,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.certificates import diagnose_expiry
+from ansible_collections.quorum.etcd.tests.unit import pki
+from ansible_collections.quorum.etcd.tests.unit.openssl import issue_certificate
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.own_certificates import (
     AUTHORITY,
@@ -122,18 +122,9 @@ def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
     """Public authorities issue no others."""
     authority = certificates.generate_ca("public", NOW)
     key = authority.key.public_key()
-    leaf = (
-        x509.CertificateBuilder()
-        .subject_name(x509.Name([]))
-        .issuer_name(authority.certificate.subject)
-        .public_key(key)
-        .serial_number(1)
-        .not_valid_before(NOW)
-        .not_valid_after(NOW + dt.timedelta(days=90))
-        .add_extension(x509.SubjectAlternativeName([x509.DNSName("etcd1.example.com")]), critical=True)
-        .add_extension(x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH]), critical=False)
-        .sign(authority.key, hashes.SHA256())
-    )
+    names, usage = pki.alternative_names("etcd1.example.com"), x509.ExtendedKeyUsage([ExtendedKeyUsageOID.SERVER_AUTH])
+    issuer = pki.Issuer(authority.certificate.subject, authority.key)
+    leaf = issuer.sign(x509.Name([]), key, (NOW, NOW + 90 * pki.DAY), names, usage, critical=[names])
     server = ObservedCertificate("/pki/server.crt", certificates.to_pem(leaf), ("cert-file",))
     host = dataclasses.replace(observed(""), certificates=(server,))
     (error,) = check(host)[0]
@@ -157,13 +148,10 @@ def test_a_certificate_that_only_openssl_accepts_is_refused(tmp_path: Path, opti
     text, key = certificates.serialize_ca(AUTHORITY)
     (tmp_path / "ca.crt").write_text(text)
     (tmp_path / "ca.key").write_text(key)
-    (tmp_path / "extensions").write_text("subjectAltName=DNS:etcd1.example.com\nauthorityKeyIdentifier=keyid\n")
-    request = ["req", "-new", "-newkey", "rsa:2048", "-nodes", "-keyout", "key", "-subj", "/CN=a", "-out", "request"]
-    issue = ["x509", "-req", "-in", "request", "-CA", "ca.crt", "-CAkey", "ca.key", "-extfile", "extensions"]
-    for command in (request, [*issue, *([] if "-set_serial" in options else ["-CAcreateserial"]), *options]):
-        done = subprocess.run(["openssl", *command], cwd=tmp_path, check=True, capture_output=True, text=True)
+    extensions = ["subjectAltName=DNS:etcd1.example.com", "authorityKeyIdentifier=keyid"]
+    issue_certificate(tmp_path, "a", *options, extensions=extensions, key_type="rsa:2048")
     later = dt.datetime.now(dt.timezone.utc) + dt.timedelta(minutes=5)
-    errors, _notes = check_user_certificates([SPEC], {"etcd1": observed(done.stdout)}, later)
+    errors, _notes = check_user_certificates([SPEC], {"etcd1": observed((tmp_path / "a.crt").read_text())}, later)
     assert [reason in str(error) for error in errors] == ([True] if reason else [])
 
 

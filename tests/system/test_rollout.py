@@ -102,6 +102,7 @@ def test_a_member_that_could_not_start_again_keeps_running(cluster: Cluster) -> 
         host.run("chmod 400 /var/lib/etcd/member/snap/db")
     run = cluster.site(fails=True, etcd_settings={"snapshot-count": 30000})
     assert refusal_codes(run) == {"unit-cannot-start", "data-files-unusable"}
+    assert "REFUSED" in run.output, "the hosts that only stop after a refusal are no failures"
     assert drop_in in run.messages
     assert "/var/lib/etcd/member/snap/db" in run.messages
     assert restarted(before, cluster.servers()) == []
@@ -113,10 +114,14 @@ def test_a_member_that_could_not_start_again_keeps_running(cluster: Cluster) -> 
 def test_a_wrong_prediction_of_a_failed_start_can_be_skipped(cluster: Cluster) -> None:
     name, before = cluster.followers[0], cluster.servers()
     host, drop_in = cluster.hosts[name], "/etc/systemd/system/etcd.service.d/own.conf"
-    # The program of the second hook exists only while the unit starts.
-    hooks = ("/bin/cp /bin/true /srv/hooks/ready", "/srv/hooks/ready", "/bin/rm /srv/hooks/ready")
-    host.write(drop_in, "[Service]\nReadWritePaths=/srv/hooks\n" + "".join(f"ExecStartPre={hook}\n" for hook in hooks))
-    host.run("install -d -o etcd /srv/hooks; systemctl daemon-reload")
+    # The file exists only while the unit starts, and the unit does not name the service that creates the file.
+    host.write(drop_in, "[Unit]\nAssertPathExists=/srv/ready\n[Service]\nExecStartPost=+/bin/rm /srv/ready\n")
+    host.write(
+        "/etc/systemd/system/ready.service",
+        "[Unit]\nBefore=etcd.service\n[Service]\nType=oneshot\nExecStart=/bin/touch /srv/ready\n"
+        "[Install]\nWantedBy=etcd.service\n",
+    )
+    host.run("systemctl enable ready")
     code, settings = "unit-cannot-start", {"snapshot-count": 40000}
 
     def restart(*options: str, fails: bool = False) -> Run:
@@ -134,7 +139,7 @@ def test_a_wrong_prediction_of_a_failed_start_can_be_skipped(cluster: Cluster) -
     host.run("! etcd-away")  # the host has not stored the variable
     assert code in host.run(f"etcd-away --skip-start-checks {code} 2>&1 && etcd-away --back")
     assert code in cluster.play("quorum.etcd.reboot", etcd_reboot=name, etcd_skip_start_checks=code).output
-    host.run(f"rm -r {drop_in} /srv/hooks; systemctl daemon-reload")
+    host.run(f"rm {drop_in}; systemctl disable ready")
     cluster.site()
 
 

@@ -67,7 +67,8 @@ class Action(ActionBase):
             result = {"failed": True, "msg": str(known), "remedy": known.remedy, **known.details}
         if "traceback" in result:
             show_detail(str(result.pop("traceback")))
-        if result.get("failed") and result.get("remedy") == "" and is_in_own_role(task_vars or {}):
+        lacks_remedy = result.get("remedy") == "" and not result.get("left")
+        if result.get("failed") and lacks_remedy and is_in_own_role(task_vars or {}):
             result.update(msg=f"{result.get('msg')} {_DEFAULT_REMEDY}", remedy=_DEFAULT_REMEDY)
         # The controller's own messages contain values from hosts, too.
         result.update({key: escape_control_characters(result[key]) for key in ("msg", "warnings") if key in result})

@@ -31,9 +31,8 @@ def find_binary_obstacles(launch: Launch, *, root: str = "/") -> t.Iterator[Prob
     link = [HostFile(os.path.join(launch.instance.config_dir, RELEASE))] if launch.is_managed else []
     closed = find_closed_directories(launch, [file, *link])
     denial = "" if start.is_dry_run else find_denial(launch, file, os.X_OK)
-    if closed:
-        yield from closed
-    elif denial:
+    yield from closed
+    if denial and not closed:
         yield host_problem(
             "binary-unusable", f"the server's user may not execute {denial}", f"Run `chmod a+rx {path}`."
         )

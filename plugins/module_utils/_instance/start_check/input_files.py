@@ -57,7 +57,7 @@ def find_input_file(launch: Launch, setting: str, path: str = "") -> InputFile |
 def find_input_obstacles(
     launch: Launch, needed: InputFile | None, find_fault: t.Callable[[bytes], str] = lambda _content: ""
 ) -> list[Problem]:
-    """Return the first reason why etcd could not load a file, in a list that is otherwise empty.
+    """Return the reasons why etcd could not load a file.
 
     :param find_fault: returns what is wrong with the content, such as ``has no certificate``, or an empty string.
     """
@@ -69,12 +69,11 @@ def find_input_obstacles(
     if os.path.isdir(path):
         return [needed.obstacle("is a directory")]
     closed = find_closed_directories(launch, [needed.file])
-    if closed:
-        return closed
     denial = find_denial(launch, needed.file, os.R_OK)
-    if denial:
+    if denial and not closed:
         problem = f"the server's user may not read the {needed.setting} {denial}"
         return [host_problem(needed.code, problem, f"Give the server's user or group read access to {path}.")]
     content = read_content(needed.file)
     fault = "" if content is None else find_fault(content)
-    return [needed.obstacle(fault)] if fault else []
+    # A closed directory must not hide the content's fault, because the user can skip each check separately.
+    return [*closed, needed.obstacle(fault)] if fault else closed

@@ -90,7 +90,8 @@ def _make_title(summary: Summary) -> str:
     errors = [failure for failure in summary.failures if not failure.is_unreachable or failure.host in _hosts(progress)]
     run = "the dry run" if summary.check_mode else _RUN_NAMES.get(summary.operation, f"the {summary.operation}")
     has_changed = bool(progress.done or summary.dns_work) and not summary.check_mode
-    if errors and all(failure.is_refusal for failure in errors):
+    causes = [failure for failure in errors if failure.is_refusal or not failure.follows]
+    if causes and all(failure.is_refusal for failure in causes):
         return f"{run} was REFUSED, and nothing {'more ' if has_changed else ''}was changed"
     if errors:
         is_untouched = summary.check_mode or (summary.state is not None and not _hosts(progress) and not has_changed)

@@ -91,6 +91,14 @@ def test_a_closed_directory_is_reported_once(member: RunningMember) -> None:
     directory.chmod(0o755)
 
 
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can read a file in a closed directory")
+def test_a_closed_directory_does_not_hide_an_invalid_key(member: RunningMember) -> None:
+    _certificate, key = member.use_certificate("PEER_")
+    key.write_text("")
+    key.parent.chmod(0o600)
+    assert str(key) in member.problems()
+
+
 def test_without_tls_etcd_loads_only_the_files_for_peers(member: RunningMember) -> None:
     missing = str(member.root / "missing")
     member.environment.update(ETCD_CERT_FILE=missing, ETCD_TRUSTED_CA_FILE=missing, ETCD_PEER_CRL_FILE=missing)

@@ -16,8 +16,11 @@
         name: quorum.etcd.etcd
         rolespec_validate: false
         tasks_from: observe
+        # The next play repeats a failed observation, and reports the failure.
         apply:
-          ignore_errors: true  # The next play repeats a failed observation, and summarizes the failure.
+          ignore_errors: true
+          vars:
+            __etcd_defers_failure: true
       vars: &service
         __etcd_hosts: "{{ groups['etcd_discovery'] }}"
         __etcd_other_hosts: "{{ groups['etcd'] | default([]) }}"

@@ -24,6 +24,11 @@ allowed_keys("server_info")
 class ActionModule(ValidatingAction):
     """An action that observes a host with the module ``server_info``."""
 
+    def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:
+        """Return no observation instead of a failure if a later task will report that failure."""
+        result = super().run(tmp, task_vars)
+        return {"changed": False} if result.get("failed") and self._task.args.get("defers_failure") else result
+
     def act(self, options: Result, variables: Result) -> Result:
         """Validate the variables, observe the host, and return the observation with the host's evaluated ``spec``."""
         request = read_request(options, variables)

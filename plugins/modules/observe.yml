@@ -47,6 +47,12 @@ DOCUMENTATION:
           server.
       type: bool
       default: false
+    defers_failure:
+      description:
+        - Whether to return an empty result instead of a failure, because a later task observes the host again.
+      type: bool
+      default: false
+      version_added: 1.4.0
     earlier:
       description:
         - An earlier result from the same run. If it describes the same running server, the host is not observed again.

@@ -58,6 +58,7 @@ def test_the_host_of_a_service(
     run = cluster.site(fails=True)
     assert_asks_for_become(run)
     assert set(run.failed_on) == {"service1"}
+    assert "...ignoring" not in run.output, "the refusal is shown once"
 
 
 @pytest.mark.parametrize("dns_becomes_root", [False, True])

@@ -120,6 +120,7 @@ def test_no_member_is_bootstrapped_while_a_record_is_missing(cluster: Cluster) -
     failed = cluster.site(fails=True)
     assert f"etcd1.{DOMAIN}" in failed.messages
     assert failed.failed_on == ["etcd2"]
+    assert "install" not in failed.output.split("not done:")[1].partition("last state:")[0]
     for name in cluster.members:
         assert not cluster.hosts[name].run("pidof etcd; ls -d /var/lib/etcd 2>/dev/null || true")
     host.run("cp /root/dnsmasq-etcd.conf /etc/; systemctl restart dnsmasq")

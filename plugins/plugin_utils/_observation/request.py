@@ -19,6 +19,7 @@ _ACTION_OPTIONS = (
     "spec",
     "operation",
     "earlier",
+    "defers_failure",
     "restic",
     "installs_client",
     "validated",

@@ -8,6 +8,7 @@
     operation: "{{ __etcd_operation | default('converge') }}"
     validated: "{{ __etcd_again | default(false) }}"
     earlier: "{{ __etcd_earlier | default(omit) if not __etcd_again | default(false) else omit }}"
+    defers_failure: "{{ __etcd_defers_failure | default(false) }}"
     for_status: "{{ __etcd_for_status | default(false) }}"
     installs_client: "{{ __etcd_installs_client | default(false) }}"
     reads_users: "{{ __etcd_reads_users }}"

@@ -68,6 +68,7 @@ def test_a_run_that_needs_root_is_refused(operation: str, state: str, variables:
         ({}, "blank", PROCFILE),
         ({}, "damaged", PROCFILE),
         ({}, "blank", {"ansible_run_tags": ["install"]}),
+        ({"defers_failure": True}, "blank", {}),
         ({"for_status": True}, "hidden process", {}),
         ({"operation": "backup"}, "answering", {}),
         ({"operation": "defragment"}, "answering", {}),

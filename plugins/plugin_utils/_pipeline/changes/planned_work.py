@@ -15,7 +15,8 @@ from ..._planner.step_options import StartWithoutWaiting
 from ..._planner.titles import step_phrase
 
 # The stages of a plan, in order. The turns are the stages from 0 on.
-PREPARATION, PROXY, USERS, SCHEDULE = -1, 1_000_000, 1_000_001, 1_000_002
+FIREWALL, PREPARATION, RESTIC = -3, -2, -1
+PROXY, USERS, SCHEDULE = 1_000_000, 1_000_001, 1_000_002
 # What is known about a member.
 HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN, REMOVED = "healthy", "not healthy", "stopped", "unknown", "removed"
 
@@ -79,11 +80,11 @@ def list_work(plans: t.Sequence[HostPlan]) -> tuple[Work, ...]:
 def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:
     host = plan.desired.host
     if plan.closed_ports:
-        yield Work("open the ports on {}", host, PREPARATION)
+        yield Work("open the ports on {}", host, FIREWALL)
     for release in plan.releases:
         yield Work(f"install etcd {release['version']} on {{}}", host, PREPARATION)
     if plan.restic:
-        yield Work("install restic on {}", host, PREPARATION)
+        yield Work("install restic on {}", host, RESTIC)
     for number, own in enumerate(plan.steps):
         if own is not None:
             yield Work(step_phrase(own.step), host, number, _find_effect(own.step), own.step.removed_label)

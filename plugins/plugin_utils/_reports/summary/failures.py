@@ -13,7 +13,17 @@ from __future__ import annotations
 import typing as t
 
 from ..._ansible.hosts import OBSERVED
-from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, PREPARATION, PROXY, SCHEDULE, UNKNOWN, USERS
+from ..._pipeline.changes.planned_work import (
+    FIREWALL,
+    HEALTHY,
+    NOT_HEALTHY,
+    PREPARATION,
+    PROXY,
+    RESTIC,
+    SCHEDULE,
+    UNKNOWN,
+    USERS,
+)
 from ..._pipeline.dns.changes import DNS_PLAN
 from ..._pipeline.turn.reports import TURN_RESULT
 from .judge import Failure
@@ -25,7 +35,13 @@ _UNKNOWN_CAUSE = "The first error above has the cause."
 _INVALID_VARIABLE = "variable-invalid"
 _PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
 _TURN_RESULTS = (TURN_RESULT, "__etcd_waited", "__etcd_awaited_quorum")
-_STAGES = {"__proxy_": PROXY, "__etcd_managed_users": USERS, "__etcd_scheduled": SCHEDULE}
+_TOKEN_REMOVAL = "__etcd_removed_token"  # also runs after a failed start
+_STAGES = {
+    "__etcd_opened_ports": FIREWALL,
+    "__proxy_": PROXY,
+    "__etcd_managed_users": USERS,
+    "__etcd_scheduled": SCHEDULE,
+}
 
 
 def read_failure(host: str, host_variables: Result) -> Failure:
@@ -33,16 +49,17 @@ def read_failure(host: str, host_variables: Result) -> Failure:
     name, result = find_failed_result(host_variables)
     if not result:
         return Failure(host, (_UNKNOWN_CAUSE,))
+    stage = _find_stage(name, result, host_variables)
     if result.get("unreachable"):
-        cause = _read_message(result).splitlines()[-1]
+        cause = _read_message(result).splitlines()[-1].removeprefix("Task failed: ")
         remedy = f"Make {host} reachable for Ansible."
-        return Failure(host, (cause,), (remedy,), _find_stage(name, result), is_unreachable=True, server=UNKNOWN)
+        return Failure(host, (cause,), (remedy,), stage, is_unreachable=True, server=UNKNOWN)
     causes, remedies = _split_message(result)
     return Failure(
         host,
         causes,
         remedies,
-        stage=_find_stage(name, result),
+        stage=stage,
         follows=bool(result.get("left")),
         is_about_host=name == OBSERVED or _omits_own_host(host, result),
         is_refusal=bool(result.get("refusals")),
@@ -55,7 +72,7 @@ def find_failed_result(host_variables: Result) -> tuple[str, Result]:
     # A plan for DNS that ends the run is registered on all hosts, including the hosts that have failed before.
     names = sorted(
         (name for name in host_variables if name.startswith(_PREFIXES)),
-        key=lambda name: (name != LAST_TASK, name == DNS_PLAN),
+        key=lambda name: (name != LAST_TASK, name in (DNS_PLAN, _TOKEN_REMOVAL)),
     )
     for name in names:
         result = host_variables[name]
@@ -70,16 +87,24 @@ def _omits_own_host(host: str, result: Result) -> bool:
     return all(refusal.get("subject") == host and host not in refusal["reason"] for refusal in refusals)
 
 
-def _find_stage(name: str, result: Result) -> int | None:
+def _find_stage(name: str, result: Result, host_variables: Result) -> int | None:
     """Return the stage of the plan whose task has registered a failed result under this name."""
     if name in _TURN_RESULTS:
         return int(result["turn"]) if "turn" in result else None
-    return next((stage for prefix, stage in _STAGES.items() if name.startswith(prefix)), PREPARATION)
+    for prefix, stage in _STAGES.items():
+        if name.startswith(prefix):
+            return stage
+    plan = host_variables.get("__etcd_plan") or {}
+    actions = [step.get("action") for step in plan.get("steps", ())]
+    if "bootstrap" in actions and "__etcd_reached_bootstrap" in host_variables:
+        turn = actions.index("bootstrap")
+        return turn + 1 if name == _TOKEN_REMOVAL else turn
+    return RESTIC if plan.get("restic") and "__etcd_reached_restic" in host_variables else PREPARATION
 
 
 def _find_server_state(name: str, result: Result) -> str:
     """Return the state in which a failed step has left its server, or an empty string if the step changed nothing."""
-    if name == OBSERVED or result.get("left"):
+    if name in (OBSERVED, LAST_TASK) or result.get("left"):
         return ""
     if result.get("rolled_back"):
         return HEALTHY

@@ -6,5 +6,6 @@
 # another kind of step in the same turn needs no service to find its peers, and takes the turn with the static members.
 - name: Bootstrap the new cluster
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/bootstrap/{{ __etcd_method }}.yml"
+  register: __etcd_reached_bootstrap  # for the summary
   vars:
     __etcd_method: "{{ __etcd_bootstrap if __etcd_step.action | default('') == 'bootstrap' else 'static' }}"

@@ -4,4 +4,5 @@
 ---
 - name: Install restic
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/restic.yml"
+  register: __etcd_reached_restic  # for the summary
   when: __etcd_plan.restic

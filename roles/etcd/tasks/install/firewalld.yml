@@ -9,7 +9,7 @@
     state: enabled
     permanent: true
     immediate: true
-  register: __etcd_task
+  register: __etcd_opened_ports
   loop: "{{ __etcd_plan.closed_ports.ports }}"
   loop_control:
     loop_var: __etcd_port

@@ -8,4 +8,4 @@
     port: "{{ __etcd_plan.closed_ports.ports | join(',') }}"
     proto: tcp
     comment: etcd
-  register: __etcd_task
+  register: __etcd_opened_ports

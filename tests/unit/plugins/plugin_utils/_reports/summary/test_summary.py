@@ -15,10 +15,12 @@ import yaml
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.planned_work import (
+    FIREWALL,
     HEALTHY,
     NOT_HEALTHY,
     PREPARATION,
     REMOVED,
+    RESTIC,
     SCHEDULE,
     STOPPED,
     UNKNOWN,
@@ -138,6 +140,25 @@ def test_the_failed_task_tells_how_far_a_host_has_come(variable: str, done_count
     }
     run = Run(*work).register(variable, failure, "etcd1")
     assert (len(conclude(run)[0]), "No package" in run.text()) == (done_count, True)
+
+
+@pytest.mark.parametrize(
+    ("reached", "variable", "done_count"),
+    [
+        ((), "__etcd_opened_ports", 0),
+        ((), "__etcd_task", 1),
+        (("restic",), "__etcd_task", 2),
+        (("restic", "bootstrap"), "__etcd_task", 4),
+        (("restic", "bootstrap"), "__etcd_token", 4),
+        (("restic", "bootstrap"), "__etcd_removed_token", 5),
+    ],
+)
+def test_work_before_a_failure_outside_a_turn_is_done(reached: tuple[str, ...], variable: str, done_count: int) -> None:
+    run = Run(*(Work(f"{stage}", "etcd1", stage) for stage in (FIREWALL, PREPARATION, RESTIC, 0, 1, USERS)))
+    run.register("__etcd_plan", {"restic": True, "steps": [{"action": "certify"}, {"action": "bootstrap"}]}, "etcd1")
+    for name in reached:
+        run.register(f"__etcd_reached_{name}", {"changed": False}, "etcd1")
+    assert len(conclude(run.register(variable, {"failed": True, "msg": "x"}, "etcd1"))[0]) == done_count
 
 
 def test_work_is_neither_done_nor_undone_after_a_failure_without_a_result() -> None:

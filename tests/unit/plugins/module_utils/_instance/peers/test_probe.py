@@ -125,6 +125,18 @@ def test_a_refused_peer_port_is_only_blocked_if_the_server_accepts_clients() -> 
     assert faults == {"blocked": UNREACHABLE, "down": CLOSED, "second-url": ""}
 
 
+def test_a_port_that_stays_silent_or_closes_each_connection_has_no_wrong_scheme() -> None:
+    port = free_port()
+    pid = start_listener([("127.0.0.1", port)], (), 60)
+    try:
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            links = Probe(checks_scheme=True).ports("127.0.0.1", [port, silent.getsockname()[1]])
+            assert [link.fault for link in links] == ["", ""]
+    finally:
+        stop_listeners(listeners(), {port})
+    os.waitpid(pid, 0)
+
+
 def test_only_a_refusal_at_an_own_address_closes_a_url(monkeypatch: pytest.MonkeyPatch) -> None:
     def is_closed(port: int) -> bool:
         return probe_module.is_closed_on_this_host(f"http://127.0.0.1:{port}", no_command)

@@ -16,6 +16,7 @@ import weakref
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedService
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless import Running, ServiceContext
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 
 LISTEN = ("192.0.2.1", 2379)
 
@@ -24,7 +25,7 @@ def no_command(args: list[str], **_options: t.Any) -> t.NoReturn:
     raise AssertionError(f"nothing is to be run: {args}")
 
 
-class Host:
+class Host(FakeClock):
     """A fake of systemd, its processes, the clock and the files, as far as a stateless service needs them.
 
     It implements every part of ``ServiceContext``. A unit that contains a word in ``breaks`` crashes at once, and a
@@ -34,12 +35,12 @@ class Host:
     name = "etcd-proxy"
 
     def __init__(self) -> None:
+        super().__init__()
         self.written: str | None = None
         self.loaded: str | None = None
         self.enabled = False
         self.process: Running | None = None
         self.pids = 100
-        self.now = 0.0
         self.did: list[str] = []
         self.breaks: set[str] = set()
         self.deaf: set[str] = set()
@@ -123,12 +124,3 @@ class Host:
 
     def accepts(self, host: str, port: int) -> bool:
         return self.process is not None and (host, port) == self.listen and not self._is(self.deaf)
-
-    def time(self) -> float:
-        return self.now
-
-    def monotonic(self) -> float:
-        return self.now
-
-    def sleep(self, seconds: float) -> None:
-        self.now += seconds

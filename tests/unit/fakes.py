@@ -15,23 +15,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import response_error
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, Unreachable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
 
 Answer = t.Dict[str, t.Any]
 Request = t.Mapping[str, t.Any]
-
-
-class FakeTime:
-    """A fake of the module ``time`` in which only ``sleep`` advances the clock. ``then`` runs after each sleep."""
-
-    def __init__(self, then: t.Callable[[], object] = bool) -> None:
-        self.now, self._then = 0.0, then
-
-    def monotonic(self) -> float:
-        return self.now
-
-    def sleep(self, seconds: float) -> None:
-        self.now += seconds
-        self._then()
 
 
 class HeldLock:
@@ -85,7 +72,7 @@ class FakeMember:
         return {key: value for key, value in entry.items() if value}
 
 
-class FakeCluster:
+class FakeCluster(FakeMonotonicClock):
     """A cluster with the members ``n1``, ``n2``, … and the IDs 0xa1, 0xa2, …, led by ``n1``.
 
     Tests may change any attribute:
@@ -98,6 +85,7 @@ class FakeCluster:
     """
 
     def __init__(self, size: int = 3, *, cluster_id: int = 0xC1) -> None:
+        super().__init__()
         self.id = cluster_id
         self.members = {f"n{number}": FakeMember(0xA0 + number, f"n{number}") for number in range(1, size + 1)}
         self.leader: str | None = "n1"
@@ -110,7 +98,6 @@ class FakeCluster:
         self.term = 2
         self.users: dict[str, str] = {}
         self.asked: list[tuple[str, str]] = []
-        self.now = 0.0
         self.settles = 0.0
         self.max_learners = 1
         self.max_txn_ops = 128
@@ -124,9 +111,6 @@ class FakeCluster:
     def has_quorum(self) -> bool:
         voters = [member for member in self.members.values() if not member.is_learner]
         return sum(member.up for member in voters) > len(voters) // 2
-
-    def sleep(self, seconds: float) -> None:
-        self.now += seconds
 
     def start(self, name: str) -> None:
         """Mark a member's server as running and published."""

@@ -37,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe impo
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, UpdateRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.drain import Drain
 from ansible_collections.quorum.etcd.tests.unit import simulation
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.fakes import HeldLock
 from ansible_collections.quorum.etcd.tests.unit.simulation import Data, Host, client_url
 
@@ -225,20 +226,15 @@ class Server:
         return answer
 
 
-class Machine:
+class Machine(FakeClock):
     """The machine of a host, for the modules that stop its server before a reboot and wait for it afterwards."""
 
     def __init__(self, machines: Machines, host: Host) -> None:
+        super().__init__()
         self.machines, self.host = machines, host
-        self.now = 0.0
-
-    def monotonic(self) -> float:
-        return self.now
-
-    time = monotonic
 
     def sleep(self, seconds: float) -> None:
-        self.now += max(seconds, 1.0)
+        super().sleep(max(seconds, 1.0))
 
     def observed(self) -> ObservedService:
         observed = self.machines.observe(self.host).service

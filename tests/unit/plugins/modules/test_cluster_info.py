@@ -16,7 +16,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Qu
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.modules import cluster_info
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTime
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
+from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
@@ -73,7 +74,7 @@ def test_a_wait_ends_when_the_cluster_is_ready(cluster: FakeCluster, monkeypatch
     def start() -> None:
         cluster.members["n3"].up = clock.now == 3 * cluster_info.POLL_INTERVAL_SECONDS
 
-    clock = FakeTime(start)
+    clock = FakeMonotonicClock(on_sleep=start)
     monkeypatch.setattr(waiting, "time", clock)
     cluster_client = ClusterClient(["http://n1.example:2379"], cluster.connect)
     assert cluster_info.observe_and_wait(cluster_client.observe, "complete", 60)["complete"]
@@ -88,7 +89,7 @@ def test_a_wait_fails_at_its_timeout(
 ) -> None:
     for name in ("n2", "n3"):
         cluster.members[name].up = False
-    clock = FakeTime()
+    clock = FakeMonotonicClock()
     monkeypatch.setattr(waiting, "time", clock)
     cluster_client = ClusterClient(["http://n1.example:2379"], cluster.connect)
     with pytest.raises(QuorumError, match=reported) as failed:

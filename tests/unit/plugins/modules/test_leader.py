@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import leadership
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError, Refused
 from ansible_collections.quorum.etcd.plugins.modules import leader
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
 from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember, FakeTransport
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -95,24 +96,7 @@ def test_unknown_members_and_learners_are_refused(cluster: FakeCluster, capfd: p
 WANTED: dict[str, t.Any] = {"to": "", "away_from": "", "timeout": 3, "dry": False}
 
 
-class Clock:
-    """Time that passes only by sleeping; ``then`` is what happens meanwhile."""
-
-    def __init__(self, then: t.Callable[[int], None] = lambda _count: None) -> None:
-        self.now = 0.0
-        self.count = 0
-        self.then = then
-
-    def monotonic(self) -> float:
-        return self.now
-
-    def sleep(self, seconds: float) -> None:
-        self.now += seconds
-        self.count += 1
-        self.then(self.count)
-
-
-def transfer_leadership(cluster: FakeCluster, clock: Clock, **desired: t.Any) -> tuple[str, str]:
+def transfer_leadership(cluster: FakeCluster, clock: FakeMonotonicClock, **desired: t.Any) -> tuple[str, str]:
     cluster_client = ClusterClient(["http://n2.example:2379"], cluster.connect)
     with mock.patch.object(leadership, "time", clock):
         previous, now = leadership.transfer_leadership(cluster_client, **{**WANTED, **desired})
@@ -124,33 +108,33 @@ def test_waits_for_a_leader_and_a_healthy_member() -> None:
     cluster.leader = None
     cluster.members["n3"].up = False
 
-    def then(count: int) -> None:
+    def recover() -> None:
         cluster.leader = cluster.leader or "n1"
-        cluster.members["n3"].up = count > 2
+        cluster.members["n3"].up = clock.sleep_count > 2
 
-    clock = Clock(then)
+    clock = FakeMonotonicClock(on_sleep=recover)
     assert transfer_leadership(cluster, clock, to="n3") == ("n1", "n3")
-    assert clock.count >= 3
+    assert clock.sleep_count >= 3
 
 
 def test_the_wait_ends_at_the_timeout() -> None:
     cluster = FakeCluster()
     cluster.members["n3"].up = False
-    clock = Clock()
+    clock = FakeMonotonicClock()
     with pytest.raises(Refused, match="not healthy"):
         transfer_leadership(cluster, clock, to="n3")
     assert 3 <= clock.now < 4
 
 
 def test_a_permanent_error_is_not_waited_for() -> None:
-    clock = Clock()
+    clock = FakeMonotonicClock()
     with pytest.raises(InvalidInput):
         transfer_leadership(FakeCluster(), clock, to="n9")
     cluster = FakeCluster()
     cluster.members["n3"].up = False
     with pytest.raises(Refused):
         transfer_leadership(cluster, clock, to="n3", dry=True)
-    assert clock.count == 0
+    assert clock.sleep_count == 0
 
 
 def test_a_transfer_without_effect_is_an_error() -> None:
@@ -161,5 +145,5 @@ def test_a_transfer_without_effect_is_an_error() -> None:
     cluster = FakeCluster()
     cluster_client = ClusterClient(["http://n1.example:2379"], lambda endpoint: Client(Stubborn(cluster, endpoint)))
     late = pytest.raises(QuorumError, match=r"^n1 .*leader")
-    with late, mock.patch.object(leadership, "time", Clock()):
+    with late, mock.patch.object(leadership, "time", FakeMonotonicClock()):
         leadership.transfer_leadership(cluster_client, **{**WANTED, "to": "n2"})

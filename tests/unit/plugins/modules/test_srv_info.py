@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries import sr
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.resolver import Answer, DnsProblem
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.modules import srv_info
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeTime
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
 from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
@@ -116,7 +116,7 @@ def test_invalid_options_are_refused(
 
 
 def test_a_wait_repeats_the_queries_until_the_records_are_correct(monkeypatch: pytest.MonkeyPatch) -> None:
-    clock = FakeTime()
+    clock = FakeMonotonicClock()
     monkeypatch.setattr(waiting, "time", clock)
     results: list[dict[str, t.Any]] = [{"ok": False, "domain": "d", "problems": ["a"]}, {"ok": True}]
     assert srv_query.wait_for_correct_records(lambda: results.pop(0), 10) == {"ok": True}
@@ -124,7 +124,7 @@ def test_a_wait_repeats_the_queries_until_the_records_are_correct(monkeypatch: p
 
 
 def test_a_wait_ends_at_its_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
-    clock = FakeTime()
+    clock = FakeMonotonicClock()
     monkeypatch.setattr(waiting, "time", clock)
     with pytest.raises(QuorumError, match=r" d .*\. a ") as caught:
         srv_query.wait_for_correct_records(lambda: {"ok": False, "domain": "d", "problems": ["a"]}, 2)

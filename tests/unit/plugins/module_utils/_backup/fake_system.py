@@ -2,28 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fakes the clock and the free disk space, and writes shell scripts that stand in for binaries."""
+"""Fakes the free disk space, and writes shell scripts that stand in for binaries."""
 
 from __future__ import annotations
 
 import dataclasses
 from pathlib import Path
-
-
-class FakeClock:
-    """A clock that only advances when the code under test sleeps."""
-
-    def __init__(self, now: float = 10_000.0) -> None:
-        self.now = now
-
-    def time(self) -> float:
-        return self.now
-
-    def monotonic(self) -> float:
-        return self.now
-
-    def sleep(self, seconds: float) -> None:
-        self.now += seconds
 
 
 @dataclasses.dataclass

@@ -32,8 +32,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.
     stable_interpreter_path,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import locks
+from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd, Killed
 from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_systemd import Killed, Systemd
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 UNIT = "# Managed by quorum.etcd\n"
@@ -49,26 +49,26 @@ def private_locks(tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.
 @pytest.mark.parametrize("at", [1, 2, 3])
 @pytest.mark.parametrize("former", [False, True])
 def test_scheduling_that_was_killed_is_completed_by_the_next_run(tmp_path: Path, at: int, former: bool) -> None:
-    systemd = Systemd(tmp_path)
+    systemd = FakeSystemd(tmp_path)
     (tmp_path / "etcd").mkdir()
     schedule = Schedule("etcd", str(tmp_path / "etcd"), systemd, root=str(tmp_path))
     if former:
         schedule.write({**FILES, "timer": f"{UNIT}former"}, check_mode=False)
-    systemd.calls.clear()
+    systemd.verbs.clear()
     systemd.kill_at = at
     with pytest.raises(Killed):
         schedule.write(FILES, check_mode=False)
     assert schedule.digest() == "", "the run plans to schedule it again"
     systemd.kill_at = 0
-    systemd.calls.clear()
+    systemd.verbs.clear()
     assert schedule.write(FILES, check_mode=False)
-    assert systemd.calls == ["daemon-reload", "restart", "enable"]
+    assert systemd.verbs == ["daemon-reload", "restart", "enable"]
     assert schedule.write(FILES, check_mode=False) == []
 
 
 def test_timers_of_released_versions_are_replaced_while_they_run(tmp_path: Path) -> None:
     """Until the new units are started, the previous units find their scripts, also if the run is killed in between."""
-    systemd, config_dir = Systemd(tmp_path), tmp_path / "etcd"
+    systemd, config_dir = FakeSystemd(tmp_path), tmp_path / "etcd"
     config_dir.mkdir()
     former = [config_dir / name for name in ("backup.py", "backup_files.py", "log_archive.py")]
     schedule = Schedule("etcd", str(config_dir), systemd, root=str(tmp_path), tool=host_tool(tmp_path / "releases"))
@@ -77,12 +77,12 @@ def test_timers_of_released_versions_are_replaced_while_they_run(tmp_path: Path)
         for path in former:
             path.touch()
         assert schedule.digest() == ""
-        systemd.calls.clear()
+        systemd.verbs.clear()
         systemd.kill_at = kill_at
         if kill_at:
             with pytest.raises(Killed):
                 schedule.write(archived, check_mode=False)
-            assert all(path.exists() for path in former), systemd.calls
+            assert all(path.exists() for path in former), systemd.verbs
         else:
             assert schedule.write(archived, check_mode=False)
     assert sorted(os.listdir(config_dir)) == ["backup.env", "backup.json", "backup.pyz", "backup.sum", "python"]
@@ -94,7 +94,7 @@ def test_timers_of_released_versions_are_replaced_while_they_run(tmp_path: Path)
 
 def test_the_units_restart_with_another_host_tool(tmp_path: Path) -> None:
     """The module server may have installed the tool earlier in the same run."""
-    systemd = Systemd(tmp_path)
+    systemd = FakeSystemd(tmp_path)
     former, present = (host_tool(tmp_path / "releases", change=change) for change in ("former", ""))
     Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=former).write(FILES, check_mode=False)
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=present)
@@ -108,7 +108,7 @@ def test_the_units_restart_with_another_host_tool(tmp_path: Path) -> None:
 
 
 def test_an_older_collection_leaves_the_units_of_a_newer_tool_alone(tmp_path: Path) -> None:
-    systemd = Systemd(tmp_path)
+    systemd = FakeSystemd(tmp_path)
     newer, present = (host_tool(tmp_path / "releases", version) for version in (VERSION + 1, VERSION))
     Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=newer).write(FILES, check_mode=False)
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=present)
@@ -129,7 +129,7 @@ def test_a_wrong_password_of_the_repository_is_seen_with_the_variables(
         "service": "etcd",
     }
     files = {**FILES, "config": json.dumps(config), "environment": 'RESTIC_REPOSITORY="/srv/etcd"\n'}
-    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
     for check_mode in (True, False):
         assert "wrong password for /srv/etcd" in find_repository_problem(schedule, files, check_mode=check_mode)
     schedule.write(files, check_mode=False)
@@ -138,7 +138,7 @@ def test_a_wrong_password_of_the_repository_is_seen_with_the_variables(
 
 def test_the_timer_runs_the_interpreter_of_the_modules(tmp_path: Path) -> None:
     """The host's python3 may be too old. An interpreter that an upgrade of the host has removed is replaced."""
-    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
     schedule.write(FILES, check_mode=False)
     python = tmp_path / "python"
     assert python.samefile(sys.executable)
@@ -157,7 +157,7 @@ def test_the_timer_has_the_name_of_python_that_an_upgrade_keeps(
     default, version = tmp_path / "python3", tmp_path / "python3.11"
     version.symlink_to(sys.executable)
     monkeypatch.setattr("sys.executable", str(version))
-    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
     schedule.write(FILES, check_mode=False)  # as long as the default is another version
     assert schedule.digest()
     default.symlink_to(version)
@@ -179,7 +179,7 @@ def test_a_virtual_environment_keeps_its_python(tmp_path: Path) -> None:
 
 def test_the_metrics_are_removed_with_the_schedule(tmp_path: Path) -> None:
     """The metrics would say forever that the last backup is old."""
-    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
     config = {"cluster": "a", "metrics": str(tmp_path), "every": 60}
     schedule.write({**FILES, "config": json.dumps({**config, "service": "etcd"})}, check_mode=False)
     for service in ("etcd", "other"):
@@ -190,7 +190,7 @@ def test_the_metrics_are_removed_with_the_schedule(tmp_path: Path) -> None:
 
 
 def test_a_renamed_cluster_has_no_metrics_under_its_former_name(tmp_path: Path) -> None:
-    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
     for name, keep, files in (("a", 1, 0), ("a", 2, 1), ("b", 2, 0)):
         config = {"cluster": name, "metrics": str(tmp_path), "keep": keep, "every": 60}
         schedule.write({**FILES, "config": json.dumps(config)}, check_mode=False)
@@ -203,7 +203,7 @@ def test_snapshots_that_the_timer_has_not_taken_are_in_its_metrics(tmp_path: Pat
     snapshot, metrics = Snapshot("", "a", "", "n1", "", 7, 500, 3), tmp_path / "etcd_backup_etcd.prom"
     write_snapshot_metrics(snapshot, str(tmp_path))
     config = {"cluster": "a", "service": "etcd", "metrics": str(tmp_path), "every": 60}
-    schedule = Schedule("etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path))
+    schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
     schedule.write({**FILES, "config": json.dumps(config)}, check_mode=False)
     write_snapshot_metrics(dataclasses.replace(snapshot, cluster="b"), str(tmp_path))
     assert not list(tmp_path.glob("*.prom"))
@@ -215,7 +215,7 @@ def test_snapshots_that_the_timer_has_not_taken_are_in_its_metrics(tmp_path: Pat
 
 def test_a_timer_of_another_tool_stays(tmp_path: Path) -> None:
     """Many tools call their timer etcd-backup, too."""
-    systemd = Systemd(tmp_path)
+    systemd = FakeSystemd(tmp_path)
     units = tmp_path / "etc/systemd/system"
     for kind in ("service", "timer"):
         (units / f"etcd-backup.{kind}").write_text("theirs")
@@ -226,7 +226,7 @@ def test_a_timer_of_another_tool_stays(tmp_path: Path) -> None:
         with pytest.raises(Refused, match=r"/etcd-backup\.timer"):
             schedule.write(FILES, check_mode=check_mode)
     assert [path.read_text() for path in units.glob("etcd-backup.*")] == ["theirs"] * 2
-    assert systemd.calls == []
+    assert systemd.verbs == []
 
     def move(path: Path) -> None:
         for kind in ("service", "timer"):
@@ -247,23 +247,23 @@ def test_a_timer_of_another_tool_stays(tmp_path: Path) -> None:
 
 
 def test_a_timer_that_another_tool_has_replaced_is_not_removed(tmp_path: Path) -> None:
-    systemd = Systemd(tmp_path)
+    systemd = FakeSystemd(tmp_path)
     (tmp_path / "etcd").mkdir()
     schedule = Schedule("etcd", str(tmp_path / "etcd"), systemd, root=str(tmp_path))
     schedule.write(FILES, check_mode=False)
     timer = tmp_path / "etc/systemd/system/etcd-backup.timer"
     timer.write_text("theirs")
-    systemd.calls.clear()
+    systemd.verbs.clear()
     with pytest.raises(Refused, match=r"/etcd-backup\.timer\."):
         schedule.write({**FILES, "config": "d"}, check_mode=False)
     assert schedule.remove()
-    assert (timer.read_text(), systemd.calls) == ("theirs", ["reset-failed", "daemon-reload"])
+    assert (timer.read_text(), systemd.verbs) == ("theirs", ["reset-failed", "daemon-reload"])
     assert list((tmp_path / "etcd").iterdir()) == []
     assert schedule.remove() == []
 
 
 def test_a_killed_removal_is_completed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    schedule = Schedule("etcd", str(tmp_path / "etcd"), Systemd(tmp_path), root=str(tmp_path))
+    schedule = Schedule("etcd", str(tmp_path / "etcd"), FakeSystemd(tmp_path), root=str(tmp_path))
     (tmp_path / "etcd").mkdir()
     for removed_files in range(len(FILES) + 1):  # and the link to Python
         schedule.write(FILES, check_mode=False)
@@ -277,7 +277,7 @@ def test_a_killed_removal_is_completed(tmp_path: Path, monkeypatch: pytest.Monke
 
 
 def test_the_archiver_is_removed_when_it_is_no_longer_desired(tmp_path: Path) -> None:
-    systemd = Systemd(tmp_path)
+    systemd = FakeSystemd(tmp_path)
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
     config = json.dumps({"cluster": "a", "metrics": str(tmp_path)})
     archived = {**FILES, "config": config, "log_service": UNIT}
@@ -292,7 +292,7 @@ def test_the_archiver_is_removed_when_it_is_no_longer_desired(tmp_path: Path) ->
 
 
 def test_a_unit_that_systemd_does_not_start_is_an_error(tmp_path: Path) -> None:
-    systemd, broken = Systemd(tmp_path), ["etcd-backup-log.service"]
+    systemd, broken = FakeSystemd(tmp_path), ["etcd-backup-log.service"]
 
     def run(args: list[str], **_more: t.Any) -> tuple[int, str, str]:
         return (1, "", "its start failed") if args[-1] in broken else systemd(args)
@@ -312,7 +312,7 @@ def test_a_unit_that_systemd_does_not_start_is_an_error(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("unit", ["etcd-backup.timer", "etcd-backup-log.service"])
 def test_a_stopped_unit_is_started_again(tmp_path: Path, unit: str) -> None:
-    systemd = Systemd(tmp_path)
+    systemd = FakeSystemd(tmp_path)
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
     files = {**FILES, "log_service": UNIT}
     schedule.write(files, check_mode=False)
@@ -324,38 +324,38 @@ def test_a_stopped_unit_is_started_again(tmp_path: Path, unit: str) -> None:
 
 
 def test_units_that_are_ordered_after_a_pending_job_are_not_awaited(tmp_path: Path) -> None:
-    systemd = Systemd(tmp_path)
+    systemd = FakeSystemd(tmp_path)
     systemd.awaited = ["time-sync.target"]
     (tmp_path / "etcd").mkdir()
     schedule = Schedule("etcd", str(tmp_path / "etcd"), systemd, root=str(tmp_path))
     schedule.write({**FILES, "log_service": UNIT}, check_mode=False)
-    assert systemd.calls.count("restart") == 2
+    assert systemd.verbs.count("restart") == 2
     schedule.flush_wal_archive()
-    assert systemd.calls[-2:] == ["stop", "start"]
+    assert systemd.verbs[-2:] == ["stop", "start"]
 
 
 ARCHIVED = {**FILES, "log_service": UNIT}
 
 
 @pytest.fixture
-def systemd(tmp_path: Path) -> Systemd:
-    return Systemd(tmp_path)
+def systemd(tmp_path: Path) -> FakeSystemd:
+    return FakeSystemd(tmp_path)
 
 
 @pytest.fixture
-def installed(tmp_path: Path, systemd: Systemd) -> Schedule:
+def installed(tmp_path: Path, systemd: FakeSystemd) -> Schedule:
     """Return an installed schedule with an archiver, which writes its metrics to ``tmp_path``."""
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
     schedule.write({**ARCHIVED, "config": json.dumps({"cluster": "a", "metrics": str(tmp_path)})}, check_mode=False)
-    systemd.calls.clear()
+    systemd.verbs.clear()
     return schedule
 
 
 def test_a_removal_disables_both_units_except_in_check_mode(
-    installed: Schedule, systemd: Systemd, tmp_path: Path
+    installed: Schedule, systemd: FakeSystemd, tmp_path: Path
 ) -> None:
     assert installed.remove(check_mode=True)
-    assert (installed.exists, systemd.calls) == (True, [])
+    assert (installed.exists, systemd.verbs) == (True, [])
     installed.remove()
     assert not list(tmp_path.glob("etc/systemd/system/*.wants/*"))
 
@@ -365,10 +365,10 @@ def test_a_timer_without_its_configuration_is_no_schedule(installed: Schedule) -
     assert not installed.exists
 
 
-def test_check_mode_changes_nothing(installed: Schedule, systemd: Systemd) -> None:
+def test_check_mode_changes_nothing(installed: Schedule, systemd: FakeSystemd) -> None:
     before = installed.digest()
     assert installed.write(FILES, check_mode=True)
-    assert (installed.digest(), systemd.calls) == (before, [])
+    assert (installed.digest(), systemd.verbs) == (before, [])
 
 
 def test_only_root_can_read_the_secrets_and_no_diff_shows_them(installed: Schedule, tmp_path: Path) -> None:
@@ -403,13 +403,13 @@ def test_a_failure_of_systemctl_has_its_reason(
         Schedule("etcd", str(tmp_path), mock.Mock(return_value=answer), root=str(tmp_path)).remove()
 
 
-def test_only_an_installed_archiver_is_flushed(installed: Schedule, systemd: Systemd) -> None:
+def test_only_an_installed_archiver_is_flushed(installed: Schedule, systemd: FakeSystemd) -> None:
     installed.flush_wal_archive()
-    assert systemd.calls == ["try-restart"]
+    assert systemd.verbs == ["try-restart"]
     installed.write(FILES, check_mode=False)
-    systemd.calls.clear()
+    systemd.verbs.clear()
     installed.flush_wal_archive()
-    assert systemd.calls == []
+    assert systemd.verbs == []
 
 
 @pytest.mark.parametrize("check_mode", [True, False])
@@ -447,7 +447,7 @@ def test_certificate_metrics_are_updated_if_the_instance_has_a_timer(installed: 
 
 
 @pytest.mark.parametrize("damage", ["missing link", "other target", "killed before the rename", "writable directory"])
-def test_the_link_to_the_host_tool_is_repaired(tmp_path: Path, systemd: Systemd, damage: str) -> None:
+def test_the_link_to_the_host_tool_is_repaired(tmp_path: Path, systemd: FakeSystemd, damage: str) -> None:
     config_dir = tmp_path / "etcd"
     config_dir.mkdir()
     tool, link = host_tool(tmp_path / "releases"), config_dir / "backup.pyz"
@@ -474,10 +474,10 @@ def test_no_repository_is_tested_for_a_schedule_that_is_removed(installed: Sched
     [("/new", {}, True), ("/old", {}, False), ("/new", {"log_service": UNIT}, False)],
 )
 def test_a_new_repository_gets_a_snapshot_without_an_archiver(
-    tmp_path: Path, systemd: Systemd, location: str, archiver: dict[str, str], starts: bool
+    tmp_path: Path, systemd: FakeSystemd, location: str, archiver: dict[str, str], starts: bool
 ) -> None:
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
     schedule.write({**FILES, "environment": "RESTIC_REPOSITORY=/old\n"}, check_mode=False)
     environment = f"RESTIC_REPOSITORY={location}\nRESTIC_PASSWORD=other\n"
     schedule.write({**FILES, **archiver, "environment": environment}, check_mode=False)
-    assert systemd.calls.count("start") == starts
+    assert systemd.verbs.count("start") == starts

@@ -12,7 +12,6 @@ import select
 import socket
 import ssl
 import threading
-import types
 import typing as t
 from pathlib import Path
 
@@ -38,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unavailable,
     Unreachable,
 )
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
 from ansible_collections.quorum.etcd.tests.unit.gateway_paths import PATHS
 from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed, openssl
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._client.gateway_support import read_request
@@ -362,14 +362,14 @@ def test_a_silent_server_times_out() -> None:
 
 def test_timeout_message_has_the_configured_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
     """The login uses up all but a fraction of the timeout."""
-    clock = types.SimpleNamespace(monotonic=lambda: 0.0)
+    clock = FakeMonotonicClock(0.0)
     monkeypatch.setattr(f"{GatewayTransport.__module__}.time", clock)
 
     def log_in(listener: socket.socket) -> None:
         connection, _peer = listener.accept()
         with connection, connection.makefile("rb") as stream:
             read_request(stream)
-            clock.monotonic = lambda: 59.95
+            clock.now = 59.95
             connection.sendall(b'HTTP/1.1 200 OK\r\nContent-Length: 13\r\n\r\n{"token":"t"}')
             stream.read()
 

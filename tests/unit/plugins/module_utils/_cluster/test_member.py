@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 import typing as t
-from types import SimpleNamespace
 from unittest import mock
 
 import pytest
@@ -36,24 +35,17 @@ from ansible_collections.quorum.etcd.tests.unit.remedies import printed_by, trie
 NEW = ("http://new.example:2380",)
 
 
-class Events:
-    """A sequence of events, of which each sleep triggers the next."""
-
-    def __init__(self, cluster: FakeCluster, *events: t.Callable[[], t.Any]) -> None:
-        self.cluster = cluster
-        self.events = list(events)
-
-    def sleep(self, seconds: float) -> None:
-        self.cluster.sleep(seconds)
-        if self.events:
-            self.events.pop(0)()
-
-
 def run(cluster: FakeCluster, desired: DesiredMember, *events: t.Callable[[], t.Any], **options: t.Any) -> MemberResult:
     endpoints = options.pop("endpoints", [member.url for member in cluster.members.values()])
     to = options.pop("to", cluster.connect)
-    time = SimpleNamespace(monotonic=lambda: cluster.now, sleep=Events(cluster, *events).sleep)
-    with mock.patch.object(_member, "time", time):
+    pending = list(events)
+
+    def trigger_next_event() -> None:
+        if pending:
+            pending.pop(0)()
+
+    cluster.on_sleep = trigger_next_event
+    with mock.patch.object(_member, "time", cluster):
         return reconcile(ClusterClient(endpoints, to), desired, timeout=options.pop("timeout", 60.0), **options)
 
 

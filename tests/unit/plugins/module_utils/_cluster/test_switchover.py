@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import dataclasses
 import itertools
-import types
 import typing as t
 from unittest import mock
 
@@ -89,8 +88,7 @@ def change(
 ) -> list[str]:
     """Run a switchover with a timeout of two seconds on the cluster's clock."""
     client = ClusterClient(["http://n1.example:2379"], cluster.connect)
-    clock = types.SimpleNamespace(monotonic=lambda: cluster.now, sleep=cluster.sleep)
-    with mock.patch.object(_switchover, "time", clock), mock.patch.object(waiting, "time", clock):
+    with mock.patch.object(_switchover, "time", cluster), mock.patch.object(waiting, "time", cluster):
         return Switchover(client, coming, LEAVING, t.cast("t.Any", lock or FakeLock())).run(timeout=2.0, dry=dry)
 
 

@@ -19,19 +19,20 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, Status, Versions
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.remedies import printed_by, tried
 
 LIMIT = 30.0
 
 
-class Etcd:
+class Etcd(FakeClock):
     """A cluster whose version follows its servers after some seconds, as etcd's version monitor does.
 
     ``on`` maps times to events.
     """
 
     def __init__(self, *servers: str, cluster: str = "") -> None:
-        self.now = 0.0
+        super().__init__()
         self.servers = dict(zip("abc", servers))
         self.cluster = cluster or min(servers)[:4] + "0"
         self.storage = dict.fromkeys(self.servers, self.cluster)
@@ -41,14 +42,9 @@ class Etcd:
         self.on: dict[float, t.Callable[[], None]] = {}
         self.refusal: Exception | None = None
 
-    def monotonic(self) -> float:
-        return self.now
-
-    def time(self) -> float:
-        return self.now
-
     def sleep(self, seconds: float) -> None:
-        before, self.now = self.now, self.now + seconds
+        before = self.now
+        super().sleep(seconds)
         for moment in [moment for moment in self.on if before < moment <= self.now]:
             self.on.pop(moment)()
         if int(before // 4) != int(self.now // 4):

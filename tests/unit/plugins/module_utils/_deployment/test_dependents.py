@@ -5,31 +5,13 @@
 from __future__ import annotations
 
 import os
-import typing as t
 from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.dependents import RECORD_DIRECTORY
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
-
-
-class Systemd:
-    """Answers ``systemctl show``, and stops all units together with etcd."""
-
-    def __init__(self, units: dict[str, dict[str, str]]) -> None:
-        self.units = units
-        self.started: list[str] = []
-
-    def __call__(self, args: list[str], **_options: t.Any) -> tuple[int, str, str]:
-        names = [word for word in args if word in self.units]
-        if args[1] == "stop":
-            for properties in self.units.values():
-                properties["ActiveState"] = "inactive"
-        elif args[1] == "start":
-            self.started += names
-        shown = [{"Id": name, "ActiveState": "active", **self.units[name]} for name in names]
-        return 0, "\n".join("".join(f"{key}={value}\n" for key, value in unit.items()) for unit in shown), ""
+from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd
 
 
 @pytest.fixture
@@ -39,7 +21,7 @@ def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
     return str(tmp_path)
 
 
-def stop_and_start(systemd: Systemd, root: str) -> list[str]:
+def stop_and_start(systemd: FakeSystemd, root: str) -> list[str]:
     """Stop etcd in one run and start it in another run. Return the other units that were started."""
     SystemdService("etcd", systemd, root=root).stop()
     SystemdService("etcd", systemd, root=root).stop()
@@ -50,8 +32,8 @@ def stop_and_start(systemd: Systemd, root: str) -> list[str]:
 
 @pytest.mark.parametrize("dependency", ["RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf", "PropagatesStopTo"])
 def test_direct_and_indirect_dependents_start_again(root: str, dependency: str) -> None:
-    systemd = Systemd(
-        {
+    systemd = FakeSystemd(
+        units={
             "etcd.service": {dependency: "api.service"},
             "api.service": {dependency: "scheduler@1.service"},
             "scheduler@1.service": {dependency: "api.service etcd.service"},
@@ -73,12 +55,12 @@ def test_direct_and_indirect_dependents_start_again(root: str, dependency: str) 
     ],
 )
 def test_only_what_was_running_starts(root: str, unit: str, properties: dict[str, str], resumes: bool) -> None:
-    systemd = Systemd({"etcd.service": {"RequiredBy": unit}, unit: dict(properties)})
+    systemd = FakeSystemd(units={"etcd.service": {"RequiredBy": unit}, unit: dict(properties)})
     assert stop_and_start(systemd, root) == ([unit] if resumes else [])
 
 
 def test_a_healthy_server_forgets_its_dependents(root: str) -> None:
-    systemd = Systemd({"etcd.service": {"BoundBy": "api.service"}, "api.service": {}})
+    systemd = FakeSystemd(units={"etcd.service": {"BoundBy": "api.service"}, "api.service": {}})
     service = SystemdService("etcd", systemd, root=root)
     service.restart()
     service.dependents.finish()

@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd im
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import stop as stop_server
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 # What systemd 252 answers to `systemctl show` of the properties asked for.
@@ -51,21 +52,8 @@ _SHOWN = {
 _UNIT = "[Service]\nExecStart=/etc/etcd/release/etcd\n"
 
 
-class Systemctl:
-    """Answers as reported, and keeps what was asked."""
-
-    def __init__(self, shown: str = "running") -> None:
-        self.shown = _SHOWN[shown]
-        self.answers: dict[str, tuple[int, str, str]] = {}
-        self.calls: list[list[str]] = []
-
-    def __call__(self, args: list[str], **kwargs: t.Any) -> tuple[int, str, str]:
-        self.calls.append(args)
-        return self.answers.get(args[1], (0, self.shown if args[1] == "show" else "", ""))
-
-    @property
-    def verbs(self) -> list[str]:
-        return [" ".join(args[1:]) for args in self.calls if args[1] != "show"]
+def systemd_with(state: str = "running") -> FakeSystemd:
+    return FakeSystemd(shown=_SHOWN[state])
 
 
 @pytest.fixture
@@ -91,7 +79,7 @@ def unit(root: Path, run: RunCommand) -> SystemdService:
     ],
 )
 def test_observe_with_one_call(root: Path, shown: str, observed: ObservedService) -> None:
-    run = Systemctl(shown)
+    run = systemd_with(shown)
     assert unit(root, run).observed() == observed
     assert len(run.calls) == 1
 
@@ -100,9 +88,9 @@ def test_observe_with_one_call(root: Path, shown: str, observed: ObservedService
 def test_a_server_that_waits_for_docker_counts_as_starting_until_it_is_stopped(root: Path, shown: str) -> None:
     (root / "run/systemd/transient").mkdir()
     (root / "run/systemd/transient/etcd-resume.service").touch()
-    run = Systemctl(shown)
+    run = systemd_with(shown)
     assert stop_server(unit(root, run), check_mode=False) == ["stop etcd"]
-    assert run.verbs == ["stop etcd.service", "stop etcd-resume.service", "stop etcd.service"]
+    assert run.commands == ["stop etcd.service", "stop etcd-resume.service", "stop etcd.service"]
 
 
 @pytest.mark.parametrize("step", [-7200, 0, 7200])
@@ -114,7 +102,7 @@ def test_start_time_does_not_follow_the_clock(root: Path, monkeypatch: pytest.Mo
     os.utime(mark, (1000, 1000), follow_symlinks=False)
     shown = ObservedProcess(pid=712, executable="/opt/etcd/3.6.16/etcd", environment={}, started=1000.0 + step)
     monkeypatch.setattr(_process, "observe", lambda _pid: shown)
-    service = unit(root, Systemctl())
+    service = unit(root, systemd_with())
     for written, when in ((desired, 999), (edited, 1060)):
         Path(service.path).write_text(written)
         os.utime(service.path, (when, when))
@@ -126,7 +114,7 @@ def test_start_time_does_not_follow_the_clock(root: Path, monkeypatch: pytest.Mo
 @pytest.mark.parametrize("step_seconds", [-86400, 86400])
 def test_a_server_that_starts_after_a_clock_change_needs_no_further_restart(root: Path, step_seconds: float) -> None:
     """Otherwise, a call that continues to wait for the new server would wait for the server to exit."""
-    service = unit(root, Systemctl())
+    service = unit(root, systemd_with())
     service.write_unit(_UNIT)
     written_at = int(time.time() - step_seconds)
     os.utime(service.path, (written_at, written_at))
@@ -143,7 +131,7 @@ def test_drop_ins_with_overrides_are_observed(root: Path) -> None:
     limits.write_text("[Service]\nLimitNOFILE=5000\n")
     variables.write_text("ETCD_X=1\n")
     other.write_text(f"[Service]\nEnvironmentFile=-{variables}\n")
-    run = Systemctl()
+    run = systemd_with()
     run.shown += f"DropInPaths={limits} {other} {files}/gone.conf\n"
     assert unit(root, run).observed().drop_ins == {str(other): ("EnvironmentFile",)}
 
@@ -162,7 +150,7 @@ def test_the_settings_of_a_stopped_unit_are_read(root: Path, command: str, data_
     """The package's data directory is another one, which may even have data."""
     (root / "default").write_text('ETCD_DATA_DIR="/srv/kv"\nPLACE=/srv/a\n')
     (root / "kv.yml").write_text("data-dir: /srv/file\n")
-    run = Systemctl("Debian's")
+    run = systemd_with("Debian's")
     run.shown += (
         f"EnvironmentFiles={root}/none (ignore_errors=yes)\nEnvironmentFiles={root}/default (ignore_errors=no)\n"
     )
@@ -171,7 +159,7 @@ def test_the_settings_of_a_stopped_unit_are_read(root: Path, command: str, data_
 
 
 def test_the_environment_of_a_packaged_unit_is_read(root: Path) -> None:
-    assert unit(root, Systemctl("Debian's")).environment() == {
+    assert unit(root, systemd_with("Debian's")).environment() == {
         "ETCD_NAME": "node1",
         "ETCD_DATA_DIR": "/var/lib/etcd/default",
         "ETCD_LOG_LEVEL": "a b",
@@ -179,7 +167,7 @@ def test_the_environment_of_a_packaged_unit_is_read(root: Path) -> None:
 
 
 def test_write_unit_and_reload(root: Path) -> None:
-    run = Systemctl()
+    run = systemd_with()
     service = unit(root, run)
     assert service.unit() is None
     assert service.write_unit(_UNIT)
@@ -187,19 +175,19 @@ def test_write_unit_and_reload(root: Path) -> None:
     assert service.observed().defined == os.stat(service.path).st_mtime
     assert stat.S_IMODE(os.stat(service.path).st_mode) == 0o644
     assert os.listdir(root / "etc/systemd/system") == ["etcd.service"]
-    assert run.verbs == ["daemon-reload"]
+    assert run.commands == ["daemon-reload"]
     assert not service.write_unit(_UNIT)
     assert service.write_unit(None)
     assert service.unit() is None
     assert not service.write_unit(None)
-    assert run.verbs == ["daemon-reload"] * 2
+    assert run.commands == ["daemon-reload"] * 2
 
 
 def test_reload_after_a_killed_run(root: Path) -> None:
-    run = Systemctl("changed on disk")
+    run = systemd_with("changed on disk")
     Path(unit(root, run).path).write_text(_UNIT)
     assert not unit(root, run).write_unit(_UNIT)
-    assert run.verbs == ["daemon-reload"]
+    assert run.commands == ["daemon-reload"]
 
 
 @pytest.mark.parametrize(
@@ -213,22 +201,22 @@ def test_reload_after_a_killed_run(root: Path) -> None:
     ],
 )
 def test_enable_only_if_necessary(root: Path, shown: str, verb: str, called: list[str]) -> None:
-    run = Systemctl(shown)
+    run = systemd_with(shown)
     service = unit(root, run)
     assert (service.enable() if verb == "enable" else service.disable()) is bool(called)
-    assert run.verbs == called
+    assert run.commands == called
 
 
 @pytest.mark.parametrize("verb", ["start", "restart"])
 def test_start_resets_failures_and_does_not_wait(root: Path, verb: str) -> None:
-    run = Systemctl()
+    run = systemd_with()
     run.answers["reset-failed"] = (1, "", "Failed to reset failed state of unit etcd.service: Unit not loaded.")
     getattr(unit(root, run), verb)()
-    assert run.verbs == ["reset-failed etcd.service", f"{verb} --no-block etcd.service"]
+    assert run.commands == ["reset-failed etcd.service", f"{verb} --no-block etcd.service"]
 
 
 def test_a_failed_start_is_reported(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    run = Systemctl()
+    run = systemd_with()
     run.answers["start"] = (5, "", "Failed to start etcd.service: Unit etcd.service not found.\n")
     with pytest.raises(ServiceError, match=re.escape(run.answers["start"][2].strip())):
         unit(root, run).start()
@@ -248,9 +236,9 @@ def test_a_failed_start_is_reported(root: Path, monkeypatch: pytest.MonkeyPatch)
     ("shown", "fails"), [("running", True), ("looping", True), ("given up", False), ("not there", False)]
 )
 def test_stop_calls_systemctl_and_reports_a_failure(root: Path, shown: str, fails: bool) -> None:
-    run = Systemctl(shown)
+    run = systemd_with(shown)
     unit(root, run).stop()
-    assert run.verbs == ["stop etcd.service"]
+    assert run.commands == ["stop etcd.service"]
     run.answers["stop"] = (1, "", "no")
     if fails:
         with pytest.raises(ServiceError, match=r"stop etcd\.service: no\."):
@@ -271,7 +259,7 @@ def test_stop_calls_systemctl_and_reports_a_failure(root: Path, shown: str, fail
 
 def test_systemd_is_not_running(tmp_path: Path) -> None:
     (tmp_path / "etc/systemd/system").mkdir(parents=True)
-    run = Systemctl()
+    run = systemd_with()
     service = unit(tmp_path, run)
     assert service.observed() == ObservedService("etcd", exists=False)
     assert service.write_unit(_UNIT)
@@ -300,7 +288,7 @@ def test_systemd_is_not_running(tmp_path: Path) -> None:
 
 def test_the_log_is_read_from_the_journal(root: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("shutil.which", lambda name: name)
-    run = Systemctl()
+    run = systemd_with()
     run.answers["_SYSTEMD_UNIT=etcd.service"] = (0, "last \n\nfirst\n", "")
     assert unit(root, run).log(since=1763964000.25, lines=5) == ("first", "last")
     (call,) = run.calls
@@ -311,7 +299,7 @@ def test_the_log_has_systemds_message_if_the_binary_cannot_be_executed(
     root: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("shutil.which", lambda name: name)
-    run = Systemctl()
+    run = systemd_with()
     run.answers["--unit=etcd.service"] = (0, "Failed at step EXEC\n", "")
     assert unit(root, run).log(since=0) == ("Failed at step EXEC",)
     run.answers["--unit=etcd.service"] = (1, "x", "No journal files were opened due to insufficient permissions.")
@@ -326,11 +314,11 @@ _CONTAINED = "[Service]\nExecStart=/bin/sh -c 'exec /usr/bin/podman run --rm --n
 _IMAGE = "sha256:" + "5f" * 32
 
 
-class Contained(Systemctl):
+class Contained(FakeSystemd):
     """Also an engine with one container, or none."""
 
     def __init__(self, shown: str, inspected: str, sub_state: str = "running") -> None:
-        super().__init__(shown)
+        super().__init__(shown=_SHOWN[shown])
         self.shown += f"SubState={sub_state}\n"
         self.inspected = inspected
 
@@ -420,7 +408,7 @@ def test_a_server_behind_a_wrapper_is_the_main_process(
 
     The first program may have ended since, as that of an init script does.
     """
-    shown = Systemctl()
+    shown = systemd_with()
     shown.shown = shown.shown.replace("MainPID=712", f"MainPID={712 if 712 in programs else 0}")
     monkeypatch.setattr(_process, "is_etcd", lambda pid: programs.get(pid) == "etcd")
     monkeypatch.setattr(_process, "all_pids", lambda: [1, *programs])
@@ -473,8 +461,4 @@ def test_a_queued_start_names_what_it_waits_for(
 )
 def test_a_doubt_of_fencing_only_applies_to_the_start_that_waits(root: Path, shown: str, fenced: str) -> None:
     write_wait_reason("etcd", "first", "a doubt", str(root))
-
-    def run(_args: list[str], **_options: t.Any) -> tuple[int, str, str]:
-        return 0, shown, ""
-
-    assert unit(root, t.cast("t.Any", run)).observed().fenced == fenced
+    assert unit(root, FakeSystemd(shown=shown)).observed().fenced == fenced

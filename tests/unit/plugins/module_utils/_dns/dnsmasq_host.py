@@ -16,6 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server import dnsmasq
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server.dnsmasq import Dnsmasq
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 
 THEIRS = {"README": "# More files\n", "lan.conf": "dhcp-range=192.0.2.10,192.0.2.20\n"}
 # No real process has such an ID.
@@ -34,16 +35,16 @@ class Unit:
     state: str = "inactive"
 
 
-class Host:
+class Host(FakeClock):
     """A fake host below a directory, with systemd and a dnsmasq that reads ``/etc/dnsmasq.d``."""
 
     def __init__(self, root: Path) -> None:
+        super().__init__()
         self.root = root
         self.units: dict[str, Unit] = {}
         self.arguments: t.Sequence[str] = DEBIAN
         self.restarts = 0
         self.pids = 0
-        self.now = 0.0
         for name in ("tcp", "tcp6", "udp", "udp6"):
             self.write(f"/proc/net/{name}", "  sl  local_address rem_address   st\n")
         for name, text in THEIRS.items():
@@ -115,15 +116,6 @@ class Host:
         shown = self.units.get(unit, Unit())
         enabled = "enabled" if shown.enabled else "disabled"
         return 0, f"LoadState=loaded\nActiveState={shown.state}\nMainPID={shown.pid}\nUnitFileState={enabled}\n", ""
-
-    def monotonic(self) -> float:
-        return self.now
-
-    def time(self) -> float:
-        return self.now
-
-    def sleep(self, seconds: float) -> None:
-        self.now += seconds
 
     def dnsmasq(self, service: str = "dnsmasq") -> Dnsmasq:
         return Dnsmasq(self.run, service, root=str(self.root))

@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.service import Service
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import performance as _performance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import MEASUREMENT_SECONDS, measure
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
 
 NOW = 1_790_000_000.0
 HOST = ObservedHost(
@@ -50,13 +51,13 @@ LOG = (
 )
 
 
-class Server:
+class Server(FakeMonotonicClock):
     """A fake server that returns these metrics pages in order. It also acts as the service and the clock."""
 
     def __init__(self, *pages: str | Exception) -> None:
+        super().__init__()
         self.pages = list(pages)
         self.since = 0.0
-        self.slept = 0.0
 
     def metrics(self) -> str:
         page = self.pages.pop(0)
@@ -71,14 +72,8 @@ class Server:
         self.since = since
         return LOG
 
-    def monotonic(self) -> float:
-        return self.slept
-
     def time(self) -> float:
-        return NOW + self.slept
-
-    def sleep(self, seconds: float) -> None:
-        self.slept += seconds
+        return NOW + self.now
 
 
 def measured(server: Server, host: ObservedHost = HOST) -> ObservedPerformance | None:

@@ -11,19 +11,20 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
+
 
 def simulate_work(monkeypatch: pytest.MonkeyPatch, module: types.ModuleType, seconds: int, finished: Path) -> None:
     """Let a second pass whenever ``module`` measures a process, and create ``finished`` after ``seconds`` of work."""
-    now = 0
+    clock = FakeMonotonicClock()
 
     def measure_work(_pid: int) -> float:
-        nonlocal now
-        if now < seconds:
-            now += 1
+        if clock.now < seconds:
+            clock.now += 1
         else:
             finished.touch()
-        return now
+        return clock.now
 
     monkeypatch.setattr(module, "measure_work", measure_work)
-    monkeypatch.setattr(module, "time", types.SimpleNamespace(monotonic=lambda: now))
+    monkeypatch.setattr(module, "time", clock)
     monkeypatch.setattr(module, "_POLL_SECONDS", 0.001)

@@ -13,24 +13,22 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import disk_latency
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import time_writes
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
 
 
-class Disk:
+class Disk(FakeMonotonicClock):
     """A disk whose writes take these seconds, again and again, by a clock of its own."""
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch, *seconds: float) -> None:
+        super().__init__()
         monkeypatch.setattr(os, "fdatasync", self.sync)
         monkeypatch.setattr(disk_latency, "time", self)
         self.seconds = seconds
         self.synced = 0
-        self.now = 0.0
 
     def sync(self, _descriptor: int) -> None:
         self.now += self.seconds[self.synced % len(self.seconds)]
         self.synced += 1
-
-    def monotonic(self) -> float:
-        return self.now
 
 
 @pytest.mark.parametrize(

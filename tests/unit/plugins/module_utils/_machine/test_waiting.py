@@ -9,7 +9,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import Waiting, attempts, poll_until
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import Clock
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 
 
 @pytest.mark.parametrize(
@@ -36,14 +36,14 @@ def test_a_wait_is_over_after_its_limit_without_progress(
 
 @pytest.mark.parametrize(("seconds", "expected"), [(0, [0]), (4, [0, 2, 4]), (5, [0, 2, 4, 6])])
 def test_attempts_continue_until_an_attempt_ends_after_the_timeout(seconds: float, expected: list[float]) -> None:
-    clock = Clock()
+    clock = FakeClock(1000.0)
     began = clock.now
     assert [clock.now - began for _attempt in attempts(seconds, 2, clock=clock)] == expected
 
 
 @pytest.mark.parametrize(("awaited", "expected"), [(0, 0), (3, 3), (60, 10)])
 def test_polling_returns_the_last_result_without_another_pause(awaited: float, expected: float) -> None:
-    clock = Clock()
+    clock = FakeClock(1000.0)
     began = clock.now
     result = poll_until(lambda: clock.now - began, lambda elapsed: elapsed >= awaited, 10, 1, clock=clock)
     assert result == clock.now - began == expected

@@ -43,6 +43,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user 
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.supervisors import SupervisorControl
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.fakes import HeldLock
 
 ME, B, C = "a1", "b2", "c3"
@@ -62,21 +63,6 @@ APPLIED = 70  # how far the log has been applied
 
 class Killed(BaseException):
     """As SIGKILL: nothing in the code under test may catch it."""
-
-
-class Clock:
-    def __init__(self) -> None:
-        self.now = 1000.0
-
-    def monotonic(self) -> float:
-        return self.now
-
-    def time(self) -> float:
-        return self.now
-
-    def sleep(self, seconds: float) -> None:
-        assert seconds > 0
-        self.now += seconds
 
 
 class Unprivileged(Owner):
@@ -111,7 +97,7 @@ class Host:
     def __init__(self, root: Path) -> None:
         self.root = root
         self.files = Files(str(root / "etc"))
-        self.clock = Clock()
+        self.clock = FakeClock(1000.0)
         self.pids = 100
         self.process: Etcd | None = None
         self.written: str | None = None
@@ -296,11 +282,7 @@ class Host:
         return (mine, *others) if self.listed else others
 
     def context(self, files: Files | None = None) -> Context:
-        def sleep(seconds: float) -> None:
-            Clock.sleep(self.clock, seconds)
-            self.on_sleep()
-
-        self.clock.sleep = sleep  # type: ignore[method-assign]
+        self.clock.on_sleep = lambda: self.on_sleep()  # noqa: PLW0108 - tests replace on_sleep during a run
         return Context(
             service=t.cast("t.Any", self),
             files=files or self.files,

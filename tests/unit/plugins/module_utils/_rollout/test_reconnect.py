@@ -24,14 +24,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect imp
     interim_peer_urls,
     reconnect,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import Clock
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 
 
 @pytest.fixture
-def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
+def clock(monkeypatch: pytest.MonkeyPatch) -> FakeClock:
     """Replace the clock of both the deadline and the polling loop."""
-    clock = Clock()
+    clock = FakeClock(1000.0)
     monkeypatch.setattr(f"{reconnect.__module__}.time", clock)
     monkeypatch.setattr(waiting, "time", clock)
     return clock
@@ -60,7 +60,7 @@ def test_exchanged_addresses_get_an_interim_spelling(first: str, second: str, re
 
 
 def test_timeout_starts_after_the_server_has_read_its_data(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, clock: Clock
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, clock: FakeClock
 ) -> None:
     healthy = iter([False, True])
 

@@ -18,11 +18,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.catching_up import Usage
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import wait
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
     B,
     Client,
-    Clock,
     Etcd,
     Host,
     expect_rollback,
@@ -364,7 +364,7 @@ def test_learner_without_an_answering_peer_is_not_healthy_yet(formed: Host) -> N
 
 def poll_all(services: t.Sequence[t.Mapping[str, t.Any]], *, pause_seconds: float = 0.0) -> list[bool]:
     """Show a watch one state of the service after the other, and return whether it has failed after each."""
-    clock, failed = Clock(), []
+    clock, failed = FakeClock(1000.0), []
     context: t.Any = types.SimpleNamespace(clock=clock)
     watch = wait._Watch(context, old=0)
     for fields in services:

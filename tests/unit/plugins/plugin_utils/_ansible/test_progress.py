@@ -14,6 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import progress
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.action import Action, Result
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 TIMEOUT_SECONDS = 60.0
@@ -102,11 +103,11 @@ def test_reporting_continues_if_a_file_cannot_be_measured(lines: queue.Queue[str
 
 
 def test_a_line_of_the_task_postpones_the_next_report(lines: queue.Queue[str], monkeypatch: pytest.MonkeyPatch) -> None:
-    clock = types.SimpleNamespace(monotonic=lambda: 100.0)
+    clock = FakeMonotonicClock(100.0)
     monkeypatch.setattr(progress, "time", clock)
     monkeypatch.setattr(progress, "MAX_SILENCE_SECONDS", 30.0)
     reporter = progress.ProgressReporter()
-    clock.monotonic = lambda: 120.0
+    clock.now = 120.0
     assert reporter._seconds_until_due() == 10
     reporter.show("etcd2 has copied 1.0 GiB of 4.0 GiB of its data")
     assert reporter._seconds_until_due() == 30

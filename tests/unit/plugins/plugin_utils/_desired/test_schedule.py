@@ -11,15 +11,15 @@ from pathlib import Path
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import compute_digests
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
+from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd
 from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_systemd import Systemd
 
 
 def test_the_program_runs_on_a_host_without_ansible(tmp_path: Path) -> None:
     options = {"cluster": "a", "service": "etcd", "config_dir": str(tmp_path), "every": "1h", "log_every": "1m"}
     files = files_of({**options, "keep": "7d", "directory": str(tmp_path / "backups"), "metrics": ""})
     schedule = Schedule(
-        "etcd", str(tmp_path), Systemd(tmp_path), root=str(tmp_path), tool=host_tool(tmp_path / "releases")
+        "etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path), tool=host_tool(tmp_path / "releases")
     )
     schedule.write(files, check_mode=False)
     assert schedule.compare(compute_digests(files)) == ()

@@ -44,7 +44,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
 from ansible_collections.quorum.etcd.tests.unit.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_systemd import Systemd
+from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.host_plans import only_host_plan
 from ansible_collections.quorum.etcd.tests.unit.simulation import World
 
@@ -72,7 +72,7 @@ class Host:
 
     def __init__(self, root: Path) -> None:
         self.root = root
-        self.systemd = Systemd(root)
+        self.systemd = FakeSystemd(root)
         self.schedule = Schedule("etcd", str(root), self.systemd, root=str(root))
         self.has_restic = True
         self.readable_directory = str(root / "backups")

@@ -47,6 +47,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import R
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner, ensure_parent_directory
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.packed_backups import WAL_FILE, tar_of
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import (
@@ -54,7 +55,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
     FakeEtcd,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock, FakeDisk
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
     ArchivedMember,
     write_data_dir,

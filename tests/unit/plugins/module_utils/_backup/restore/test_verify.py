@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.verify import verify_cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NotFound, Unavailable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 
 
 class FakeClient:
@@ -55,7 +55,7 @@ class FakeClient:
         self._failures -= 1
         if self._failures >= 0:
             raise Unavailable("future revision")
-        self._clock.sleep(self._hash_seconds)
+        self._clock.now += self._hash_seconds
         self.is_hashed = True
         return 1, 0
 
@@ -65,7 +65,7 @@ def verify(clock: FakeClock, *clients: t.Any) -> list[str]:
 
 
 def test_only_the_alarms_of_former_members_are_disarmed_and_no_key_is_left() -> None:
-    clock = FakeClock()
+    clock = FakeClock(10_000.0)
     client = FakeClient("u1", clock)
     client.active_alarms = [Alarm("1f", "NOSPACE"), Alarm("0e", "CORRUPT")]
     assert re.search("CORRUPT.*0e", verify(clock, client)[0])
@@ -73,7 +73,7 @@ def test_only_the_alarms_of_former_members_are_disarmed_and_no_key_is_left() -> 
 
 
 def test_a_cluster_that_loses_a_write_fails(monkeypatch: pytest.MonkeyPatch) -> None:
-    clock = FakeClock()
+    clock = FakeClock(10_000.0)
     monkeypatch.setattr(FakeClient, "put", lambda *_arguments: 7)
     with pytest.raises(Unavailable):
         verify(clock, FakeClient("u1", clock))
@@ -91,14 +91,14 @@ def test_a_cluster_that_loses_a_write_fails(monkeypatch: pytest.MonkeyPatch) -> 
 def test_members_are_compared_unless_that_takes_too_long(
     first_member: dict[str, float], are_all_compared: bool
 ) -> None:
-    clock = FakeClock()
+    clock = FakeClock(10_000.0)
     second = FakeClient("u2", clock)
     actions = verify(clock, FakeClient("u1", clock, **first_member), second)
     assert (second.is_hashed, "members" in actions[-1]) == (are_all_compared, are_all_compared)
 
 
 def test_a_restore_does_not_wait_for_a_server_that_cannot_hash(monkeypatch: pytest.MonkeyPatch) -> None:
-    clock = FakeClock()
+    clock = FakeClock(10_000.0)
     began = clock.monotonic()
     monkeypatch.setattr(FakeClient, "hash_kv", mock.Mock(side_effect=NotFound("Not Found")))
     actions = verify(clock, FakeClient("u1", clock), FakeClient("u2", clock))
@@ -108,7 +108,7 @@ def test_a_restore_does_not_wait_for_a_server_that_cannot_hash(monkeypatch: pyte
 
 @pytest.mark.parametrize(("size", "is_hashed"), [(256 << 20, True), ((256 << 20) + 1, False)])
 def test_databases_are_compared_up_to_256_mib(size: int, is_hashed: bool) -> None:
-    clock = FakeClock()
+    clock = FakeClock(10_000.0)
     client = FakeClient("u1", clock)
     client.database_bytes = size
     verify(clock, client)

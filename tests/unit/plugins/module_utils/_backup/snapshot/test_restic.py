@@ -33,7 +33,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ow
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import format_timestamp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock, write_script
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
 
@@ -199,7 +200,7 @@ def test_a_new_repository_is_only_read_once_no_other_host_can_be_creating_it(
     replaced_at = clock.now + other_host_seconds
 
     def run(_self: Restic, command: str, *_words: str) -> tuple[int, str, str]:
-        clock.sleep(init_seconds if command == "init" else 0)
+        clock.now += init_seconds if command == "init" else 0
         return 0, json.dumps({"id": "own" if clock.now < replaced_at else "other"}), ""
 
     monkeypatch.setattr(Restic, "_run", run)

@@ -24,9 +24,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, FakePrograms, write
 
@@ -47,7 +47,7 @@ class Uploads:
         return contextlib.nullcontext(self)
 
     def wait(self, timeout: float) -> None:
-        self._clock.sleep(min(timeout, self._end - self._clock.now))
+        self._clock.now += min(timeout, self._end - self._clock.now)
         if self._clock.now < self._end:
             raise subprocess.TimeoutExpired("upload", timeout)
 

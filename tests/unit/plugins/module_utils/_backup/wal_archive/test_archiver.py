@@ -71,9 +71,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import Gap
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeClock, FakeDisk
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
     ArchivedMember,
     raft_snapshot_file,
@@ -735,7 +736,7 @@ def run_archiver(configured: Config, clock: FakeClock, *steps: t.Callable[[], ob
     remaining = list(steps)
 
     def wait(_seconds: float) -> bool:
-        clock.sleep(1)
+        clock.now += 1
         if not remaining:
             return True
         remaining.pop(0)()
@@ -783,7 +784,7 @@ def test_a_clock_that_is_set_back_ends_the_period_but_starts_no_second_helper(
 ) -> None:
     def write_and_set_back() -> None:
         member.grow(1)
-        clock.sleep(-3600)
+        clock.now -= 3600
 
     run_archiver(config(member, tmp_path), clock, idle, write_and_set_back, lambda: member.grow(1))
     assert ([piece.last for piece in member.chains()[0].pieces], helpers.call_count) == ([3, 4, 5], 1)
@@ -795,7 +796,7 @@ def test_pieces_that_are_removed_while_the_archiver_runs_are_a_gap(
 ) -> None:
     def remove_pieces() -> None:
         remove(member.chains()[0].pieces)
-        clock.sleep(60)
+        clock.now += 60
 
     with pytest.raises(Gap):
         run_archiver(config(member, tmp_path), clock, idle, remove_pieces)
@@ -1063,7 +1064,7 @@ def retry(monkeypatch: pytest.MonkeyPatch, clock: FakeClock, *failures: tuple[fl
 
     def fail(*_arguments: object) -> None:
         seconds, error = remaining.pop(0)
-        clock.sleep(seconds)
+        clock.now += seconds
         raise error
 
     monkeypatch.setattr(archiver, "archive", fail)
@@ -1122,7 +1123,7 @@ def test_entries_that_were_read_late_get_the_times_of_both_reads_up_to_a_second(
     own = Archive(str(member.backups), "etcd", str(member.log), str(member.raft), clock.time)
     own.read()
     own.write()
-    clock.sleep(delay)
+    clock.now += delay
     member.grow(1)
     own.read()
     own.write()

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import typing as t
 from pathlib import Path
 
 import pytest
@@ -15,30 +14,20 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.watc
     observe_watcher,
     repair_watcher,
 )
+from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd
 from ansible_collections.quorum.etcd.tests.unit.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.written_remedies import PLUGINS
 
 TEMPLATE = Path(PLUGINS, "plugin_utils/_desired/units/fence.conf").read_text(encoding="utf-8")
 UNIT = TEMPLATE.format(config_dir="/etc/etcd", service="etcd") + "ExecStart=/bin/sh -c 'etcd'\n"
+INACTIVE = "ActiveState=inactive\n"
 RUNS = "ActiveState=active\nSubState=running\nMainPID=7\n"
-
-
-class Systemd:
-    def __init__(self, shown: str = "ActiveState=inactive\n", error: str = "") -> None:
-        self.shown, self.error = shown, error
-        self.commands: list[list[str]] = []
-
-    def __call__(self, args: list[str], **_options: t.Any) -> tuple[int, str, str]:
-        if "show" in args:
-            return 0, self.shown, ""
-        self.commands.append(args)
-        return int(bool(self.error)), "", self.error
 
 
 @pytest.mark.parametrize(
     ("shown", "command", "state"),
     [
-        ("ActiveState=inactive\n", "", "missing"),
+        (INACTIVE, "", "missing"),
         ("ActiveState=activating\nSubState=auto-restart\n", "", "failing"),
         (RUNS, "/usr/bin/python3 -I /opt/etcd/quorum-etcd.pyz fence /etc/etcd --watch", "running"),
         (RUNS, "/bin/sh /etc/etcd/away --fence --watch", "running"),
@@ -49,15 +38,15 @@ def test_the_state_of_the_watcher_follows_from_its_unit(
     monkeypatch: pytest.MonkeyPatch, shown: str, command: str, state: str
 ) -> None:
     monkeypatch.setattr(watcher, "arguments", lambda _pid: command.split())
-    assert observe_watcher("etcd", Systemd(shown)) == state
+    assert observe_watcher("etcd", FakeSystemd(shown=shown)) == state
 
 
 def test_a_missing_watcher_is_started_as_the_unit_does() -> None:
     assert has_fencing(UNIT, "etcd")
     assert not has_fencing("ExecStart=/usr/bin/etcd\n", "etcd")
-    systemd = Systemd()
+    systemd = FakeSystemd(shown=INACTIVE)
     repair_watcher("etcd", UNIT, "missing", systemd)
-    (command,) = systemd.commands
+    (command,) = systemd.calls
     assert command[0] == "systemd-run"
     assert "--property=RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK" in command
     assert command[-1].endswith("exec /etc/etcd/away --fence --watch")
@@ -65,7 +54,10 @@ def test_a_missing_watcher_is_started_as_the_unit_does() -> None:
 
 def test_a_failed_start_of_the_watcher_is_reported() -> None:
     def restart(error: str = "") -> None:
-        repair_watcher("etcd", UNIT, "outdated", Systemd(error=error))
+        systemd = FakeSystemd(shown=INACTIVE)
+        if error:
+            systemd.answers["try-restart"] = (1, "", error)
+        repair_watcher("etcd", UNIT, "outdated", systemd)
 
     tried(
         lambda: restart("no"),

@@ -11,22 +11,10 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedProcess
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.gateway_wait import check_after_reconnect
+from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 
 EXPIRED = "https://10.0.0.1:2379 is not available: error reading server preface: remote error: tls: expired certificate"
 NOW = 10_000.0
-
-
-class Clock:
-    def __init__(self) -> None:
-        self.waited = 0.0
-
-    def time(self) -> float:
-        return NOW + self.waited
-
-    monotonic = time
-
-    def sleep(self, seconds: float) -> None:
-        self.waited += seconds
 
 
 @pytest.mark.parametrize(
@@ -43,14 +31,14 @@ class Clock:
 def test_the_gateway_is_only_awaited_after_a_new_certificate(
     tmp_path: Path, problem: str, started: float, replaced: float, reconnects_after: float, waited: float
 ) -> None:
-    certificate, clock = tmp_path / "server.crt", Clock()
+    certificate, clock = tmp_path / "server.crt", FakeClock(NOW)
     certificate.touch()
     os.utime(certificate, (replaced, replaced))
 
     def check() -> ObservedEndpoint:
-        return ObservedEndpoint("", healthy=True, problem=problem if clock.waited < reconnects_after else "")
+        return ObservedEndpoint("", healthy=True, problem=problem if clock.now - NOW < reconnects_after else "")
 
     local = check_after_reconnect(
         check, ObservedProcess(1, "", {"ETCD_CERT_FILE": str(certificate)}, started), clock=clock
     )
-    assert (clock.waited, bool(local.problem)) == (waited, waited < reconnects_after)
+    assert (clock.now - NOW, bool(local.problem)) == (waited, waited < reconnects_after)

@@ -11,3 +11,5 @@ bugfixes:
   - server - a single member can restart without its revocation list for peers.
   - status playbook - no longer report ``start-blocked`` for an unmanaged container because of a unit that does not start
     the container, such as the masked unit of a package.
+  - etcd role - with ``serial``, the summary of a later batch lists the changes of that batch, instead of reporting that
+    nothing was changed.

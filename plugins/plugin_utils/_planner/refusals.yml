@@ -279,13 +279,16 @@ Hosts:
       A required host is unreachable, or excluded by `--limit` or `serial`. Creating or destroying a cluster needs all
       hosts, and starting it needs enough hosts for a quorum. A restore is refused if a majority of the hosts is
       missing, because these hosts could still accept writes, which the restore would lose.
+
+      A new member can only join if a healthy voter is in the same run and batch. Otherwise, the run cannot tell a join
+      from the creation of a cluster.
     destroy:
       reason: "{absent}, and its member would be left behind"
       remedy: >-
         To destroy the whole cluster, make all hosts available and run without --limit. If a host no longer exists,
         remove it from the inventory. To remove only some members, use etcd_remove_members.
     start:
-      reason: "{subject} {why}, but {what} needs every host of the cluster"
+      reason: "{subject} {why}, but {need}"
       remedy: >-
         Make the host available, and run without --limit and without a serial smaller than the cluster. If the host is
         not needed, remove it from the inventory.

@@ -41,7 +41,9 @@ def draft_bootstrap(view: ClusterView) -> Draft | None:
         return _draft_first_start(view)
     is_unwritten = all(has_only_initial_entries(view, desired) for desired in with_data)
     if is_unwritten:
-        raise_if_refused(view, _check_all_hosts_present(view, "an interrupted bootstrap"))
+        raise_if_refused(
+            view, _check_all_hosts_present(view, "an interrupted bootstrap needs every host of the cluster")
+        )
     token = _find_common_token(view, with_data)
     if token is not None and all(_last_index(view, desired) <= len(view.desired) for desired in with_data):
         return _draft_resumption(view, with_data, token)
@@ -80,7 +82,9 @@ def _draft_first_start(view: ClusterView) -> Draft:
     view = view.with_desired(desired for desired in view.desired if desired.name not in view.options.remove)
     if not view.desired:
         return Draft(view, "nothing", messages=[PlanNote("all hosts are in etcd_remove_members")])
-    raise_if_refused(view, _check_all_hosts_present(view, "a bootstrap"))
+    raise_if_refused(
+        view, _check_all_hosts_present(view, "a bootstrap needs all hosts, and a join needs a healthy voter")
+    )
     raise_if_refused(view, _check_discovery_service(view))
     token = view.options.token or _find_token_in_progress(view) or fresh_token(view.options.cluster, view.observed)
     steps = []
@@ -151,10 +155,10 @@ def _draft_repetition(view: ClusterView, with_data: t.Sequence[Desired]) -> Draf
     return dataclasses.replace(_draft_first_start(cleaned), cleanup=[cleanup])
 
 
-def _check_all_hosts_present(view: ClusterView, what: str) -> t.Iterator[Problem]:
-    """Yield a refusal for each absent host. ``what`` names the operation in the message, such as "a bootstrap"."""
+def _check_all_hosts_present(view: ClusterView, need: str) -> t.Iterator[Problem]:
+    """Yield a refusal for each absent host. ``need`` is a clause that says why the host is needed."""
     for missing in view.absent:
-        yield make_refusal("hosts-missing/start", missing.host, why=missing.why, what=what)
+        yield make_refusal("hosts-missing/start", missing.host, why=missing.why, need=need)
 
 
 def _check_discovery_service(view: ClusterView) -> t.Iterator[Problem]:

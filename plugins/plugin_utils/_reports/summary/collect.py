@@ -38,7 +38,7 @@ def collect_summaries(operation: str, variables: Variables, *, check_mode: bool)
         if batch.isdisjoint(own):
             continue
         own_failures = tuple(failures[host] for host in own if host in failures)
-        summary = _summarize(operation, name, own, own_failures, check_mode=check_mode)
+        summary = _summarize(operation, name, own, own_failures, batch, check_mode=check_mode)
         if operation == FAILOVER:  # the lost data center is expected to be unreachable
             expected = [host for host in own if _result(own[host], OBSERVED).get("unreachable")]
             summary = dataclasses.replace(
@@ -125,23 +125,37 @@ def _make_command(hosts: t.Collection[str], variables: Variables) -> str:
 
 
 def _summarize(
-    operation: str, cluster: str, hosts: Hosts, failures: tuple[Failure, ...], *, check_mode: bool
+    operation: str,
+    cluster: str,
+    hosts: Hosts,
+    failures: tuple[Failure, ...],
+    batch: t.Container[str],
+    *,
+    check_mode: bool,
 ) -> Summary:
-    """Return the summary of one cluster."""
+    """Return the summary of one cluster.
+
+    :param batch: the hosts of the play's present batch, and all failed hosts. Each batch has its own plan.
+    """
+    in_batch = {host: own for host, own in hosts.items() if host in batch}
+    failed = {failure.host for failure in failures}
+    # A failed host may belong to an earlier batch.
+    planned = {host: own for host, own in in_batch.items() if host not in failed} or in_batch
+    is_partial = len(in_batch) < len(hosts) and operation not in (STOP, REBOOT, UNADOPT)
     observed = _read_observed_state(hosts)
-    record = _read_record(cluster, hosts)
+    record = _read_record(cluster, planned)
     earlier: tuple[Work, ...] = ()
     if operation in (STOP, REBOOT, UNADOPT):
         record, latest = PlanRecord(), _judge_single_tasks(operation, hosts, check_mode=check_mode and not failures)
         failures = tuple(_with_server_state(failure, hosts[failure.host]) for failure in failures)
-    elif _is_observed_again(record, hosts):
+    elif _is_observed_again(record, planned):
         earlier, latest = record.work_before_next_plan, Progress()
     else:
         earlier, latest = record.earlier, judge_progress(record.work, failures)
     removed = {work.removes: REMOVED for work in earlier if observed.members.get(work.removes) == UNKNOWN}
     state = observed if check_mode else update_state(observed, latest, failures)
     return Summary(
-        f"cluster {cluster}",
+        f"cluster {cluster}, for the batch with {', '.join(planned)}" if is_partial else f"cluster {cluster}",
         operation,
         progress=dataclasses.replace(latest, done=(*earlier, *latest.done)),
         failures=failures,

@@ -70,9 +70,13 @@ class Run:
                 self.active.remove(host)
         return self
 
-    def summarize(self, operation: str = "converge", *, check_mode: bool = False) -> list[Summary]:
+    def summarize(
+        self, operation: str = "converge", *, check_mode: bool = False, batch: t.Container[str] = HOSTS
+    ) -> list[Summary]:
         variables = {"hostvars": self.hostvars, "groups": self.groups, "ansible_play_hosts_all": self.hosts}
-        variables.update(ansible_play_hosts=self.active, ansible_play_batch=self.active)
+        variables.update(
+            ansible_play_hosts=self.active, ansible_play_batch=[host for host in self.active if host in batch]
+        )
         return collect_summaries(operation, variables, check_mode=check_mode)
 
     def text(self, operation: str = "converge") -> str:
@@ -191,6 +195,18 @@ def test_an_invalid_variable_is_named() -> None:
 def test_a_refused_second_plan_does_not_undo_the_first_plan() -> None:
     run = Run(*RESTARTS, Work("users", "etcd1", USERS), continues=True).observe(Scene().down(3), "second")
     assert conclude(run.register("__etcd_plan", REFUSED, *HOSTS)) == ([*HOSTS], [], [HEALTHY, HEALTHY, STOPPED], True)
+
+
+@pytest.mark.parametrize("has_first_batch_failed", [False, True])
+def test_a_later_batch_is_summarized_from_its_own_plan(has_first_batch_failed: bool) -> None:
+    run = Run(RESTARTS[0])
+    restart = Work("restart {}", "etcd2", 0, HEALTHY)
+    run.hostvars["etcd2"] = Run(restart, nonces=("second",)).observe(Scene(), "second").hostvars["etcd2"]
+    if has_first_batch_failed:
+        run.register("__etcd_scheduled", {"failed": True, "msg": "x"}, "etcd1")
+    (summary,) = run.summarize(batch=["etcd2"])
+    assert summary.progress.done == (restart,)
+    assert "etcd2" in format_summaries([summary]).splitlines()[0]
 
 
 def test_the_plan_of_an_earlier_run_of_the_role_is_ignored() -> None:

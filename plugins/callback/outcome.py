@@ -69,6 +69,7 @@ class CallbackModule(CallbackBase):
         super().set_options(*args, **kwargs)
         self._path = os.path.abspath(self.get_option("file"))
         self._failures: dict[str, t.Mapping[str, t.Any]] = {}
+        self._has_lost_host = False
         self._mixed: dict[str, list[dict[str, t.Any]]] = {}
         self._changes: list[t.Mapping[str, t.Any]] = []
         self._protection: dict[str, list[t.Mapping[str, t.Any]]] = {"findings": [], "not_checked": []}
@@ -79,6 +80,10 @@ class CallbackModule(CallbackBase):
         if not ignore_errors:
             outcome = read_task_outcome(result)
             self._failures[outcome.host] = outcome.result
+
+    def v2_runner_on_unreachable(self, result: t.Any) -> None:
+        """Record that the run has lost a host, unless the plan can still take the host's absence into account."""
+        self._has_lost_host |= read_task_outcome(result).action != "quorum.etcd.observe"
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
         """Record the changes and findings of each plan, and the findings and mixed clusters of a status."""
@@ -94,6 +99,8 @@ class CallbackModule(CallbackBase):
     def v2_playbook_on_stats(self, stats: t.Any) -> None:
         """Write the run's summary, the mixed clusters and the current time to the outcome file, atomically as JSON."""
         check_mode = bool(command_line_option("check"))
-        content = summarize_run(stats, self._failures, self._changes, check_mode=check_mode)
+        content = summarize_run(
+            stats, self._failures, self._changes, check_mode=check_mode, has_lost_host=self._has_lost_host
+        )
         content.update(self._protection, mixed=self._mixed, time=time.time())
         write_atomically(self._path, json.dumps(content, indent=2) + "\n", _FILE_MODE)

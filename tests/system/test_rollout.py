@@ -12,6 +12,7 @@ import urllib.request
 
 import pytest
 
+from ansible_collections.quorum.etcd.tests.system.firmware import power
 from ansible_collections.quorum.etcd.tests.system.harness import (
     BAD_SETTINGS,
     ROOT,
@@ -114,14 +115,15 @@ def test_a_member_that_could_not_start_again_keeps_running(cluster: Cluster) -> 
 def test_a_wrong_prediction_of_a_failed_start_can_be_skipped(cluster: Cluster) -> None:
     name, before = cluster.followers[0], cluster.servers()
     host, drop_in = cluster.hosts[name], "/etc/systemd/system/etcd.service.d/own.conf"
-    # The file exists only while the unit starts, and the unit does not name the service that creates the file.
+    # The file exists only while the unit starts, and only an indirect dependency creates the file.
     host.write(drop_in, "[Unit]\nAssertPathExists=/srv/ready\n[Service]\nExecStartPost=+/bin/rm /srv/ready\n")
     host.write(
         "/etc/systemd/system/ready.service",
         "[Unit]\nBefore=etcd.service\n[Service]\nType=oneshot\nExecStart=/bin/touch /srv/ready\n"
-        "[Install]\nWantedBy=etcd.service\n",
+        "[Install]\nWantedBy=ready.target\n",
     )
-    host.run("systemctl enable ready")
+    host.write("/etc/systemd/system/ready.target", "[Unit]\nStopWhenUnneeded=yes\n[Install]\nWantedBy=etcd.service\n")
+    host.run("systemctl enable ready.service ready.target")
     code, settings = "unit-cannot-start", {"snapshot-count": 40000}
 
     def restart(*options: str, fails: bool = False) -> Run:
@@ -138,8 +140,12 @@ def test_a_wrong_prediction_of_a_failed_start_can_be_skipped(cluster: Cluster) -
     assert restarted(before, cluster.servers()) == [name]
     host.run("! etcd-away")  # the host has not stored the variable
     assert code in host.run(f"etcd-away --skip-start-checks {code} 2>&1 && etcd-away --back")
-    assert code in cluster.play("quorum.etcd.reboot", etcd_reboot=name, etcd_skip_start_checks=code).output
-    host.run(f"rm {drop_in}; systemctl disable ready")
+    with power(host) as firmware:
+        try:
+            assert code in cluster.play("quorum.etcd.reboot", etcd_reboot=name, etcd_skip_start_checks=code).output
+        finally:
+            firmware.terminate()
+    host.run(f"rm {drop_in}; systemctl disable ready.service ready.target")
     cluster.site()
 
 

@@ -192,7 +192,8 @@ class _Reconciler:
             return error
         if not holder:
             return None
-        return Refused(f"Another run is updating the cluster: {holder}.", remedy=LOCK_HELD_REMEDY)
+        code = "" if self._requested else "cluster-locked"
+        return Refused(f"Another run is updating the cluster: {holder}.", code=code, remedy=LOCK_HELD_REMEDY)
 
     def _observe(self) -> tuple[ClusterHealth, tuple[Member, ...]]:
         """Return the cluster's health and its linearizable member list.

@@ -944,7 +944,7 @@ Members that join, move or leave:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Set etcd_allow_downtime to true: writes then stop during the restart."
     unchecked:
-      reason: "{subject} is the only voter, and would restart although start checks are skipped"
+      reason: start checks are skipped, but the quorum depends on the start of {subject}
       remedy: >-
         Repair what the checks report, and leave out etcd_skip_start_checks. Or also add -e etcd_allow_downtime=true: if
         the server cannot start, the cluster stays down.

@@ -39,6 +39,7 @@ def summarize_run(
     changes: t.Sequence[t.Mapping[str, t.Any]] = (),
     *,
     check_mode: bool = False,
+    has_lost_host: bool = False,
 ) -> dict[str, t.Any]:
     """Return the outcome of the run with its changed, failed and unreachable hosts, its refusals and its errors.
 
@@ -46,6 +47,7 @@ def summarize_run(
 
     :param failures: the result of each host's last failed task.
     :param changes: the changes of all plans. A change that several rounds have announced is returned once.
+    :param has_lost_host: whether a host became unreachable after its observation, which also stops other hosts.
     """
     results = {host: failures.get(host, {}) for host in sorted(stats.failures)}
     refusals = {
@@ -54,7 +56,7 @@ def summarize_run(
         for refusal in result.get("refusals") or ()
     }
     errors = {host: str(result.get("msg", "")) for host, result in results.items() if not result.get("refusals")}
-    if refusals and all(results[host].get("left") for host in errors):
+    if refusals and not has_lost_host and all(results[host].get("left") for host in errors):
         errors = {}  # these hosts have only stopped because another host has refused
     outcome = "unchanged"
     if errors or not stats.processed:

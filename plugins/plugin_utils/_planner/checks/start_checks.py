@@ -9,6 +9,7 @@ from __future__ import annotations
 import ipaddress
 import typing as t
 
+from ....module_utils._cluster.quorum import quorum
 from ....module_utils._cluster.skipped_checks import judge_start_obstacles
 from ....module_utils._core.address import parse_ip, url_host
 from ....module_utils._core.errors import Problem
@@ -41,6 +42,16 @@ def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Itera
     yield from (message for message in messages if not isinstance(message, Problem))
     yield from refusals
     yield from map(PlanWarning, warnings)
+    if step.add == "voter":
+        voter_count = sum(not member.is_learner and member.id != step.remove for member in view.known_members)
+        if len(view.healthy_voters()) < quorum(voter_count + 1):
+            yield from require_consent_to_skip(view, step.host)
+
+
+def require_consent_to_skip(view: ClusterView, subject: str) -> t.Iterator[Problem]:
+    """Refuse to skip checks for a start on which a serving cluster depends, unless downtime is allowed."""
+    if view.options.skip_start_checks and not view.options.allow_downtime:
+        yield make_refusal("member-cannot-be-spared/unchecked", subject)
 
 
 def _run_checks(view: ClusterView, step: Step, *, is_essential: bool) -> t.Iterator[Message]:

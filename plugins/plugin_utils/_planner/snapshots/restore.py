@@ -17,6 +17,7 @@ from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 from ....module_utils._core.version import Version
 from ..changes.removals import note_unmatched_removals
+from ..checks.start_checks import require_consent_to_skip
 from ..draft import Draft
 from ..hosts.damaged_data import has_recoverable_data, refuse_possible_loss
 from ..hosts.data_directory import make_space
@@ -86,7 +87,8 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     ]
     notes += [PlanNote("as a copy")] if restore.declared == COPY else []
     notes += note_unmatched_removals(view)
-    return Draft(new, RESTORE, turns, [*messages, *notes, PlanNote(f"from {view.options.source}")])
+    refusals = require_consent_to_skip(view, view.options.cluster) if view.healthy_voters() else ()
+    return Draft(new, RESTORE, turns, [*messages, *refusals, *notes, PlanNote(f"from {view.options.source}")])
 
 
 def check_source(view: ClusterView) -> t.Iterator[Problem]:

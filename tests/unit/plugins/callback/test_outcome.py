@@ -59,6 +59,12 @@ def test_the_outcome_follows_from_the_results_of_the_hosts(
     assert summarize_run(stats(**hosts), failures, check_mode=check_mode)["outcome"] == outcome
 
 
+@pytest.mark.parametrize(("has_lost_host", "outcome"), [(False, "refused"), (True, "failed")])
+def test_a_refusal_does_not_hide_a_host_that_was_lost_during_a_change(has_lost_host: bool, outcome: str) -> None:
+    hosts = stats(a="failures", b="failures", c="dark")
+    assert summarize_run(hosts, {"a": REFUSED, "b": FOLLOWED}, has_lost_host=has_lost_host)["outcome"] == outcome
+
+
 def test_a_refusal_that_all_hosts_of_a_cluster_report_is_listed_once() -> None:
     content = summarize_run(stats(a="failures", b="failures", c="dark"), {"a": REFUSED, "b": REFUSED})
     assert content["refusals"] == [REFUSAL]

@@ -10,6 +10,7 @@ import re
 import string
 import typing as t
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Problem
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import refusals
 
@@ -34,7 +35,7 @@ def refusal_cases(error: refusals.PlanRefused) -> list[str]:
     return [_refusal_case(refusal) for refusal in error.refusals]
 
 
-def _refusal_case(refusal: refusals.Problem) -> str:
+def _refusal_case(refusal: Problem) -> str:
     entry = refusals.texts()[refusal.code]
     cases = [f"{refusal.code}/{name}" for name, case in entry.items() if isinstance(case, dict)]
     matching = [case for case in cases if re.fullmatch(_pattern(refusals.texts(), case, "reason"), refusal.reason)]

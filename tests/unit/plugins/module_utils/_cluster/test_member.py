@@ -123,6 +123,7 @@ def test_no_member_changes_while_another_run_restarts_one() -> None:
     with pytest.raises(Refused, match=r"3 s.*etcd1 on elsewhere") as timed_out:
         run(cluster, DesiredMember("absent", id="a2"), lock=t.cast("t.Any", refused), timeout=3.0)
     assert timed_out.value.remedy == LOCK_HELD_REMEDY
+    assert [refusal["code"] for refusal in timed_out.value.details["refusals"]] == ["cluster-locked"]
     assert not changes(cluster)
 
 

@@ -65,3 +65,14 @@ def test_a_plan_names_the_skipped_checks_if_it_starts_a_server() -> None:
     (warning,) = Scene().set_desired(2, settings=CHANGED).plan(skip_start_checks=codes).warnings
     assert all(code in warning for code in codes)
     assert Scene().plan(skip_start_checks=codes).warnings == ()
+
+
+def test_skipped_checks_need_consent_if_a_join_or_a_restore_stakes_the_quorum() -> None:
+    skipping: dict[str, t.Any] = {"skip_start_checks": ("program-not-allowed",)}
+    restoring = {**skipping, "operation": RESTORE, "source": SNAPSHOT, "allow_data_loss": True}
+    for scene, options in ((Scene(1, version="3.5.18").more(2), skipping), (Scene(), restoring)):
+        assert scene.refusal(**options).keys() == {"member-cannot-be-spared"}
+        assert scene.plan(**options, allow_downtime=True).turns
+    assert Scene(3, version="3.5.18").more(4).plan(**skipping).turns
+    assert Scene(1).more(2).plan(**skipping).turns
+    assert Scene().down(1, 2, 3).plan(**restoring).turns

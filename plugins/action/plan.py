@@ -119,12 +119,11 @@ def _assess_protection(run: Run) -> list[Protection]:
 
 def _collect_remedies(result: Result, cluster: str, run: Run) -> PlannedRemedies:
     """Return what the result of planning does with one cluster."""
-    versions = {host: part["desired"]["version"] for host, part in result["hosts"].items() if "desired" in part}
-    members = [
-        PlannedMember(host.known.host, host.known.name, host.observed, versions.get(host.known.host, ""))
-        for host in run.hosts
-        if host.known.cluster == cluster
-    ]
+    members = []
+    for host in (host for host in run.hosts if host.known.cluster == cluster):
+        desired = result["hosts"].get(host.known.host, {}).get("desired", {})
+        version, environment = desired.get("version", ""), desired.get("environment", {})
+        members.append(PlannedMember(host.known.host, host.known.name, host.observed, version, environment))
     return PlannedRemedies(members, [change for change in result["changes"] if change["cluster"] == cluster])
 
 

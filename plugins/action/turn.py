@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 from ansible.errors import AnsibleConnectionFailure
-from ansible.utils.display import Display
 
 from ..module_utils._core.model import dataclass_from_mapping
 from ..plugin_utils._ansible.action import Result
@@ -17,7 +16,6 @@ from ..plugin_utils._ansible.results import allowed_keys
 from ..plugin_utils._ansible.transfer import TransferringAction
 from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
 from ..plugin_utils._pipeline.turn.module_calls import Call
-from ..plugin_utils._pipeline.turn.outcome import shorten_log
 from ..plugin_utils._pipeline.turn.reports import read_reports, read_run_id
 from ..plugin_utils._pipeline.turn.run_step import TurnIo, TurnRequest, run_step
 
@@ -40,8 +38,6 @@ class ActionModule(TransferringAction):
             result = {"unreachable": True, "msg": str(error)}
         if result.get("failed") or result.get("unreachable"):
             result["turn"] = int(self._task.args.get("number", 0))
-        if isinstance(result.get("log"), list) and not Display().verbosity:  # Ansible prints a failed result in full
-            result["log"] = shorten_log(result["log"])
         reports = [*read_reports(task_vars or {}), *result.get("reports", ())]
         return {**result, "reports": reports, "run": read_run_id(task_vars or {})} if reports else result
 

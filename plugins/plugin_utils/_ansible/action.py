@@ -29,6 +29,7 @@ from .output import show, show_detail
 from .progress import ProgressReporter, describe_module_call, describe_module_result
 from .results import escape_control_characters, filter_result, read_refusals
 from .role_wording import reword_for_role
+from .short_failures import shorten_failure
 
 Result = t.Dict[str, t.Any]
 _PRINTS_LINES = CORE >= (2, 19)  # older versions print a multi-line message as one line of JSON
@@ -100,7 +101,7 @@ class Action(ActionBase):
             return result
         if is_in_own_role(variables):
             roles = [variables["ansible_role_name"], *variables.get("ansible_parent_role_names", ())]
-            result = reword_for_role(module, result, roles)
+            result = shorten_failure(module, reword_for_role(module, result, roles))
         return _explain_syntax_error(result)
 
     def _execute(self, module: str, options: Result, variables: Result) -> Result:

@@ -24,8 +24,9 @@ def list_dns_changes(
     :param closed_port: the port that the role opens in the firewall, or 0.
     """
     hosts = (host,)
+    installed = "will be installed" if check_mode else "is installed"  # a real run reports its changes afterwards
     changes = [
-        PlannedChange("package-install", f"package {result['missing']}", hosts, "", verb="install")
+        PlannedChange("package-install", f"package {result['missing']}", hosts, installed)
         for result in results
         if result.get("missing")
     ]
@@ -36,9 +37,7 @@ def list_dns_changes(
         if entry["code"] in CODES and entry["code"].startswith("dns-")  # a host reports nothing about clusters
     ]
     if check_mode and any(change.code in _CODES_NEEDING_PACKAGES for change in changes):
-        changes.insert(
-            0, PlannedChange("package-install", "packages", hosts, "if missing", certain=False, verb="install")
-        )
+        changes.insert(0, PlannedChange("package-install", "packages", hosts, f"{installed} if missing", certain=False))
     if closed_port:
         changes.append(
             PlannedChange("firewall-open", "firewall", hosts, f"opens {closed_port}/udp and {closed_port}/tcp")

@@ -7,14 +7,9 @@
 from __future__ import annotations
 
 from ....module_utils._core.duration import time_text
-from ....module_utils._core.formats.server_log import parse_line
 from ....module_utils._core.model import format_size
-from ....module_utils._core.text import shortened
 from ..._planner.plan import BACKUP, RESTORE_KEYS, USAGE, HostPlan, Step
 from .module_calls import Result
-
-_SHOWN_LOG_LINES = 3
-_SHOWN_LOG_COLUMNS = 160
 
 
 def describe_outcome(cluster: str, step: Step, result: Result) -> str:
@@ -34,13 +29,6 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
     if step.action == "prepare" and "revision" in result:
         lines.append(f"etcd starts with the snapshot, which has revision {result['revision']:,}")
     return "\n".join(f"cluster {cluster}: {line}" for line in lines)
-
-
-def shorten_log(lines: list[str]) -> list[str]:
-    """Return the last distinct messages of a server's log. The failure's own message quotes the decisive line."""
-    records = {line: parse_line(line) for line in map(str, lines)}
-    texts = [": ".join(filter(None, record)) if record.message else line for line, record in records.items()]
-    return [shortened(text, _SHOWN_LOG_COLUMNS) for text in dict.fromkeys(texts)][-_SHOWN_LOG_LINES:]
 
 
 def list_reports(step: Step, result: Result, outcome: str, cluster: str) -> list[str]:

@@ -11,12 +11,13 @@ import typing as t
 
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.settings.exposure import list_open_client_urls
 from .releases import diagnose_releases
 
 _START_CODES = ("server-start", "server-restart")
 _LEAVING_CODES = ("member-remove", "server-remove")
 # By the code of a finding, the codes of the changes that its remedy asks for.
-_CLUSTER_REMEDIES = {"open-to-anyone": ("tls-on", "auth-enable"), "ca-rotation-unfinished": ("ca-distrust",)}
+_CLUSTER_REMEDIES = {"open-to-anyone": ("auth-enable",), "ca-rotation-unfinished": ("ca-distrust",)}
 _MEMBER_REMEDIES = {
     "backup-not-stored": ("backup-repository", "backup-credentials", "backups-end"),
     "backup-stopped": ("backup-units", "backups-end"),
@@ -33,12 +34,13 @@ _REMEDIED_BY_A_MOVE = ("data-in-memory", "data-in-volume", "disk-space-low")
 
 @dataclasses.dataclass(frozen=True)
 class PlannedMember:
-    """A host of the cluster. ``version`` is the version in its plan, and is empty if the host has nothing to do."""
+    """A host of the cluster. ``version`` and ``environment`` are from its plan, and are empty for an idle host."""
 
     host: str
     name: str
     observed: ObservedHost | None
     version: str = ""
+    environment: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -53,6 +55,8 @@ class PlannedRemedies:
         if found.code == "release-has-bugs":
             staying = [member.observed for member in self.members if member.observed and self._keeps_release(member)]
             return found not in diagnose_releases(found.subject, staying)
+        if found.code == "open-to-anyone" and not any(map(self._may_stay_open, self.members)):
+            return True
         if found.code in _CLUSTER_REMEDIES:
             return any(change["code"] in _CLUSTER_REMEDIES[found.code] for change in self.changes)
         member = next((member for member in self.members if found.subject in (member.name, member.host)), None)
@@ -72,6 +76,12 @@ class PlannedRemedies:
 
     def _has_change(self, member: PlannedMember, codes: t.Container[str]) -> bool:
         return any(change["code"] in codes and member.host in change["hosts"] for change in self.changes)
+
+    def _may_stay_open(self, member: PlannedMember) -> bool:
+        if member.observed is None:
+            return True
+        starts = self._has_change(member, _START_CODES)
+        return bool(list_open_client_urls(member.environment if starts else member.observed.running))
 
     def _keeps_release(self, member: PlannedMember) -> bool:
         has_planned_version = member.observed is not None and str(member.observed.version) == member.version

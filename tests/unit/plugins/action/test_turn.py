@@ -58,14 +58,6 @@ def test_a_host_without_a_step_is_skipped_and_keeps_its_reports() -> None:
     assert result == {"changed": False, "skipped": True, "run": "r", "reports": ["revision 42"]}
 
 
-@pytest.mark.parametrize("verbosity", [0, 1])
-def test_only_a_verbose_failure_has_the_raw_log(monkeypatch: pytest.MonkeyPatch, verbosity: int) -> None:
-    monkeypatch.setattr(Display(), "verbosity", verbosity)
-    log = [f'{{"level":"warn","ts":"now","msg":"failed","error":"{number}"}}' for number in range(20)]
-    result = Turn([{"failed": True, "msg": "x", "log": log}]).run(task_vars=variables(LEAVING))
-    assert result["log"] == (log if verbosity else ["warn: failed: 17", "warn: failed: 18", "warn: failed: 19"])
-
-
 def test_a_lost_connection_names_the_turn() -> None:
     turn = Turn([])
     with mock.patch.object(turn, "_execute_module", side_effect=AnsibleConnectionFailure("No route to host")):

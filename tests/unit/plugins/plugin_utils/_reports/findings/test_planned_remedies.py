@@ -19,12 +19,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.rele
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.protection import Protection, format_protection
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 
-OBSERVED = Scene().observed
+OBSERVED = Scene().run_with({"ETCD_LISTEN_CLIENT_URLS": "http://0.0.0.0:2379"}, 1, 2, 3).observed
 
 
-def is_printed(report: Protection, code: str, hosts: list[str], version: str = "") -> bool:
+def is_printed(report: Protection, code: str, hosts: list[str], version: str = "", **environment: str) -> bool:
     """Return whether the report is printed after a plan that makes one change on each of the hosts."""
-    members = [PlannedMember(host, host, observed, version) for host, observed in OBSERVED.items()]
+    members = [PlannedMember(host, host, observed, version, environment) for host, observed in OBSERVED.items()]
     changes = encode_changes("etcd", [PlannedChange(code, f"member {host}", (host,), "") for host in hosts])
     return bool(format_protection(report, "", PlannedRemedies(members, changes)))
 
@@ -47,7 +47,7 @@ def test_a_release_is_reported_while_a_member_keeps_it(hosts: list[str], version
         ("certificate-expiring", "etcd1", "certificates", False),
         ("certificate-expiring", "etcd1", "server-restart", True),
         ("open-to-anyone", "etcd", "auth-enable", False),
-        ("open-to-anyone", "etcd", "user-add", True),
+        ("open-to-anyone", "etcd", "tls-on", True),
         ("host-unreachable", "etcd1", "member-remove", False),
         ("host-unreachable", "etcd2", "member-remove", True),
         ("data-in-memory", "etcd1", "server-restart", True),
@@ -61,3 +61,12 @@ def test_only_the_advised_change_hides_a_finding(code: str, subject: str, change
 def test_a_removed_member_needs_no_check(names: str, expected: bool) -> None:
     report = Protection("etcd", not_checked=(str(NotChecked(names, "why")),))
     assert is_printed(report, "member-remove", ["etcd1"]) is expected
+
+
+@pytest.mark.parametrize(
+    ("urls", "expected"), [("https://0.0.0.0:2379", False), ("https://0.0.0.0:2379,http://0.0.0.0:2379", True)]
+)
+def test_optional_tls_leaves_a_cluster_open(urls: str, expected: bool) -> None:
+    report = Protection("etcd", (finding("open-to-anyone", "etcd", "evidence"),))
+    settings = {"ETCD_LISTEN_CLIENT_URLS": urls, "ETCD_CLIENT_CERT_AUTH": "true", "ETCD_TRUSTED_CA_FILE": "/ca.crt"}
+    assert is_printed(report, "server-restart", [*OBSERVED], **settings) is expected

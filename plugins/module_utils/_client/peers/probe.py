@@ -15,6 +15,7 @@ import ssl
 import typing as t
 
 from ..._core.address import PEER_PORT, bracketed, split_http_url
+from ..._core.formats.pem import has_wildcard_for
 from ..._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, WRONG_SCHEME, ObservedLink
 from ..._core.model import Member
 from ..._machine.waiting import map_in_parallel
@@ -137,7 +138,7 @@ class Probe:
                     if not _request_version(secured):  # etcd checks a peer's source address after the handshake
                         return TLS, CLOSED_AFTER_HANDSHAKE
             except ssl.SSLCertVerificationError as error:
-                if _is_rejected_by_etcd_too(error, host):
+                if not self._is_accepted_by_go(error, host.rstrip("."), address, port):
                     return TLS, f"its certificate is not accepted: {error.verify_message.rstrip('.')}"
             except ssl.SSLError as error:
                 if _is_alert(error) and ("CERT" in error.reason or "_CA" in error.reason):
@@ -145,6 +146,14 @@ class Probe:
                 if self.checks_scheme and not _is_alert(error) and self._confirm(_speaks_http, address, port):
                     return WRONG_SCHEME, "it answers without TLS"
         return "", ""
+
+    def _is_accepted_by_go(self, error: ssl.SSLCertVerificationError, host: str, address: str, port: int) -> bool:
+        """Return whether OpenSSL rejects a certificate for a short key or a wildcard that etcd accepts."""
+        if error.verify_code == _HOST_NAME_MISMATCH:
+            return self._confirm(
+                lambda connection: has_wildcard_for(_read_certificate(connection, host), host), address, port
+            )
+        return error.verify_code in _KEY_TOO_SMALL
 
     def _try_http(self, connection: socket.socket, address: str, port: int) -> tuple[str, str]:
         """Return the proven fault of a plain connection with its problem, or two empty strings."""
@@ -192,15 +201,12 @@ def _speaks_http(connection: socket.socket) -> bool:
 
 
 def _speaks_tls(connection: socket.socket) -> bool:
-    """Return whether the server takes part in a TLS handshake. No data is sent, so any certificate will do."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname = False
-    context.verify_mode = ssl.CERT_NONE
+    """Return whether the server takes part in a TLS handshake."""
     try:
-        with context.wrap_socket(connection):
-            return True
+        _read_certificate(connection)
     except ssl.SSLError as error:
         return _is_alert(error)
+    return True
 
 
 def _is_alert(error: ssl.SSLError) -> bool:
@@ -208,11 +214,13 @@ def _is_alert(error: ssl.SSLError) -> bool:
     return "ALERT" in (error.reason or "")
 
 
-def _is_rejected_by_etcd_too(error: ssl.SSLCertVerificationError, host: str) -> bool:
-    """Return whether OpenSSL's verdict on a certificate also holds for Go.
+def _read_certificate(connection: socket.socket, host: str | None = None) -> bytes:
+    """Return a server's certificate in DER format. No data is sent, so the certificate is not verified.
 
-    Only Go accepts 1024-bit RSA keys, a wildcard such as ``*.internal``, and a wildcard for a name with underscores.
+    :raises OSError: the handshake fails.
     """
-    if error.verify_code == _HOST_NAME_MISMATCH:
-        return host.rstrip(".").count(".") != 1 and "_" not in host
-    return error.verify_code not in _KEY_TOO_SMALL
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.verify_mode = ssl.CERT_NONE
+    with context.wrap_socket(connection, server_hostname=host) as secured:
+        return secured.getpeercert(binary_form=True) or b""

@@ -129,10 +129,21 @@ def inspect_launch(instance: Instance, owner: Owner, run: RunCommand, start: Nex
         start,
         unit_path,
         is_managed=not start.after_reboot or Files(instance.config_dir).are_read_by(unit),
-        directives=read_directives(unit_path, unit, drop_ins) + read_linked_dependencies(instance.service, root=root),
+        directives=read_directives(unit_path, unit, drop_ins),
+    )
+    launch = dataclasses.replace(
+        launch, directives=(*launch.directives, *_find_earlier_linked_units(launch, run, root))
     )
     user = _find_container_user(start.unit, owner) if launch.in_container else _find_unit_user(launch)
     return dataclasses.replace(launch, dependencies=_show_dependencies(launch, run), user=user)
+
+
+def _find_earlier_linked_units(launch: Launch, run: RunCommand, root: str) -> list[Directive]:
+    """Return a ``Wants`` for each unit that is enabled for the server's unit, and is ordered before the server."""
+    service = launch.instance.service
+    linked = read_linked_dependencies(service, root=root)
+    shown = show_units([wants.value for wants in linked], ["Before"], run) if linked else []
+    return [wants for wants, unit in zip(linked, shown) if f"{service}.service" in unit.get("Before", "").split()]
 
 
 def _show_dependencies(launch: Launch, run: RunCommand) -> dict[str, Properties]:

@@ -13,7 +13,7 @@ import typing as t
 
 from ..._core.address import url_host
 from ..._core.errors import DataError, Problem
-from ..._core.formats.pem import first_certificate
+from ..._core.formats.pem import first_certificate, has_wildcard_for
 from ..._data_directory.datadir import read_members
 from ..._machine.process import data_directories
 from ..tls.key_pair import load_server_context
@@ -60,8 +60,7 @@ def _find_fault(certificate: InputFile, key: InputFile, urls: t.Sequence[str]) -
     codes = [verify_certificate(context, leaf, host) for host in hosts]
     if EXPIRED in codes:
         return "has expired"
-    # Go accepts wildcards that OpenSSL rejects, such as *.internal.
-    has_wildcard = any(f"*.{host.partition('.')[2]}".lower().encode() in leaf.lower() for host in hosts if "." in host)
+    has_wildcard = any(has_wildcard_for(leaf, host) for host in hosts)
     if all(code in NAME_MISMATCHES for code in codes) and not has_wildcard:
         return f"is not valid for {' or '.join(hosts)}"
     return ""

@@ -41,6 +41,7 @@ def write_certificate_with_key(directory: Path, key_type: str, name: str) -> str
         ("rsa:1024", "etcd1.members.test", "etcd1.members.test", ""),
         ("ec", "*.other.test", "etcd1.members.test", TLS),
         ("ec", "etcd2", "etcd1", TLS),
+        ("ec", "etcd2.test", "etcd1.test", TLS),
     ],
 )
 def test_a_peers_certificate_is_only_a_fault_if_etcd_rejects_it(
@@ -53,14 +54,16 @@ def test_a_peers_certificate_is_only_a_fault_if_etcd_rejects_it(
     context.load_cert_chain(path)
 
     def answer() -> None:
-        with contextlib.suppress(OSError), context.wrap_socket(server.accept()[0], server_side=True) as connection:
-            connection.recv(100)
-            connection.sendall(b"HTTP/1.0 200 OK")
+        for _attempt in range(2):  # after a wrong name, the probe connects again to read the certificate
+            with contextlib.suppress(OSError), context.wrap_socket(server.accept()[0], server_side=True) as connection:
+                connection.recv(100)
+                connection.sendall(b"HTTP/1.0 200 OK")
 
     with socket.create_server(("127.0.0.1", 0)) as server:
         answered = start_in_thread(answer)
         probe = Probe(tls=tls_context(Connection(path)), timeout_seconds=60)
         link = probe.url(f"https://{host}:{server.getsockname()[1]}")
+        server.shutdown(socket.SHUT_RDWR)
         answered.result()
     assert link is not None
     assert link.fault == fault

@@ -34,8 +34,11 @@ def test_a_unit_only_counts_if_it_starts_the_unmanaged_container(member: Running
 def test_a_service_that_is_enabled_for_the_unit_may_provide_a_file(member: RunningMember, kind: str) -> None:
     member.environment["ETCD_PEER_TRUSTED_CA_FILE"] = str(member.root / "ca.crt")
     member.write(f"etc/systemd/system/etcd.service.{kind}/fetch-certificates.service")
+    member.units["fetch-certificates.service"] = "ActiveState=inactive\nBefore=shutdown.target"
+    assert member.problems(after_reboot=True), "the server does not wait for the service"
+    member.units["fetch-certificates.service"] = "ActiveState=active\nBefore=etcd.service"
     assert member.problems(), "systemd does not start an active service again"
-    member.units["fetch-certificates.service"] = "LoadState=loaded\nActiveState=inactive"
+    member.units["fetch-certificates.service"] = "ActiveState=inactive\nBefore=shutdown.target etcd.service"
     assert not member.problems()
 
 

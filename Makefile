@@ -9,7 +9,7 @@ SOAK_PARTS = $(PYTHON) -m tests.tools.soak
 DEMO = $(PYTHON) -m tests.tools.demo
 
 .DEFAULT_GOAL := help
-.PHONY: help setup lock quick lint docsite unit units sanity integration system machines molecule bench test test-all soak mutation demo demo-stop clean
+.PHONY: help setup lock quick lint docsite unit units sanity integration system machines molecule bench test test-all soak samples mutation demo demo-stop clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -64,6 +64,11 @@ test-all: test ## "make test", and all other tests except the soak test (as root
 
 soak: ## the tests before a release, which take hours; resumes after an interruption
 	@$(SOAK_PARTS) $(PART)
+
+samples: setup ## run the common tasks of the manual, and rewrite the samples of their output (root)
+	@$(STAGES) releases lab
+	@SOAK=1 REWRITE_SAMPLES=1 .venv/bin/python -m pytest tests/system/test_readme.py tests/system/test_guides.py
+	@$(PYTHON) -m tests.tools.picture
 
 mutation: setup ## put a random sample of faults into the code, and list those that no unit test notices
 	@.venv/bin/python -m tests.tools.mutation $(OPTIONS)

@@ -17,10 +17,12 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Host, MakeCluster
-from ansible_collections.quorum.etcd.tests.system.tutorial import page
-from ansible_collections.quorum.etcd.tests.system.tutorial.reader import Reader, prepare_controller
+from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks, page
+from ansible_collections.quorum.etcd.tests.system.tutorial.reader import Reader
+from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Edit
+from ansible_collections.quorum.etcd.tests.system.tutorial.walkthrough import walk_through
 
-INSTALL, CREATE, WITHOUT_HOSTS = "Install", "Create a cluster", "Try it without hosts"
+INSTALL, WITHOUT_HOSTS = "Install", "Try it without hosts"
 BUILD_COMMAND = "ansible-galaxy collection build"
 # Matches a warning, a note, a "not checked" line, and the code at the end of a finding.
 REMARK = re.compile(r"(?i:warning|\bnote:|not checked)|^ .*\[[a-z]+(-[a-z0-9]+)+\]")
@@ -40,18 +42,24 @@ def machines(make_cluster: MakeCluster) -> list[Host]:
     return list(make_cluster(rolled_out=False).hosts.values())
 
 
-@pytest.fixture(scope="module")
-def reader(machines: list[Host], tmp_path_factory: pytest.TempPathFactory) -> Reader:
-    return prepare_controller(machines[0], tmp_path_factory.mktemp("controller"))
-
-
-@pytest.fixture(scope="module")
-def checkout(reader: Reader) -> Path:
+def copy_checkout(reader: Reader) -> Path:
     """Return a repository with the files of this checkout, including their uncommitted changes."""
     copy = reader.project.with_name("checkout")
     shutil.copytree(ROOT, copy, symlinks=True, ignore=shutil.ignore_patterns(".cache", ".git", ".venv", "__pycache__"))
     reader.run(f"cd {copy} && git init --quiet && git add . && git commit --quiet --message Copy")
     return copy
+
+
+def install_in_each_way(reader: Reader) -> list[str]:
+    """Build the archive, run each command that installs the collection, and return the outputs."""
+    checkout = copy_checkout(reader)
+    outputs = [reader.run(f"cd {checkout}\n{BUILD_COMMAND}")]
+    collection = Path(reader.environment["HOME"], ".ansible/collections/ansible_collections/quorum/etcd")
+    for command in page.read_readme_commands()[INSTALL]:
+        shutil.rmtree(collection, ignore_errors=True)  # the commands are alternatives
+        outputs.append(reader.run(f"cd {checkout}\n{command.replace('<REPOSITORY_URL>', checkout.as_uri())}"))
+        assert (collection / "playbooks/site.yml").is_file()
+    return outputs
 
 
 def find_unexpected_remarks(output: str) -> list[str]:
@@ -61,39 +69,34 @@ def find_unexpected_remarks(output: str) -> list[str]:
 
 def test_no_command_is_left_out() -> None:
     commands = page.read_readme_commands()
-    assert list(commands) == [INSTALL, CREATE, WITHOUT_HOSTS]
+    assert list(commands) == [common_tasks.CREATE.heading, INSTALL, common_tasks.PREVIEW.heading, WITHOUT_HOSTS]
     # Other stages of the test suite run these programs.
     assert {command.split()[0] for command in commands[WITHOUT_HOSTS]} <= {"make", "molecule"}
 
     text = page.README.read_text()
-    assert set(re.findall(r"```(\w+)", text)) == {"console", "yaml"}
+    assert set(re.findall(r"```(\w+)", text)) == {"console", "text", "yaml"}
     assert re.findall(r"`(ansible[\w-]* [^`]+)`", text) == [BUILD_COMMAND]
 
 
-def test_the_commands_lead_to_a_healthy_cluster(reader: Reader, checkout: Path, machines: list[Host]) -> None:
-    commands = page.read_readme_commands()
-    outputs = [reader.run(f"cd {checkout}\n{BUILD_COMMAND}")]
-    collection = Path(reader.environment["HOME"], ".ansible/collections/ansible_collections/quorum/etcd")
-    for command in commands[INSTALL]:
-        shutil.rmtree(collection, ignore_errors=True)  # the commands are alternatives
-        outputs.append(reader.run(f"cd {checkout}\n{command.replace('<REPOSITORY_URL>', checkout.as_uri())}"))
-        assert (collection / "playbooks/site.yml").is_file()
+def test_the_commands_lead_to_a_healthy_cluster(machines: list[Host]) -> None:
+    with walk_through(machines) as walkthrough:
+        project = walkthrough.reader.project
+        outputs = install_in_each_way(walkthrough.reader)
 
-    (inventory,) = page.read_readme_files()[CREATE]
-    addresses = [machine.address for machine in machines]
-    inventory = re.sub(r"(?<=ansible_host: )[^,}\s]+", lambda _example: addresses.pop(0), inventory)
-    assert not addresses
-    (reader.project / "inventory.yml").write_text(inventory)
+        inventory, _command = common_tasks.CREATE.read_steps()
+        assert isinstance(inventory, Edit)
+        walkthrough.edit_inventory(inventory)
+        outputs.append(walkthrough.execute(common_tasks.PREVIEW))
+        assert [path.name for path in project.iterdir()] == ["inventory.yml"]
 
-    dry_run, create, status = commands[CREATE]
-    outputs.append(reader.run(dry_run))
-    assert [path.name for path in reader.project.iterdir()] == ["inventory.yml"]
+        outputs.append(walkthrough.execute(common_tasks.CREATE))
+        written = json.loads(machines[0].run("etcdctl put greeting hello --write-out=json"))
+        record = json.loads((project / ".etcd/pki/etcd/cluster.json").read_text())
+        assert record["ids"] == [f"{written['header']['cluster_id']:x}"]
 
-    outputs.append(reader.run(create))
-    written = json.loads(machines[0].run("etcdctl put greeting hello --write-out=json"))
-    record = json.loads((reader.project / ".etcd/pki/etcd/cluster.json").read_text())
-    assert record["ids"] == [f"{written['header']['cluster_id']:x}"]
+        (status_command,) = re.findall(r"to check: +(.+)", outputs[-1])
+        outputs.append(walkthrough.run(status_command))
+        assert "3 of 3" in outputs[-1]
 
-    outputs.append(reader.run(status))
-    assert "3 of 3" in outputs[-1]
-    assert find_unexpected_remarks("".join(outputs)) == []
+        outputs.append(walkthrough.check_further_run(common_tasks.CREATE))
+        assert find_unexpected_remarks("".join(outputs)) == []

@@ -2,27 +2,18 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Draw the output of an upgrade for the README, in ``docs/run.svg``.
-
-    python -m tests.tools.picture
-
-The upgraded cluster uses the ports of the demo, so stop the demo first.
-"""
+"""Draw the manual's sample of an upgrade for the README, in ``docs/run.svg``. ``make samples`` runs this tool."""
 
 from __future__ import annotations
 
 import html
 import re
-import shutil
-import subprocess
 
-from . import demo, environment
-from .environment import PLAIN, ROOT
-from .etcd_versions import ETCD_3_6, ETCD_3_7
+from ..system.tutorial.common_tasks import UPGRADE
+from ..system.tutorial.tasks import Command
+from .environment import ROOT
 
 PICTURE = ROOT / "docs" / "run.svg"
-DIRECTORY = demo.DIRECTORY.with_name("picture")  # shares the downloaded releases with the demo
-OLD_VERSION, NEW_VERSION = ETCD_3_6, ETCD_3_7
 
 # Sizes in pixels.
 _CHARACTER_WIDTH = 7.8
@@ -49,13 +40,6 @@ text { font: 13px ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mo
 .former { fill: #ffa198 }
 .present { fill: #7ee787 }
 """.strip()
-
-
-def extract_reports(output: str) -> list[str]:
-    """Return the lines that the collection has printed: the headline of each cluster, and the indented lines below."""
-    blocks = re.findall(r"^(?:summary of )?cluster .*\n(?: +\S.*\n)+", output, re.MULTILINE)
-    lines = "\n".join(blocks).replace(f"{DIRECTORY}/", "").splitlines()
-    return [line for line in lines if not line.startswith(("  note:", "  to check:"))]
 
 
 def _escape(line: str) -> str:
@@ -98,31 +82,10 @@ def draw(lines: list[str]) -> str:
     )
 
 
-def _deploy(version: str) -> tuple[str, str]:
-    """Deploy a version of etcd, and return the command and its output."""
-    command = ["ansible-playbook", "-i", "inventory.yml", "quorum.etcd.site", "-e", f"etcd_version={version}"]
-    done = subprocess.run(
-        [PLAIN.program(command[0]), *command[1:]],
-        cwd=(ROOT / demo.INVENTORY).parent,
-        env={**environment.variables(), **demo.ENVIRONMENT, "ETCD_LOCAL_DIR": str(DIRECTORY)},
-        stdout=subprocess.PIPE,
-        text=True,
-        check=True,
-    )
-    return " ".join(command), done.stdout
-
-
-def main() -> None:
-    environment.ensure(PLAIN)
-    environment.link_collection()
-    try:
-        _deploy(OLD_VERSION)
-        command, output = _deploy(NEW_VERSION)
-    finally:
-        demo.stop(DIRECTORY)
-        shutil.rmtree(DIRECTORY, ignore_errors=True)
-    PICTURE.write_text(draw([f"$ {command}", *extract_reports(output)]))
+def draw_upgrade() -> str:
+    (command,) = (step for step in UPGRADE.read_steps() if isinstance(step, Command))
+    return draw(f"$ {command.line}\n{command.sample}".splitlines())
 
 
 if __name__ == "__main__":
-    main()
+    PICTURE.write_text(draw_upgrade())

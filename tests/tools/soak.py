@@ -175,6 +175,7 @@ PARTS = (
         ],
     ),
     _system_part("tutorial", "the commands of the README and the tutorial", ["readme", "tutorial"]),
+    _system_part("guides", "the common tasks of the guides, and their samples", ["guides"]),
     _system_part("become", "playbooks without root privileges", ["become"]),
     _system_part("secrets", "the commands that rotate secrets", ["secrets"]),
     _system_part("clients", "applications that use the cluster", ["clients", "endpoints", "operations", "patroni"]),

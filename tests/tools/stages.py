@@ -57,6 +57,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "docker_stops",
     "firewall",
     "first_start",
+    "guides",
     "linearizable",
     "operations",
     "package",

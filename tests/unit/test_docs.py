@@ -10,7 +10,6 @@ Sanity tests compare each module's own options with its documentation.
 from __future__ import annotations
 
 import ast
-import html
 import inspect
 import os
 import re
@@ -262,14 +261,10 @@ def test_every_page_is_in_the_navigation_of_the_site() -> None:
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
-def test_the_picture_of_a_run_shows_what_plans_print_today() -> None:
-    shown = html.unescape(re.sub("<[^>]+>", "", (ROOT / "docs" / "run.svg").read_text())).replace("\xa0", " ")
-    reasons = "; ".join(re.findall(r"(?m)(?<=\()[^()]+(?=\)$)", shown)).split("; ")
-    planner = "".join(path.read_text() for path in ROOT.glob("plugins/plugin_utils/_planner/**/*.py"))
-    assert len(set(reasons)) == 3
-    assert [reason for reason in reasons if re.split(r" \d", reason)[0] not in planner] == [], (
-        "Run tests/tools/picture.py"
-    )
+def test_the_picture_of_a_run_shows_the_sample_of_an_upgrade() -> None:
+    from ansible_collections.quorum.etcd.tests.tools.picture import PICTURE, draw_upgrade
+
+    assert PICTURE.read_text() == draw_upgrade(), "Run python3 -m tests.tools.picture"
 
 
 @pytest.mark.parametrize("role", ROLES, ids=by_name)

@@ -12,13 +12,13 @@ import string
 import typing as t
 from pathlib import Path
 
-PAGE = Path(__file__).resolve().parents[3] / "docs" / "guides" / "tutorial.md"
-README = PAGE.parents[2] / "README.md"
+README = Path(__file__).resolve().parents[3] / "README.md"
+GUIDES = README.parent / "docs" / "guides"
+PAGE = GUIDES / "tutorial.md"
 VALUES_STEP = 1
 
 _ASSIGNMENT = re.compile(r"^(\w+)=(\S+)", re.MULTILINE)
 _BASH_BLOCK = re.compile(r"^```bash\n(.*?)^```$", re.MULTILINE | re.DOTALL)
-_YAML_BLOCK = re.compile(r"^```yaml\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 _PROMPTED_COMMAND = re.compile(r"^ *\$ (.+)$", re.MULTILINE)
 _FAILING_COMMAND = re.compile(r"^(.+?) +# fails\b.*$", re.MULTILINE)
 _WRITTEN_FILE = re.compile(r"^cat > (\S+) <<EOF\n(.*?)^EOF$", re.MULTILINE | re.DOTALL)
@@ -38,11 +38,6 @@ def read_sections(name: str) -> dict[str, list[str]]:
 def read_readme_commands() -> dict[str, list[str]]:
     """Return the README's commands without their prompts, by heading."""
     return _find_by_heading(README, _PROMPTED_COMMAND)
-
-
-def read_readme_files() -> dict[str, list[str]]:
-    """Return the README's YAML blocks by heading."""
-    return _find_by_heading(README, _YAML_BLOCK)
 
 
 def _find_by_heading(path: Path, pattern: re.Pattern[str]) -> dict[str, list[str]]:

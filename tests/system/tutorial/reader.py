@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.tests.system import s3_server
 from ansible_collections.quorum.etcd.tests.system.harness import (
     DIE_WITH_PARENT,
     KEY,
+    LAB,
     PLAY_TIMEOUT_SECONDS,
     ROOT,
     VERSION,
@@ -98,6 +99,13 @@ def prepare_controller(machine: Host, directory: Path) -> Reader:
         "TUTORIAL_MIRROR_VARIABLES": json.dumps(_mirror_variables(machine)),
     }
     return Reader({}, environment, project)
+
+
+def install_collection(reader: Reader) -> None:
+    """Install this checkout for a reader, whose playbooks then run with the lab's caches to save time."""
+    reader.run(f"ansible-galaxy collection install {ROOT}")
+    own_commands = reader.environment["PATH"].split(os.pathsep)[0]
+    Path(own_commands, "ansible-playbook").symlink_to(LAB / "bin" / "ansible-playbook")
 
 
 def _create_login(machine: Host) -> None:

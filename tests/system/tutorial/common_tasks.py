@@ -1,0 +1,27 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Name the sections of the manual that the tests execute."""
+
+from __future__ import annotations
+
+from .page import GUIDES, README
+from .tasks import Task
+
+PREVIEW = Task(README, "Preview a run")
+CREATE = Task(README, "Create a cluster", shows_plan=False)
+CREATE_WITH_DISCOVERY = Task(GUIDES / "discovery.md", "Create a cluster")
+CREATE_WITH_DNS = Task(GUIDES / "dns.md", "Create a cluster")
+RUN_ETCDCTL = Task(GUIDES / "operations.md", "Run etcdctl on a member")
+CHANGE_SETTINGS = Task(GUIDES / "operations.md", "Change settings with a rolling restart")
+ADD_MEMBER = Task(GUIDES / "membership.md", "Add a member (scale up)")
+REMOVE_MEMBER = Task(GUIDES / "membership.md", "Remove a member (scale down)")
+REPLACE_MACHINE = Task(GUIDES / "membership.md", "Replace a dead machine")
+UPGRADE = Task(GUIDES / "upgrades.md", "Upgrade")
+DOWNGRADE = Task(GUIDES / "upgrades.md", "Downgrade")
+REBOOT = Task(GUIDES / "reboots.md", "Reboot the machines of a cluster")
+BACK_UP = Task(GUIDES / "backup.md", "Take a backup now")
+SCHEDULE_BACKUPS = Task(GUIDES / "backup.md", "Take backups regularly")
+RESTORE = Task(GUIDES / "disaster.md", "Restore a cluster from a backup")
+DEFRAGMENT = Task(GUIDES / "schedule.md", "Defragment on a schedule")

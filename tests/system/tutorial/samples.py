@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Cut the plans and summaries out of a playbook's output, and compare them with a sample. This module does no I/O."""
+
+from __future__ import annotations
+
+import difflib
+import re
+
+_OMISSION = "[…]\n"
+_INDENTED_LINES = r"(?: +\S.*\n)*"
+_SUMMARY = rf"^summary of .*\n{_INDENTED_LINES}"
+_PLAN = rf"^(?:cluster \S+|DNS): (?!findings).*\n{_INDENTED_LINES}"
+_PLANNING_TASK = re.compile(r"\[(?:\S+ : )?Plan ")
+
+_CONTINUATION = re.compile(r"\n {14}")
+_MEMBER = r"\betcd\d\b"
+_MEMBER_LIST = re.compile(rf"{_MEMBER}(?:, {_MEMBER})+")
+_ROLLING_TURN = re.compile(rf"^  turn \d+: (?:restart|reboot|defragment) ({_MEMBER}) .*\n(?:    .*\n)*", re.MULTILINE)
+_VARYING_VALUES = {
+    r"\b[0-9a-f]{12,16}\b": "ID",
+    r"\d{8}T\d{6}Z|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d": "TIME",
+    r"\b\d+ (?:s|min) old": "AGE",
+    r"\b[\d.]+ [KMG]iB\b": "SIZE",
+    # Each attempt to take the cluster lock is a write.
+    r"\brevision \d+(?:,\d{3})*": "REVISION",
+}
+# A follower takes the snapshot, so the choice of the leader decides where the snapshot is.
+_TRACES_OF_LEADER = {
+    rf"(snapshot on |backup on |REVISION of |TIME-|\.db on ){_MEMBER}": r"\1FOLLOWER",
+    rf"{_MEMBER}(?=: (?:backup|provide) )": "FOLLOWER",
+    "; transfers leadership first": "",
+}
+
+
+def extract_sample(output: str, *, with_plan: bool = True) -> str:
+    """Return the plans and the summaries in a playbook's output, with a mark for the omitted lines between them.
+
+    Findings, warnings and reports of progress are omitted, because they depend on the machine and its load.
+    """
+    blocks = []
+    for task in re.split(r"(?m)^TASK ", output):
+        pattern = _PLAN if with_plan and _PLANNING_TASK.match(task) else _SUMMARY
+        blocks += re.findall(pattern, task, re.MULTILINE)
+    return _OMISSION.join(blocks)
+
+
+def is_unchanged(output: str) -> bool:
+    """Return whether both the plan and Ansible's recap say that a run has changed nothing."""
+    changed_counts = re.findall(r"(?m)^\S+ +: ok=\d+ +changed=(\d+)", output)
+    return set(changed_counts) == {"0"} and "cluster etcd: nothing to do" in output
+
+
+def compare(in_manual: str, printed: str) -> str:
+    """Return the differences between two normalized samples, or an empty string if the samples match."""
+    old_lines, new_lines = normalize(in_manual).splitlines(), normalize(printed).splitlines()
+    return "\n".join(difflib.unified_diff(old_lines, new_lines, "manual", "output", lineterm=""))
+
+
+def normalize(sample: str) -> str:
+    """Remove what differs between correct runs: IDs, times, sizes, revisions, line wrapping, and who the leader is."""
+    text = _CONTINUATION.sub(" ", sample)
+    for pattern, replacement in {**_VARYING_VALUES, **_TRACES_OF_LEADER}.items():
+        text = re.sub(pattern, replacement, text)
+    text = _MEMBER_LIST.sub(lambda members: ", ".join(sorted(members[0].split(", "))), text)
+    return _sort_members_of_rolling_turns(text)
+
+
+def _sort_members_of_rolling_turns(text: str) -> str:
+    """Give the turns their members in alphabetical order. The reasons stay, so the leader must still come last."""
+    members = iter(sorted(_ROLLING_TURN.findall(text)))
+    return _ROLLING_TURN.sub(lambda turn: turn[0].replace(turn[1], next(members)), text)

@@ -6,10 +6,10 @@ bugfixes:
   - resolv_conf - accept nameservers that resolve a member's short name through a search domain.
   - server - do not refuse a restart for a file that a service with ``WantedBy`` or ``RequiredBy``, or a hook with
     ``ReadWritePaths`` or ``PermissionsStartOnly``, may provide, or that a container may read with ``--cap-add``.
-  - server - do not refuse a restart for peer certificates that etcd accepts, such as certificates with 1024-bit RSA keys
-    or for ``*.internal``, or for the names in a certificate that a TLS proxy hides from the peers.
+  - server - do not refuse a restart for peer certificates that etcd accepts, such as certificates with 1024-bit RSA
+    keys or for ``*.internal``, or for the names in a certificate that a TLS proxy hides from the peers.
   - server - a single member can restart without its revocation list for peers.
-  - status playbook - no longer report ``start-blocked`` for an unmanaged container because of a unit that does not start
-    the container, such as the masked unit of a package.
+  - status playbook - no longer report ``start-blocked`` for an unmanaged container because of a unit that does not
+    start the container, such as the masked unit of a package.
   - etcd role - with ``serial``, the summary of a later batch lists the changes of that batch, instead of reporting that
     nothing was changed.

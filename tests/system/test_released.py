@@ -14,6 +14,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import VERSION
+from ansible_collections.quorum.etcd.tests.system.hand_over import create, hand_over
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, MakeCluster, eventually, soak
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
@@ -39,37 +40,11 @@ def _blank_hosts(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> t.Iterato
     cluster.reset()
 
 
-def create(cluster: Cluster, release: str, *playbooks: str, **variables: t.Any) -> None:
-    """Run ``site`` and then ``playbooks`` with a released version of the collection."""
-    try:
-        cluster.collections = checkout(release)
-    except LookupError as error:
-        pytest.skip(str(error))
-    if release == FIRST:
-        del cluster.variables["etcd_tls"], cluster.variables["etcd_tls_dir"]  # that release lacks these variables
-    cluster.variables.update(variables)
-    for playbook in ("quorum.etcd.site", *playbooks):
-        cluster.play(playbook)
-    cluster.collections = ROOT / ".cache"
-
-
-def hand_over(cluster: Cluster) -> None:
-    """Run the current version, and check that it restarts no server and that a second run changes nothing."""
-    before = processes(cluster)
-    cluster.site()
-    assert processes(cluster) == before
-    assert not cluster.site().changes
-
-
 def archived_spans(cluster: Cluster) -> list[dict[str, t.Any]]:
     """Return the periods that can be restored from the WAL archive of the first member."""
     info = {"quorum.etcd.snapshot_info": {"cluster": "etcd"}}
     run = cluster.play([{"hosts": "etcd1", "gather_facts": False, "tasks": [info]}])
     return t.cast("list[dict[str, t.Any]]", run.results[-1].result["moments"])
-
-
-def processes(cluster: Cluster) -> dict[str, str]:
-    return {name: host.run("pidof etcd || true") for name, host in cluster.hosts.items()}
 
 
 @pytest.mark.parametrize("release", [FIRST, pytest.param(WITH_TLS, marks=soak)])

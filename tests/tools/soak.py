@@ -131,7 +131,9 @@ PARTS = (
         ],
     ),
     _system_part(
-        "ansible", "other versions of ansible-core, ansible-runner, earlier releases", ["ansible", "released", "runner"]
+        "ansible",
+        "other versions of ansible-core, ansible-runner, earlier releases",
+        ["ansible", "released", "released_setups", "runner"],
     ),
     _system_part(
         "backups",

@@ -9,8 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .names.served_names import ServedName, parse_served_names
-from .resolver.resolv_conf import PATH
-from .resolver.resolv_conf_text import parse
+from .resolver.resolv_conf_text import PATH, parse
 
 RECORDS, SERVICE, RESOLVER = "records", "service", "resolver"
 SAME_NAMESERVERS = "changes, with the same nameservers"

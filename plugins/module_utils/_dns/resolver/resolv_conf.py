@@ -32,6 +32,7 @@ from .resolv_conf_text import (
     FIRST_MARK,
     FIRST_NO_PREVIOUS,
     NO_PREVIOUS,
+    PATH,
     STUBS,
     Content,
     State,
@@ -139,7 +140,6 @@ def advice_for(owner: str, path: str, *, was_link: bool) -> list[str]:
 #
 # A run may be killed at any point. If the marker exists, the next run repeats all steps.
 
-PATH = "/etc/resolv.conf"
 PREVIOUS = "/etc/resolv.conf.previous"
 # The name under which the collection's first release saved the previous file.
 FIRST_PREVIOUS = "/etc/resolv.conf.former"

@@ -41,8 +41,8 @@ def test_the_tasks_on_the_cluster_of_the_readme(tmp_path: Path) -> None:
             upgrade,
             downgrade,
             defragment,
-            schedule_backups,
             replace_dead_machine,
+            schedule_backups,
         ):
             choose_leader(cluster, "etcd1")
             follow_task(walkthrough, cluster)
@@ -142,7 +142,8 @@ def defragment(walkthrough: Walkthrough, cluster: Cluster) -> None:
 
 def schedule_backups(walkthrough: Walkthrough, cluster: Cluster) -> None:
     walkthrough.follow(common_tasks.SCHEDULE_BACKUPS)
-    assert {cluster.hosts[name].run("systemctl is-active etcd-backup.timer") for name in MEMBERS} == {"active\n"}
+    for name in cluster.members:
+        assert cluster.hosts[name].run("systemctl is-active etcd-backup.timer") == "active\n"
 
 
 def replace_dead_machine(walkthrough: Walkthrough, cluster: Cluster) -> None:

@@ -24,7 +24,7 @@ def list_dns_changes(
     :param closed_port: the port that the role opens in the firewall, or 0.
     """
     hosts = (host,)
-    installed = "will be installed" if check_mode else "is installed"  # a real run reports its changes afterwards
+    installed = "will be installed" if check_mode else "was installed"  # a real run reports its changes afterwards
     changes = [
         PlannedChange("package-install", f"package {result['missing']}", hosts, installed)
         for result in results

@@ -60,7 +60,7 @@ def draft_key_restore(view: ClusterView) -> Draft:
         key_source = make_provide_options(view, keep=True, download=False)
     else:
         provide = make_provide_step(view, make_provide_options(view, keep=False, download=True))
-        turns.append(Turn((provide,), "the snapshot is read"))
+        turns.append(Turn((provide,), "no data is changed yet"))
         key_source = SnapshotOnController()
     options = RestoreKeysOptions(
         key_source, view.options.keys, overwrite=view.options.overwrite_keys, delete=view.options.delete_keys

@@ -160,7 +160,7 @@ def _make_prepare_turns(view: ClusterView, restore: Restore, token: str, revisio
         provide = make_provide_options(
             view, keep=reader in hosts, download=download, restore=restore if is_restic else None
         )
-        yield Turn((make_provide_step(view, provide),), "the snapshot is read")
+        yield Turn((make_provide_step(view, provide),), "no data is changed yet")
     steps = []
     for desired in view.desired:
         snapshot: PreparedSnapshot

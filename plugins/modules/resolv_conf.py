@@ -181,8 +181,7 @@ from ..module_utils._dns.guards.resolver_guard import ResolverGuard, ResolverReq
 from ..module_utils._dns.names.local_usage import read_usage
 from ..module_utils._dns.queries.resolver import respawn_for_dnspython
 from ..module_utils._dns.resolver.host_resolver import host_resolver
-from ..module_utils._dns.resolver.resolv_conf import PATH
-from ..module_utils._dns.resolver.resolv_conf_text import parse
+from ..module_utils._dns.resolver.resolv_conf_text import PATH, parse
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
 from ..module_utils._module_support.privileges import with_root_for_changes
 

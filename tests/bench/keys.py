@@ -30,7 +30,7 @@ KEYS, STEP = 1_000_000, 10_000
 
 _MODULE = """
 import json, runpy, sys
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 with patch_module_args(json.loads(sys.argv[2])):
     runpy.run_module(f"ansible_collections.quorum.etcd.plugins.modules.{sys.argv[1]}", None, "__main__")
 """

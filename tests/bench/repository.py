@@ -43,8 +43,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import W
 from ansible_collections.quorum.etcd.tests.integration.rest_server import RestServer
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import restic_of
-from ansible_collections.quorum.etcd.tests.unit.packed_backups import with_checksum
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import with_checksum
 
 PERIOD_SECONDS = 60
 PIECE_BYTES = 100_000

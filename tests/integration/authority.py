@@ -11,7 +11,7 @@ from pathlib import Path
 
 from cryptography import x509
 
-from ansible_collections.quorum.etcd.tests.unit import pki
+from ansible_collections.quorum.etcd.tests.unit.support import pki
 
 _VALIDITY = (-pki.HOUR, pki.DAY)
 

@@ -23,7 +23,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins import modules as _modules
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.results import allowed_keys
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
 Around = t.Callable[[], t.ContextManager[object]]
 

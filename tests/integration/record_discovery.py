@@ -5,8 +5,8 @@
 """Record the responses of real v2 discovery services for the unit tests.
 
 ``python tests/integration/record_discovery.py`` writes tests/unit/fixtures/discovery/{VERSION,service}.json. The files
-have the requests of ``tests/unit/discovery_talk.py``, with the status and body of each response. Only addresses are
-replaced.
+have the requests of ``tests/unit/support/discovery_talk.py``, with the status and body of each response. Only
+addresses are replaced.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import U
 from ansible_collections.quorum.etcd.tests.integration.discovery_servers import serving
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5
-from ansible_collections.quorum.etcd.tests.unit import discovery_talk
+from ansible_collections.quorum.etcd.tests.unit.support import discovery_talk
 
 
 class Recorder:

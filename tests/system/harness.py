@@ -6,8 +6,8 @@
 
 How to add a test:
 
-* Write a function in a module whose cluster suits the test, or in a new module ``test_SUBJECT.py``. Each module has its
-  own hosts, and modules run in parallel.
+* Write a function in a module whose cluster suits the test, or in a new module in the subject's folder. Each module has
+  its own hosts, and modules run in parallel.
 * Request the fixture ``cluster``, which has three deployed and healthy members. A module can override the fixture::
 
       @pytest.fixture(scope="module")
@@ -31,7 +31,8 @@ checked after each test. A test may leave other settings changed, so no test may
 rest of the module is skipped.
 
 To run a test, run ``tests/lab/up``, and then, as root, ``make setup && .venv/bin/python -m pytest
-tests/system/test_rollout.py -k setting``. ``-s`` shows the playbooks' output. A failure shows the end of the output.
+tests/system/rollouts/test_rollout.py -k setting``. ``-s`` shows the playbooks' output. A failure shows the end of
+the output.
 """
 
 from __future__ import annotations

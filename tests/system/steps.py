@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     eventually,
     ssh_options,
 )
-from ansible_collections.quorum.etcd.tests.unit import pki
+from ansible_collections.quorum.etcd.tests.unit.support import pki
 
 TLS = "/etc/etcd/tls"
 REPOSITORY = "gcr.io/etcd-development/etcd"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Record the interface of the released versions, from git's history, for ``tests/unit/test_released.py``.
+"""Record the interface of the released versions, from git's history, for ``tests/unit/collection/test_released.py``.
 
 .venv/bin/python -m tests.tools.released
 """

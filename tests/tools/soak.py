@@ -29,8 +29,13 @@ from .stages import CORES_ONLY_IN_SOAK, PREPARE_MACHINES, PYTEST, RELEASES, TEST
 PROGRESS_DIRECTORY = CACHE / "soak"
 # The placeholder in commands for the file in which the plugin ``resume`` records the results of a stage's tests.
 _RESULTS_FILE = "{results_file}"
-_DAMAGED_DATA = "tests/integration/test_damaged_data.py"
-_RANDOM_FAILURES = "tests/integration/test_random_failures.py"
+_DAMAGED_DATA = "tests/integration/damaged_data"
+_RANDOM_FAILURES = "tests/integration/random_failures"
+
+_SYSTEM_FOLDERS = sorted({path.parent.name for path in ROOT.glob("tests/system/*/test_*.py")})
+_SLICES_BY_FOLDER = {"life_cycle": 5, "mistakes": 4}
+_PREPARATIONS_BY_FOLDER = {"distributions": (("tests/lab/up", "ubuntu-like"), ("tests/lab/up", "bullseye"))}
+_ENVIRONMENT_BY_FOLDER = {"alerts": RULEBOOK}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -52,14 +57,8 @@ def _part(name: str, subject: str, *commands: Command, **options: t.Any) -> Part
     return Part(name, subject, [Stage(f"soak-{name}", commands, **options)])
 
 
-def _system_part(name: str, subject: str, files: t.Sequence[str]) -> Part:
-    """Return a part that runs system tests. In ``files``, the name ``users`` stands for ``test_users.py``."""
-    paths = [f"tests/system/test_{file}.py" for file in files]
-    return _part(name, subject, _pytest("-n2", "--dist=loadfile", *paths), needs=TEST_HOSTS)
-
-
 def _sliced_parts(name: str, subject: str, count: int, path: str, needs: tuple[str, ...]) -> list[Part]:
-    """Return ``count`` parts that divide the tests of one file among them."""
+    """Return ``count`` parts that divide the tests of one folder among them."""
     return [
         _part(
             f"{name}-{number}",
@@ -69,6 +68,15 @@ def _sliced_parts(name: str, subject: str, count: int, path: str, needs: tuple[s
         )
         for number in range(1, count + 1)
     ]
+
+
+def _system_parts(folder: str) -> list[Part]:
+    """Return the parts that run a folder of ``tests/system``."""
+    name, path = folder.replace("_", "-"), f"tests/system/{folder}"
+    if folder in _SLICES_BY_FOLDER:
+        return _sliced_parts(name, path, _SLICES_BY_FOLDER[folder], path, TEST_HOSTS)
+    commands = (*_PREPARATIONS_BY_FOLDER.get(folder, ()), _pytest("-n2", "--dist=loadfile", path))
+    return [_part(name, path, *commands, needs=TEST_HOSTS, environment=_ENVIRONMENT_BY_FOLDER.get(folder, MAIN))]
 
 
 PARTS = (
@@ -86,16 +94,21 @@ PARTS = (
     _part(
         "simulation",
         "the planner in simulated clusters",
-        _pytest("-n2", "--dist=worksteal", "tests/unit/test_simulation.py", variables=["HYPOTHESIS_PROFILE=search"]),
+        _pytest(
+            "-n2",
+            "--dist=worksteal",
+            "tests/unit/simulations/test_simulation.py",
+            variables=["HYPOTHESIS_PROFILE=search"],
+        ),
     ),
     _part(
         "models",
         "simulated failovers, restores and hidden machines",
         _pytest(
             "-n2",
-            "tests/unit/test_fencing_histories.py",
-            "tests/unit/test_hidden.py",
-            "tests/unit/test_history_sequences.py",
+            "tests/unit/simulations/test_fencing_histories.py",
+            "tests/unit/simulations/test_hidden.py",
+            "tests/unit/simulations/test_history_sequences.py",
             "tests/unit/plugins/plugin_utils/_planner/datacenters/test_failover.py",
         ),
     ),
@@ -115,122 +128,12 @@ PARTS = (
         needs=("releases",),
     ),
     *_sliced_parts("damage", "damaged data directories", 3, _DAMAGED_DATA, ("releases",)),
-    _system_part(
-        "adoption",
-        "clusters that other tools have set up",
-        [
-            "adopt",
-            "adopt_clients",
-            "adopt_containers",
-            "adopt_docker_volume",
-            "adopt_lost_project",
-            "adopt_manual_setup",
-            "adopt_refused",
-            "adopt_standby",
-            "package",
-        ],
-    ),
-    _system_part(
-        "ansible",
-        "other versions of ansible-core, ansible-runner, earlier releases",
-        ["ansible", "released", "released_setups", "runner"],
-    ),
-    _system_part(
-        "backups",
-        "backups, also to S3",
-        ["backup", "formats", "history", "new_machines", "protection", "s3", "sandbox"],
-    ),
-    _system_part(
-        "restores",
-        "restores and lost data",
-        ["lost_data", "point_in_time", "restore", "restore_after_downgrade", "v2_keys"],
-    ),
-    _system_part("datacenters", "switchovers and failovers", ["datacenter_move", "datacenters", "failover"]),
-    _system_part("fencing", "a lost data center that returns", ["split_brain"]),
-    _system_part(
-        "discovery",
-        "ways to create a cluster",
-        [
-            "discovery",
-            "dns",
-            "dns_group",
-            "dns_networks",
-            "dns_recovery",
-            "dnsmasq",
-            "firewall",
-            "first_start",
-            "proxy",
-        ],
-    ),
-    _system_part(
-        "hosts",
-        "containers, disks and addresses",
-        [
-            "changed_addresses",
-            "connections",
-            "containers",
-            "database_size",
-            "disks",
-            "docker_stops",
-            "findings",
-            "neighbouring_inventories",
-        ],
-    ),
-    _system_part("tutorial", "the commands of the README and the tutorial", ["readme", "tutorial"]),
-    _system_part("guides", "the common tasks of the guides, and their samples", ["guides"]),
-    _system_part("become", "playbooks without root privileges", ["become"]),
-    _system_part("secrets", "the commands that rotate secrets", ["secrets"]),
-    _system_part("clients", "applications that use the cluster", ["clients", "endpoints", "operations", "patroni"]),
-    _system_part("molecule", "plain Molecule in a new clone", ["plain_molecule"]),
-    _system_part(
-        "interruptions", "killed runs, random failures and reboots", ["chaos", "interrupted", "linearizable", "reboot"]
-    ),
-    _system_part(
-        "rollouts",
-        "changes, upgrades and membership",
-        [
-            "clusters",
-            "concurrent",
-            "destroy",
-            "membership",
-            "partial_runs",
-            "release_fallback",
-            "rollout",
-            "upgrade",
-            "upgrade_with_changes",
-        ],
-    ),
-    _system_part(
-        "security",
-        "TLS, users and compromised hosts",
-        ["ca_replacement", "certificates", "client_certificate", "hostile_host", "tls", "unsafe_paths", "users"],
-    ),
-    _part(
-        "alerts",
-        "repairs by Prometheus and ansible-rulebook",
-        _pytest("-s", "tests/system/test_alerts.py"),
-        needs=TEST_HOSTS,
-        environment=RULEBOOK,
-    ),
+    *(part for folder in _SYSTEM_FOLDERS for part in _system_parts(folder)),
     _part(
         "machines",
         "power cuts and failing disks on virtual machines",
         PREPARE_MACHINES,
         _pytest("tests/machines/test_failures.py"),
-        needs=TEST_HOSTS,
-    ),
-    _part(
-        "ubuntu-like",
-        "hosts with sudo-rs, uutils, systemd-resolved and a non-root login",
-        ("tests/lab/up", "ubuntu-like"),
-        _pytest("tests/system/test_ubuntu_like.py"),
-        needs=TEST_HOSTS,
-    ),
-    _part(
-        "debian-11",
-        "hosts with Debian 11",
-        ("tests/lab/up", "bullseye"),
-        _pytest("tests/system/test_debian_11.py"),
         needs=TEST_HOSTS,
     ),
     _part(
@@ -241,9 +144,6 @@ PARTS = (
         ("tests/lab/build-release", "--cross=arm64", RELEASES[0]),
         _pytest("tests/machines/test_arm64.py"),
     ),
-    _system_part("losses", "dead members, DNS hosts, discovery services and proxies", ["life_cycle_losses"]),
-    *_sliced_parts("mistakes", "mistakes in the inventory, and plans", 4, "tests/system/test_mistakes.py", TEST_HOSTS),
-    *_sliced_parts("life-cycle", "sequences of the life-cycle test", 5, "tests/system/test_life_cycle.py", TEST_HOSTS),
 )
 
 

@@ -94,14 +94,13 @@ _UNIT_TESTS_WITHOUT_ANSIBLE = (
     "tests/unit/plugins/plugin_utils/_controller_state/tls",
     "tests/unit/plugins/plugin_utils/_desired",
     "tests/unit/plugins/plugin_utils/_planner",
-    "tests/unit/test_docs.py",
-    "tests/unit/test_fencing_histories.py",
-    "tests/unit/test_hidden.py",
-    "tests/unit/test_history_sequences.py",
-    "tests/unit/test_layers.py",
-    "tests/unit/test_released.py",
-    "tests/unit/test_simulation.py",
-    "tests/unit/test_writer.py",
+    "tests/unit/documentation/test_docs.py",
+    "tests/unit/simulations/test_fencing_histories.py",
+    "tests/unit/simulations/test_hidden.py",
+    "tests/unit/simulations/test_history_sequences.py",
+    "tests/unit/collection/test_layers.py",
+    "tests/unit/collection/test_released.py",
+    "tests/unit/simulations/test_simulation.py",
     "tests/unit/tools",
 )
 _UNIT_TESTS_OF_HOSTS = ("tests/unit/plugins/module_utils", "tests/unit/plugins/modules")
@@ -171,9 +170,9 @@ def _quick_unit_stage(name: str, *selection: str) -> Stage:
 
 
 def _system_stage() -> Stage:
-    all_names = sorted(path.stem.removeprefix("test_") for path in ROOT.glob("tests/system/test_*.py"))
-    others = [name for name in all_names if name not in (*_LONGEST_SYSTEM_TESTS, *SYSTEM_TESTS_ONLY_IN_SOAK)]
-    files = [f"tests/system/test_{name}.py" for name in (*_LONGEST_SYSTEM_TESTS, *others)]
+    paths = {path.stem.removeprefix("test_"): path for path in ROOT.glob("tests/system/*/test_*.py")}
+    others = [name for name in sorted(paths) if name not in (*_LONGEST_SYSTEM_TESTS, *SYSTEM_TESTS_ONLY_IN_SOAK)]
+    files = [str(paths[name].relative_to(ROOT)) for name in (*_LONGEST_SYSTEM_TESTS, *others)]
     return Stage("system", ((*PYTEST, "-n2", "--dist=loadfile", "--no-loadscope-reorder", *files),), needs=TEST_HOSTS)
 
 

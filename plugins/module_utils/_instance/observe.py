@@ -5,7 +5,7 @@
 """Observe one instance on one host.
 
 A host compiles every file that a module imports, in every run. Code that only some observations need is therefore
-imported inside the functions that use it. ``tests/unit/test_loaded_code.py`` lists that code.
+imported inside the functions that use it. ``tests/unit/collection/test_loaded_code.py`` lists that code.
 """
 
 from __future__ import annotations

@@ -4,8 +4,8 @@
 
 """Wrap all undocumented parts of ansible-core that the plugins use, and all differences between its versions.
 
-Each function says why the documented API is not enough. ``tests/unit/test_layers.py`` keeps other files from using
-these parts, and ``test_compat.py`` runs each function with every supported version.
+Each function says why the documented API is not enough. ``tests/unit/collection/test_layers.py`` keeps other files
+from using these parts, and ``test_compat.py`` runs each function with every supported version.
 """
 
 # ruff: noqa: SLF001

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.tests.unit.pki import make_key
+from ansible_collections.quorum.etcd.tests.unit.support.pki import make_key
 
 from ..harness import Host
 from ..mistakes.certificates import Authority, encode_key

@@ -14,7 +14,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-from ansible_collections.quorum.etcd.tests.unit import pki
+from ansible_collections.quorum.etcd.tests.unit.support import pki
 
 COMMON_NAME = "etcd-member"
 SHARED_HOST_NAME = "etcd.lab.test"

@@ -15,7 +15,7 @@ import sys
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.tests.system import s3_server
+from ansible_collections.quorum.etcd.tests.system.backups import s3_server
 from ansible_collections.quorum.etcd.tests.system.harness import (
     DIE_WITH_PARENT,
     KEY,

@@ -17,9 +17,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import In
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedProcess, encode
 from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspec import Result
 from ansible_collections.quorum.etcd.plugins.modules import dnsmasq, proxy, resolv_conf
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.observing import observe, shown
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 ROOT, USER = 0, 1000
 PROCFILE = {"etcd_deployment": "procfile"}

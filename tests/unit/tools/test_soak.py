@@ -43,14 +43,20 @@ def test_each_file_with_soak_tests_is_in_exactly_one_part() -> None:
             for file in find_test_files(command):
                 slices[file].append(next((word for word in command if word.startswith("--slice=")), "--slice=1/1"))
 
-    expected = {*ROOT.glob("tests/system/test_*.py"), *ROOT.glob("tests/integration/test_*.py")}
+    expected = {*ROOT.glob("tests/system/**/test_*.py"), *ROOT.glob("tests/integration/**/test_*.py")}
     expected |= {*ROOT.glob("tests/machines/test_*.py")} - {ROOT / "tests/machines/test_first_rollout.py"}
     expected |= {
         file for file in ROOT.glob("tests/unit/**/test_*.py") if re.search(r'"SOAK" in os\.', file.read_text())
     }
-    assert set(slices) == expected, "Update PARTS in tests/tools/soak.py"
+    assert set(slices) == expected, "Move the file into a folder, or update PARTS in tests/tools/soak.py"
     for file, found in slices.items():
         assert found == [f"--slice={number}/{len(found)}" for number in range(1, len(found) + 1)], file
+
+
+def test_system_test_files_have_unique_names() -> None:
+    """The stage "system" and the directories of logs identify a file by its name."""
+    counts = collections.Counter(path.name for path in ROOT.glob("tests/system/*/test_*.py"))
+    assert [name for name, count in counts.items() if count > 1] == []
 
 
 def test_each_stage_belongs_to_a_target() -> None:

@@ -20,7 +20,8 @@ from ..names.usage import Usage, normalize_name
 from ..queries.resolver import DnsProblem
 from ..resolver.host_resolver import HostResolver
 from ..resolver.nameserver_addresses import keep_nameservers
-from ..resolver.resolv_conf import PATH, Changed, check_input
+from ..resolver.resolv_conf import Changed, check_input
+from ..resolver.resolv_conf_text import PATH
 
 _QUERY_TIMEOUT_SECONDS = 2.0
 KEEP_OR_LEAVE_DNS = (

@@ -12,8 +12,8 @@ import typing as t
 
 from ..._core.errors import InvalidInput, Refused
 from ..queries.resolver import Resolver, SystemAnswer, check_nameservers, system_addresses
-from .resolv_conf import PATH, Changed, NoResolution, ResolvConf, check_input, host_resolv_conf
-from .resolv_conf_text import STUBS, State
+from .resolv_conf import Changed, NoResolution, ResolvConf, check_input, host_resolv_conf
+from .resolv_conf_text import PATH, STUBS, State
 from .resolved import DROP_IN, Resolved
 from .resolved_text import parse_settings, recorded_upstream, render_drop_in
 

@@ -26,8 +26,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variable
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
-from ansible_collections.quorum.etcd.tests.unit import roles
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, run
+from ansible_collections.quorum.etcd.tests.unit.support import roles
 
 SIZE = 3
 SETTINGS = {"etcd_version": "3.6.16", "etcd_tls": False}

@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedSystem,
     encode,
 )
-from ansible_collections.quorum.etcd.tests.unit.compat import OMIT
+from ansible_collections.quorum.etcd.tests.unit.support.compat import OMIT
 
 
 def shown(address: str) -> dict[str, t.Any]:

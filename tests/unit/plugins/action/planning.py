@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import gathe
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
-from ansible_collections.quorum.etcd.tests.unit.simulation import UNIT, World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import UNIT, World, make_desired, run
 
 HOSTS = ["etcd1", "etcd2", "etcd3"]
 

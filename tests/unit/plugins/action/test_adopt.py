@@ -27,9 +27,9 @@ from ansible.vars.manager import VariableManager
 from ansible_collections.quorum.etcd.plugins.action.adopt import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import OBSERVED
-from ansible_collections.quorum.etcd.tests.unit.compat import OMIT
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.inventories import plain
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
+from ansible_collections.quorum.etcd.tests.unit.support.compat import OMIT
 
 VAULT_SECRETS: list[t.Any] = [("default", VaultSecret(b"the vault password"))]
 ADDRESSES = ["192.0.2.11", "192.0.2.12", "192.0.2.13"]

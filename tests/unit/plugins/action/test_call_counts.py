@@ -12,9 +12,9 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.action import plan, status
-from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.counted_play import SIZE, Play
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
+from ansible_collections.quorum.etcd.tests.unit.support.compat import trust_as_template
 
 
 @pytest.mark.long

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.fall
     UNKNOWN,
     list_candidates,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 DEFAULT, *_, PREVIOUS_DEFAULT = map(str, list_candidates("3.7"))
 Result = t.Dict[str, t.Any]

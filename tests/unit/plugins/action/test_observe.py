@@ -10,7 +10,6 @@ from unittest import mock
 import pytest
 from ansible.errors import AnsibleUndefinedVariable
 
-from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.observing import (
     OBSERVED,
     Connection,
@@ -19,7 +18,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.observing import 
     shown,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.compat import OMIT, trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 VARIABLES = {
     "described": {"name": "etcd_name", "address": "etcd_address"},

@@ -78,8 +78,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     world,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 SERVED_WITH = {"trusted-ca-file": "/ca", "cert-file": "/c", "key-file": "/k"}
 

@@ -14,8 +14,8 @@ from ansible.playbook.task import Task
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action.validate import ActionModule
-from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
-from ansible_collections.quorum.etcd.tests.unit.roles import variables
+from ansible_collections.quorum.etcd.tests.unit.support.compat import trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.support.roles import variables
 
 FACTS = {"ansible_default_ipv4": {"address": "192.0.2.7"}, "ansible_eth1": {"ipv4": {"address": "198.51.100.7"}}}
 

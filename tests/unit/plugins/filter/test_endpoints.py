@@ -17,10 +17,10 @@ from ansible_collections.quorum.etcd.plugins.filter.scrape_targets import scrape
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.endpoints import list_endpoints
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
-from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning as plans
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.simulation import World
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World
+from ansible_collections.quorum.etcd.tests.unit.support.compat import OMIT, trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 Variables = t.Dict[str, t.Any]
 

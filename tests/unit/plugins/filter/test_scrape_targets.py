@@ -13,8 +13,8 @@ from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.filter.scrape_targets import scrape_targets
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.scrape_targets import build_target_groups
-from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, trust_as_template
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.compat import OMIT, trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.mark.parametrize(

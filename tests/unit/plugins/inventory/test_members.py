@@ -19,7 +19,7 @@ from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys as _keys
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
-from ansible_collections.quorum.etcd.tests.unit.compat import OMIT, trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.support.compat import OMIT, trust_as_template
 
 TEMPLATE = "{{ 7 * 7 }}"
 MEMBER = {

@@ -26,8 +26,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import ClusterUsage, Usage
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import injected_facts
-from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.blank_host import BLANK, SYSTEM
+from ansible_collections.quorum.etcd.tests.unit.support.compat import trust_as_template
 
 MEMBERS = (
     Member("a1", "etcd1", ("https://192.0.2.1:2380",), ("https://Client.test:2379", "http://localhost:2379")),

@@ -14,7 +14,7 @@ from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys as _keys
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unreachable
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
 
 Lookup = t.Callable[..., t.List[t.Any]]
 

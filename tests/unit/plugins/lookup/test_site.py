@@ -11,7 +11,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.support.compat import trust_as_template
 
 STATIC = {"etcd": ["a", "b"], "first": ["a"], "apart": ["x"], "mixed": ["b", "x"]}
 WITH_DNS = {**STATIC, "etcd_dnsmasq": ["ns1", "a"]}

@@ -24,9 +24,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.certific
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
 

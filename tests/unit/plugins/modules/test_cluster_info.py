@@ -16,10 +16,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Qu
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.modules import cluster_info
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeMonotonicClock
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 Result = t.Dict[str, t.Any]
 

@@ -15,10 +15,10 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery import protocols
 from ansible_collections.quorum.etcd.plugins.modules import discovery_token, discovery_token_info
-from ansible_collections.quorum.etcd.tests.unit.discovery_talk import SERVICE, Stored
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.discovery_talk import SERVICE, Stored
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 Result = t.Dict[str, t.Any]
 Call = t.Callable[..., Result]

@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.hosts_file 
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server import dedicated as _dedicated
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import firewall
 from ansible_collections.quorum.etcd.plugins.modules import dnsmasq
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
 RESOLV_CONF = "nameserver 192.0.2.53\n"
 PRESENT = {"records": "txt-record=a,b\n", "config": "port=53\n", "unit": "[Service]\n"}

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.query 
     find_binaries,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_invalid_options_are_refused() -> None:

@@ -14,8 +14,8 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.modules import image
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
 NAME = "gcr.io/etcd-development/etcd:v3.6.16"
 ID = "sha256:" + "75" * 32

@@ -17,9 +17,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range impo
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import write
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unavailable
 from ansible_collections.quorum.etcd.plugins.modules import kv, kv_info
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeTransport
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 Result = t.Dict[str, t.Any]
 

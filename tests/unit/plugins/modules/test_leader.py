@@ -16,10 +16,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import leadership
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError, Refused
 from ansible_collections.quorum.etcd.plugins.modules import leader
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember, FakeTransport
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeMonotonicClock
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeMember, FakeTransport
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 Result = t.Dict[str, t.Any]
 

@@ -20,9 +20,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import WriteTimes
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import CpuTimes
 from ansible_collections.quorum.etcd.plugins.modules import peer_ports
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import stateless
 from ansible_collections.quorum.etcd.plugins.modules import proxy
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
 Result = t.Dict[str, t.Any]
 

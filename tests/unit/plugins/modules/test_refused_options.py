@@ -27,8 +27,8 @@ from ansible_collections.quorum.etcd.plugins.modules import (
     role,
     user,
 )
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.mark.parametrize(

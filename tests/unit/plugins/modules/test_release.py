@@ -18,8 +18,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.quorum.etcd.plugins.doc_fragments._background import ModuleDocFragment
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import upstream_arch
 from ansible_collections.quorum.etcd.plugins.modules import release
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
-from ansible_collections.quorum.etcd.tests.unit.release_archive import packed
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.release_archive import packed
 
 ARCH = upstream_arch(os.uname().machine)
 TOP = f"etcd-v3.6.16-linux-{ARCH}"

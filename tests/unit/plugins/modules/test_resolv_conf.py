@@ -20,8 +20,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.local_usage
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.resolver import Answer
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.resolver import resolv_conf as _resolv_conf
 from ansible_collections.quorum.etcd.plugins.modules import resolv_conf, resolv_conf_info
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
 PREVIOUS = "search lan\nnameserver 192.0.2.53\n"
 

@@ -43,7 +43,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_di
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
 from ansible_collections.quorum.etcd.plugins.modules import restore
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def make_request(**options: t.Any) -> RestoreRequest:

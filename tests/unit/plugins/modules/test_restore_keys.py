@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import staged_snapshot_path
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unreachable
 from ansible_collections.quorum.etcd.plugins.modules.restore_keys import source_snapshot
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
 
 
 @pytest.mark.parametrize("is_temporary", [False, True])

@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment import rel
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import local, removal
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.modules import server
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 REQUIRED = {
     "release": "/opt/etcd/3.6.16",

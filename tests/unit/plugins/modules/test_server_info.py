@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance import resta
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import unresponsive
 from ansible_collections.quorum.etcd.plugins.modules import server_info
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
 
 def call(capfd: pytest.CaptureFixture[str], **options: t.Any) -> dict[str, t.Any]:

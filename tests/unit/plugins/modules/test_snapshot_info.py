@@ -12,10 +12,10 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.modules import snapshot_info
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
-from ansible_collections.quorum.etcd.tests.unit.packed_backups import database, with_checksum
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import database, with_checksum
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import write
 
 
 def test_a_damaged_snapshot_is_listed_and_fails_the_module(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:

@@ -14,10 +14,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries import sr
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.resolver import Answer, DnsProblem
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
 from ansible_collections.quorum.etcd.plugins.modules import srv_info
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeMonotonicClock
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 class FakeResolver:

@@ -14,9 +14,9 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys
 from ansible_collections.quorum.etcd.plugins.modules import auth, role, user
-from ansible_collections.quorum.etcd.tests.unit.fake_users import ClusterWithUsers, FakeUser
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_users import ClusterWithUsers, FakeUser
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 Result = t.Dict[str, t.Any]
 Call = t.Callable[..., Result]

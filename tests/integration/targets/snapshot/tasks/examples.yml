@@ -19,7 +19,7 @@
           /etc/app/client.crt: "{{ setup_etcd_server.certificate }}"
           /etc/app/client.key: "{{ setup_etcd_server.key }}"
           backups: "{{ setup_etcd_server.directory }}/fetched"
-        # This example needs a WAL archive. tests/integration/test_moments.py tests such snapshots.
+        # This example needs a WAL archive. tests/integration/point_in_time/test_moments.py tests such snapshots.
         run_examples_skipped: [Build a snapshot of a point in time]
 
 - name: Verify the results of the examples

@@ -13,11 +13,11 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import progress
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
-from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import PlainRestic
 
 
 @pytest.fixture

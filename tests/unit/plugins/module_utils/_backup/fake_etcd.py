@@ -32,7 +32,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     encode_message,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import newest_raft_snapshot
-from ansible_collections.quorum.etcd.tests.unit.packed_backups import WAL_FILE, with_checksum
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
@@ -42,6 +41,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
     wal_header,
     write_data_dir,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import WAL_FILE, with_checksum
 
 RESTORED_CLUSTER_ID = "c9"
 

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     decode_fields,
     encode_message,
 )
-from ansible_collections.quorum.etcd.tests.unit.packed_backups import bolt
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import bolt
 
 DENIED_USER = "guest"  # etcd rejects all requests of this user
 _PAGE_BYTES = 2048

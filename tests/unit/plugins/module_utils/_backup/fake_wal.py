@@ -39,14 +39,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     encode_frame,
     encode_message,
 )
-from ansible_collections.quorum.etcd.tests.unit.packed_backups import WAL_FILE, with_checksum
-from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import (
     FakeStore,
     Operation,
     add_member,
     put,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import WAL_FILE, with_checksum
+from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import ENVIRONMENT
 
 WalRecord = t.Tuple[int, bytes]
 

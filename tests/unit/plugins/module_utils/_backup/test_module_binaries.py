@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspe
     connection_spec,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def binaries_for(**options: t.Any) -> Binaries:

@@ -4,7 +4,7 @@
 
 """A snapshot of a point in time is built from a backup directory or a repository.
 
-``tests/integration/test_moments.py`` restores real clusters.
+``tests/integration/point_in_time/test_moments.py`` restores real clusters.
 """
 
 from __future__ import annotations
@@ -54,12 +54,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ti
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import time_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
-from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import ENVIRONMENT, PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 class Repository:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A snapshot is recovered from a member's data. ``tests/integration/test_salvage.py`` uses real data."""
+"""A snapshot is recovered from a member's data. ``tests/integration/backups/test_salvage.py`` uses real data."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
     wal_header,
     write_data_dir,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.mark.usefixtures("clock")

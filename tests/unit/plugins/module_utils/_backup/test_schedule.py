@@ -32,9 +32,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.
     stable_interpreter_path,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import locks
-from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd, Killed
-from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_systemd import FakeSystemd, Killed
+from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 UNIT = "# Managed by quorum.etcd\n"
 FILES = {"config": "c", "environment": "e", "service": UNIT, "timer": UNIT}

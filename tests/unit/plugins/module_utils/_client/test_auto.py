@@ -22,9 +22,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unauthenticated,
     Unavailable,
 )
-from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.openssl import create_self_signed
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 Answer = t.Dict[str, t.Any]
 

@@ -22,8 +22,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Rejected,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Member, Versions
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeTransport
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_the_client_decodes_versions_status_and_members() -> None:

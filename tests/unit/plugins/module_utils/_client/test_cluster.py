@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unreachable,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember, FakeTransport
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeMember, FakeTransport
 
 
 def test_check_healthy_server() -> None:

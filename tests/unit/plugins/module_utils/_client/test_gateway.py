@@ -37,11 +37,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unavailable,
     Unreachable,
 )
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
-from ansible_collections.quorum.etcd.tests.unit.gateway_paths import PATHS
-from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed, openssl
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._client.gateway_support import read_request
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeMonotonicClock
+from ansible_collections.quorum.etcd.tests.unit.support.gateway_paths import PATHS
+from ansible_collections.quorum.etcd.tests.unit.support.openssl import create_self_signed, openssl
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 RECORDED: dict[str, dict[str, dict[str, t.Any]]] = {
     path.stem: json.loads(path.read_text())

@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unavailable,
     Unreachable,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 _PREFIX = "failed to connect to all addresses; last error: UNKNOWN: ipv4:192.0.2.1:2379: "
 

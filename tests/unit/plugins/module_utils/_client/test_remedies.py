@@ -22,10 +22,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway import
     response_error,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
-from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._client.gateway_support import read_request
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.support.openssl import create_self_signed
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 MIB = 2**20
 

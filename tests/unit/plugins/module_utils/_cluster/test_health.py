@@ -19,8 +19,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.health import
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, QuorumError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Member
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeMember
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def health_of(cluster: FakeCluster, *names: str, whole: bool = True) -> ClusterHealth:

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import (
     Lock,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated, Unreachable
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeTransport
 
 
 class Scene:

@@ -28,9 +28,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Unreachable,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember, FakeTransport
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import FakeLock
-from ansible_collections.quorum.etcd.tests.unit.remedies import printed_by, tried
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeMember, FakeTransport
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import printed_by, tried
 
 NEW = ("http://new.example:2380",)
 

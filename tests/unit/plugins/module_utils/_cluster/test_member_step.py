@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.member_step i
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 NEW = ("http://n9.example:2380",)
 

@@ -18,9 +18,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover im
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, Unreachable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Member
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import FakeLock
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeMember
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def side(name: str, size: int, *, is_learner: bool) -> dict[str, Member]:

@@ -19,8 +19,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, Status, Versions
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
-from ansible_collections.quorum.etcd.tests.unit.remedies import printed_by, tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import printed_by, tried
 
 LIMIT = 30.0
 

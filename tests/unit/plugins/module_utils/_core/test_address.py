@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.address import (
     without_credentials,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test which cluster's backups a restore chooses. ``tests/unit/test_history_sequences.py`` tests random histories."""
+"""Test which cluster's backups a restore chooses.
+
+``tests/unit/simulations/test_history_sequences.py`` tests random histories.
+"""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the bbolt reader with synthetic files. ``tests/integration/test_many_keys.py`` reads files from etcd."""
+"""Test the bbolt reader with synthetic files. ``tests/integration/backups/test_many_keys.py`` reads files from etcd."""
 
 from __future__ import annotations
 

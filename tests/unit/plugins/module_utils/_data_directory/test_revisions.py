@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What etcd writes itself is read in ``tests/integration/test_many_keys.py``."""
+"""What etcd writes itself is read in ``tests/integration/backups/test_many_keys.py``."""
 
 from __future__ import annotations
 

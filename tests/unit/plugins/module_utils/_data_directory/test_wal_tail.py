@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test reading a WAL while it grows. ``tests/integration/test_moments.py`` reads the WAL of real members."""
+"""Test reading a WAL while it grows.
+
+``tests/integration/point_in_time/test_moments.py`` reads the WAL of real members.
+"""
 
 from __future__ import annotations
 

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers
     ReleaseBinaries,
     engine_in_command,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 OLD = "sha256:" + "5f" * 32
 NEW = "sha256:" + "75" * 32

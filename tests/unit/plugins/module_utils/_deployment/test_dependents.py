@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.dependents import RECORD_DIRECTORY
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
-from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd
+from ansible_collections.quorum.etcd.tests.unit.support.fake_systemd import FakeSystemd
 
 
 @pytest.fixture

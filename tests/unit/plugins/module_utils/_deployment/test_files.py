@@ -16,7 +16,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.fixture

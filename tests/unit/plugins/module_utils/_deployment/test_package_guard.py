@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.package_guard import PackageGuard
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import build_files, instance_from_params
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
 
 
 @pytest.fixture

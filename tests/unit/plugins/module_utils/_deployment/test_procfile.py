@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Entries with a real runner are in tests/integration/test_observe.py."""
+"""Entries with a real runner are in tests/integration/servers/test_observe.py."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, ServiceError
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import procfile
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def entry(

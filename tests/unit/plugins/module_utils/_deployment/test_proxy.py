@@ -26,8 +26,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless 
     observe,
     remove,
 )
-from ansible_collections.quorum.etcd.tests.unit.fake_service import LISTEN, Host
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import LISTEN, Host
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 UNIT = "[Unit]\nDescription=x\n\n[Service]\nType=notify\nExecStart=/bin/etcd gateway start\n"
 SIMPLE = UNIT.replace("notify", "simple")

@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.relocation
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 _LINK = os.link
 _NOW = 1763964000.0  # 2025-11-24T06:00:00Z

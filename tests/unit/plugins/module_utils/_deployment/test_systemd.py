@@ -27,9 +27,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile i
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import stop as stop_server
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
-from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.support.fake_systemd import FakeSystemd
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 # What systemd 252 answers to `systemctl show` of the properties asked for.
 _SHOWN = {

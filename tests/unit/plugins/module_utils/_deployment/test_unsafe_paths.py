@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.unsafe_pat
     find_unsafe_paths,
     has_trusted_files,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
 

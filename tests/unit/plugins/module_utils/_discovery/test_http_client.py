@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, Unauthenticated, Unreachable
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import UrlHttp
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 class Opener:

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.protocols i
     open_discovery_service,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import ObservedToken
-from ansible_collections.quorum.etcd.tests.unit.discovery_talk import TOKEN
+from ansible_collections.quorum.etcd.tests.unit.support.discovery_talk import TOKEN
 
 
 @pytest.fixture(autouse=True)

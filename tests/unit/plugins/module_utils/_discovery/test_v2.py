@@ -34,7 +34,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import (
     PublicDiscoveryService,
     V2DiscoveryService,
 )
-from ansible_collections.quorum.etcd.tests.unit.discovery_talk import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
+from ansible_collections.quorum.etcd.tests.unit.support.discovery_talk import (
     IDS,
     RECORDED,
     REGISTRY,
@@ -45,9 +46,8 @@ from ansible_collections.quorum.etcd.tests.unit.discovery_talk import (
     talk_public,
     talk_v2,
 )
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def member(number: int, name: str) -> Registration:

@@ -26,10 +26,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens impo
     remove,
     token_result_fields,
 )
-from ansible_collections.quorum.etcd.tests.unit.discovery_talk import TOKEN
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeTransport
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.discovery_talk import TOKEN
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeTransport
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 ROOT = f"/_etcd/registry/{TOKEN}/"
 Json = t.Dict[str, t.Any]

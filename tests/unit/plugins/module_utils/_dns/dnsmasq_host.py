@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server import dnsmasq
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server.dnsmasq import Dnsmasq
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 
 THEIRS = {"README": "# More files\n", "lan.conf": "dhcp-range=192.0.2.10,192.0.2.20\n"}
 # No real process has such an ID.

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._host_tool.member impo
     change_state,
     read_connection,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 class Machine:

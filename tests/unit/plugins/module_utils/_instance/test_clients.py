@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.clients impo
     summarize,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.connections import Socket, SocketOwner
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
 
 SERVER = ("10.0.0.1", 2379)
 ACCEPTING_SERVER = """

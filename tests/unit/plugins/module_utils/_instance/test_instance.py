@@ -13,8 +13,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, build_files, build_service
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_a_procfile_has_a_directory(tmp_path: Path) -> None:

@@ -59,7 +59,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe impo
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import policy as _policy
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.adoptable import AdoptableService
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
 
 
 def no_server(endpoint: str) -> Client:

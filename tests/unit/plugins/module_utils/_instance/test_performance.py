@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.service import Service
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import performance as _performance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import MEASUREMENT_SECONDS, measure
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeMonotonicClock
 
 NOW = 1_790_000_000.0
 HOST = ObservedHost(

@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import restartability
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.obstacles import NextStart
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
 
 RUNNING = ObservedHost(
     nonce="",

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeMonotonicClock
 
 
 def simulate_work(monkeypatch: pytest.MonkeyPatch, module: types.ModuleType, seconds: int, finished: Path) -> None:

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import duration_text
 from ansible_collections.quorum.etcd.plugins.module_utils._host_tool import main as host_tool
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.bugs import COLLECTION_VERSION, describe_bug
-from ansible_collections.quorum.etcd.tests.unit.remedies import note_as_followed
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed
 
 GALAXY = Path(__file__).parents[5] / "galaxy.yml"
 

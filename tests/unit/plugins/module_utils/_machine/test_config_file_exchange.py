@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Qu
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import redact
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import config_file_exchange as exchange
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.process import effective_settings
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 FILE = """\
 client-transport-security: &tls {cert-file: /a.crt}

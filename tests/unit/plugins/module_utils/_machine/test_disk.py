@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import disk_latency
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import time_writes
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeMonotonicClock
 
 
 class Disk(FakeMonotonicClock):

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.files import reporting_os_errors
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def write(number: int = 0) -> None:

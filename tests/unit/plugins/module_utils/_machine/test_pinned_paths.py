@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user 
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import _remove_abandoned_copies
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.removal import _check_directory_owners
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
 NOBODY = pwd.getpwnam("nobody")

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user 
     directory_problem,
     ensure_private_directory,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def mode_of(path: Path) -> int:

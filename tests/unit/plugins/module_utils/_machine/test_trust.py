@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.trust import 
     reclaim_directory,
     require_trusted,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
 NOBODY = pwd.getpwnam("nobody")

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.unresponsive 
     require_responsive,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._machine.simulated_work import simulate_work
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_results_and_errors_come_from_the_child() -> None:

@@ -9,7 +9,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import Waiting, attempts, poll_until
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 
 
 @pytest.mark.parametrize(

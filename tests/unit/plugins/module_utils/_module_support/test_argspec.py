@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspe
     resolve_moved_pki_path,
     run_module,
 )
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
 VARIABLES = (
     "ETCDCTL_ENDPOINTS",

@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, ReleaseError
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until
 from ansible_collections.quorum.etcd.plugins.module_utils._module_support.background import run_in_background
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 AT_ONCE = {"return_after": 0.05, "job": None}
 LATER = {"return_after": 10.0, "job": None}

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspe
     run_module,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module_support.compat import mask
-from ansible_collections.quorum.etcd.tests.unit.module_args import patch_module_args
+from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
 MASKS_ON_THE_CONTROLLER = importlib.util.find_spec("ansible.module_utils.secrets") is not None
 USER = {"name": {"type": "str"}, "password": {"type": "str", "no_log": True, "aliases": ["secret"]}}

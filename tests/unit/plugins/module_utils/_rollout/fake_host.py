@@ -43,8 +43,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user 
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, UpdateRequest, UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.supervisors import SupervisorControl
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
-from ansible_collections.quorum.etcd.tests.unit.fakes import HeldLock
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import HeldLock
 
 ME, B, C = "a1", "b2", "c3"
 URLS = {ME: "http://127.0.0.1:2379", B: "http://b:2379", C: "http://c:2379"}

@@ -22,9 +22,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import 
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import defragment as _defragment
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import ClusterAccess
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import DefragmentRequest, defragment
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember, HeldLock
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import FakeLock
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeMember, HeldLock
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 MIB = 1 << 20
 

@@ -37,7 +37,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     running,
     update,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 class Machine:

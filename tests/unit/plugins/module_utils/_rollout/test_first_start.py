@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     running,
     update,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_first_start_writes_and_removes_bootstrap_env(host: Host) -> None:

@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     update,
     update_with_lock,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_lock_is_taken_and_released(formed: Host) -> None:

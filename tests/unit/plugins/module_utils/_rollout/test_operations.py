@@ -26,7 +26,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.operations im
     protect_paths_for_removal,
     update_server,
 )
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     Host,
     first_start,
@@ -34,6 +33,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     running,
     update,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
 
 RECORD = FenceRecord({"ams1": "https://ams1:2380"}, ("a100",))
 FENCED_UNIT = "ExecStartPost=systemd-run --unit=etcd-fence watch"

@@ -53,7 +53,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     request_for,
     running,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 ADDRESSES = {B: ("10.0.0.2",), C: ("10.0.0.3",)}
 OWN_URL = "http://a:2380"

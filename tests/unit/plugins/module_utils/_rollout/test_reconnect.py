@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""See also ``tests/integration/test_reconnect.py``."""
+"""See also ``tests/integration/cluster/test_reconnect.py``."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect imp
     interim_peer_urls,
     reconnect,
 )
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.fixture

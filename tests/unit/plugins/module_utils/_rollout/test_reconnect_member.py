@@ -18,8 +18,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect_mem
     ReconnectRequest,
     reconnect_members,
 )
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import ME, URLS, B, Host
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
 
 SERVICE_USER_IDS = (998, 997)
 NEW_URL = "http://192.0.2.9:2380"

@@ -13,7 +13,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Listener
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import ReleaseBinaries
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import note_change
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
     Host,
@@ -23,7 +22,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     running,
     update,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_data_of_another_member_is_refused(formed: Host) -> None:

@@ -22,13 +22,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user 
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import removal
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.removal import RemovalRequest, remove_server
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
     Host,
     Unprivileged,
     request_for,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
 
 
 class Privileged(Owner):

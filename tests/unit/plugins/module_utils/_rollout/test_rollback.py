@@ -22,7 +22,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Mem
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
-from ansible_collections.quorum.etcd.tests.unit.packed_backups import database
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
     ME,
@@ -37,7 +36,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     running,
     update,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import note_as_followed, tried
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import database
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed, tried
 
 
 @pytest.mark.parametrize("behaviour", ["exit", "end", "sick"])

@@ -18,7 +18,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.catching_up import Usage
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import wait
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import ServerUpdate
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
     B,
@@ -31,7 +30,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     running,
     update,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_noop_is_committed_while_a_new_member_waits(host: Host) -> None:

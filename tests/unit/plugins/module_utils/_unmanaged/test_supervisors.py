@@ -34,9 +34,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged import (
     supervisors,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.adoptable import AdoptableService
-from ansible_collections.quorum.etcd.tests.unit.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 ARGUMENTS = ("etcd", "--name=cp1", "--data-dir=/var/lib/etcd", "--initial-advertise-peer-urls=https://192.0.2.1:2380")
 MANIFEST = "spec:\n  containers:\n  - command:\n" + "".join(f"    - {word}\n" for word in ARGUMENTS)

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.i
     refused,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.running import Tool, cluster
-from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_code
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import refusals_by_code
 
 
 def secure(name: str, address: str) -> dict[str, t.Any]:

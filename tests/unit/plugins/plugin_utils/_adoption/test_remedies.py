@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.r
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.host_states import unmanaged
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.restore_sources import SNAPSHOT
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 (SERVER,) = cluster(PLAIN, "etcd1")
 

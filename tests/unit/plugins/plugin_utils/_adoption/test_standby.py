@@ -17,7 +17,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environ
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.inventories import (
     change,
@@ -30,7 +29,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.w
     specs_of,
     written,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_code
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import refusals_by_code
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 
 def two_sides(

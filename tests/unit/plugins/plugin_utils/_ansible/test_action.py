@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import In
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import action
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.action import Action
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_builder import build_archive
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 PLUGINS = sorted((Path(__file__).parents[5] / "plugins" / "action").glob("*.py"))
 

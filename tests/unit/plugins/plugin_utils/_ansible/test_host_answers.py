@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.results impor
     filter_result,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.users import without_secrets
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 ROOT = Path(__file__).resolve().parents[5]
 ARCHIVE = "etcd-v3.6.16-linux-amd64.tar.gz"

@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_bui
     tool_checksum,
 )
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES
-from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
+from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
 
 RELEASES_WITHOUT_TOOL = 5
 MAX_SIZE_BYTES = 500_000

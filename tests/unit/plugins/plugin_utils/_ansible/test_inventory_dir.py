@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     Update,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
-from ansible_collections.quorum.etcd.tests.unit.roles import value_of
+from ansible_collections.quorum.etcd.tests.unit.support.roles import value_of
 
 NOW = dt.datetime.now(dt.timezone.utc)
 VARIABLES = {"etcd_tls_dir": "pki", "etcd_backup_fetch_dir": "backups"}

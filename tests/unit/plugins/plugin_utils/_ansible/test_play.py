@@ -30,8 +30,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variable
     evaluate_variable,
     make_variables_getter,
 )
-from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.compat import trust_as_template
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 HOSTS = ["etcd1", "etcd2"]
 GROUPS = {"all": [*HOSTS, "web1"], "etcd": HOSTS, "etcd_others": ["web1"], "production": ["etcd1"], "web": ["web1"]}

@@ -14,8 +14,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import progress
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.action import Action, Result
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeMonotonicClock
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeMonotonicClock
 
 TIMEOUT_SECONDS = 60.0
 

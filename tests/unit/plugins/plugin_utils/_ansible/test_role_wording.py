@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.role_wording 
     reword_for_role,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.observing import Connection, make_plugin
-from ansible_collections.quorum.etcd.tests.unit.written_remedies import PLUGINS, written_in
+from ansible_collections.quorum.etcd.tests.unit.support.written_remedies import PLUGINS, written_in
 
 ETCD, PROXY = "quorum.etcd.etcd", "quorum.etcd.proxy"
 HOST_CODE = sorted([*PLUGINS.glob("module_utils/**/*.py"), *PLUGINS.glob("modules/*.py")])

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     Update,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 NOW = dt.datetime.now(dt.timezone.utc)
 ANN, BOB, STRANGER, TEAM = 61001, 61002, 61003, 61000

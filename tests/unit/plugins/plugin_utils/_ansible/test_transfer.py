@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.d
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.leftovers import process_mark
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.transfer import CopyingAction, TransferringAction
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 ARCHIVE = "etcd-v3.6.16-linux-amd64.tar.gz"
 NAMES = (f"v3.6.16/{ARCHIVE}", ARCHIVE)

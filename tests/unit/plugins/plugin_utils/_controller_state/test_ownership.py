@@ -38,7 +38,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
     with_recorded_ids,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 PRODUCTION = NamedCluster((), ("10.0.0.1:2380", "10.0.0.2:2380"), ("etcd1", "etcd2"), "etcd", ("prod.yml",))
 STAGING = NamedCluster((), ("10.0.1.1:2380", "10.0.1.2:2380"), ("etcd1", "etcd2"), "etcd", ("staging.yml",))

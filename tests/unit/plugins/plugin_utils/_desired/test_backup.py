@@ -20,9 +20,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import
     check_foreign_units,
     render_schedule_files,
 )
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.roles import member_spec
 
 OPTIONS = {
     "cluster": "100% etcd",

@@ -21,8 +21,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template, render_unit
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
-from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, errors_of, spec
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.support.desired import BY_DNS, errors_of, spec
 
 
 def sides(first: str = "fra", second: str = "ams", **changes: t.Any) -> list[MemberSpec]:

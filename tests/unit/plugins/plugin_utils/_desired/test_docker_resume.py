@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest, unit_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template, render_unit
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 
 def test_an_existing_member_gets_the_lines_without_a_restart_and_the_plan_names_the_effect() -> None:

@@ -17,8 +17,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Int
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import HOSTS_ENTRIES
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.hosts_entries import find_missing_entries
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member, with_hosts_entries
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import host
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 PEER = b"192.0.2.2 etcd2 Etcd2.test # a member"
 PRESENT = "etcd3.test=192.0.2.3"

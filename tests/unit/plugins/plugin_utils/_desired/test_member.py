@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
+from ansible_collections.quorum.etcd.tests.unit.support.roles import member_spec
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member, with_newer_data
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
 
 SETTING = "ETCD_NEXT_CLUSTER_VERSION_COMPATIBLE"
 

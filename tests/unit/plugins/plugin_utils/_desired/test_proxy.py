@@ -9,7 +9,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.proxy import proxy_errors
-from ansible_collections.quorum.etcd.tests.unit.roles import variables
+from ansible_collections.quorum.etcd.tests.unit.support.roles import variables
 
 GRPC: dict[str, t.Any] = {"proxy_kind": "grpc-proxy"}
 PAIR = {"proxy_client_cert": "/a.crt", "proxy_client_key": "/a.key"}

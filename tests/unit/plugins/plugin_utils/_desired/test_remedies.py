@@ -66,7 +66,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_sour
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.alerts import parse_alerts, parse_timestamp
-from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, simultaneous, spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import machines, turns
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning as plans
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import (
@@ -84,9 +83,10 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     Cluster,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline import hosts_with_backups as backups
-from ansible_collections.quorum.etcd.tests.unit.remedies import assert_mentions, note_as_followed, terms_of
-from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.support.desired import BY_DNS, DISCOVERY, simultaneous, spec
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, note_as_followed, terms_of
+from ansible_collections.quorum.etcd.tests.unit.support.roles import member_spec
 
 Values = t.Mapping[str, t.Any]
 UNSET: t.Any = object()

@@ -11,8 +11,8 @@ from pathlib import Path
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import compute_digests
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
-from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd
-from ansible_collections.quorum.etcd.tests.unit.host_tool import host_tool
+from ansible_collections.quorum.etcd.tests.unit.support.fake_systemd import FakeSystemd
+from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
 
 
 def test_the_program_runs_on_a_host_without_ansible(tmp_path: Path) -> None:

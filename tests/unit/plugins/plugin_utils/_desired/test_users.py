@@ -15,10 +15,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.va
     warnings,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.roles import member_spec
 
 APP = {"password": "***", "readwrite": ["/app/*"]}
 

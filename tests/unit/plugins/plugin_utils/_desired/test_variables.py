@@ -16,9 +16,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.host_addresse
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import peer_url, role_settings
-from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, VARIABLES, errors_of, spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.blank_host import BLANK
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.desired import BY_DNS, VARIABLES, errors_of, spec
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_variables_make_a_spec() -> None:

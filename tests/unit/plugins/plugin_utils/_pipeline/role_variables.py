@@ -14,7 +14,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.playbook.task import Task
 from ansible.template import Templar
 
-from ansible_collections.quorum.etcd.tests.unit.roles import variables
+from ansible_collections.quorum.etcd.tests.unit.support.roles import variables
 
 ROLE = Path(__file__).parents[5] / "roles" / "etcd"
 HOSTS = ["etcd1", "etcd2", "etcd3"]

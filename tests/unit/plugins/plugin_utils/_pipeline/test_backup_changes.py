@@ -43,10 +43,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.host_plans import only_host_plan
-from ansible_collections.quorum.etcd.tests.unit.simulation import World
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.support.fake_systemd import FakeSystemd
 
 # Each secret contains this word.
 SECRET = "sesame"

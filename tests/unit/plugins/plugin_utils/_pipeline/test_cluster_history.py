@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import R
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import PrepareOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, options_of
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import write
 
 OLD_ID = "7000000000000000"
 NEW_ID = format(int(OLD_ID, 16) + STEP, "x")

@@ -14,8 +14,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.notes im
     note_kept_nameservers,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 
 @pytest.mark.parametrize(

@@ -34,7 +34,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
-from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.role_variables import (
     HOSTS,
     OBSERVE,
@@ -42,7 +41,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.r
     act,
     role,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.support.compat import trust_as_template
 
 ETCD_3_5, ETCD_3_6, ETCD_3_7 = (str(MINOR_VERSIONS[line].recommended) for line in ("3.5", "3.6", "3.7"))
 

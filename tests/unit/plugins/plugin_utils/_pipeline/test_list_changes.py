@@ -40,8 +40,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     variables,
     world,
 )
-from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
-from ansible_collections.quorum.etcd.tests.unit.roles import variables as role_variables
+from ansible_collections.quorum.etcd.tests.unit.support.roles import member_spec
+from ansible_collections.quorum.etcd.tests.unit.support.roles import variables as role_variables
 
 RELEASE = {"version": "3.6.16", "release": "/opt/etcd/3.6.16"}
 BLANK = observe(world())["etcd1"]

@@ -21,14 +21,14 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run imp
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import with_tls_mode_of_original
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, PlanOptions
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning as plans
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     NOW,
     blank_host,
     ca_texts,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 Values = t.Dict[str, t.Any]
 

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import H
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import DestroyOptions, StepOptions
 from ansible_collections.quorum.etcd.tests.tools.released import documentation_of
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.step_samples import OPTIONS, PREPARE
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 
 MODULES = Path(__file__).resolve().parents[5] / "plugins" / "modules"
 PLAN = HostPlan(make_desired(1), spec={"backup_restic": []})

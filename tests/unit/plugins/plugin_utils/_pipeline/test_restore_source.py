@@ -19,13 +19,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source as find
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import ProvideOptions
-from ansible_collections.quorum.etcd.tests.unit.packed_backups import database, with_checksum
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.hosts_with_backups import (
     hosts_with,
     observed_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, options_of
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import database, with_checksum
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import write
 
 
 def find_source(setting: str, cluster: str, observed: t.Any, directory: str, **known: tuple[str, ...]) -> Source:

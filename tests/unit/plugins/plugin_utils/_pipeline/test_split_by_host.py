@@ -28,10 +28,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     Turn,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.host_plans import only_host_plan
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.step_samples import OPTIONS
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 
 @pytest.mark.parametrize("version", ["3.6", "latest"])

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     plan,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, texts
-from ansible_collections.quorum.etcd.tests.unit.simulation import (
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import (
     Host,
     World,
     host_name,

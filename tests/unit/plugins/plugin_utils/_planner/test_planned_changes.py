@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.protection im
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_changes import list_step_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.text import plan_text
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import CHANGED, Scene
-from ansible_collections.quorum.etcd.tests.unit.simulation import UNIT, make_desired
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import UNIT, make_desired
 
 PLAIN, SECURE = "http://10.0.0.1:2379", "https://10.0.0.1:2379"
 CLIENT_URLS, PEER_URLS = "ETCD_LISTEN_CLIENT_URLS", "ETCD_LISTEN_PEER_URLS"

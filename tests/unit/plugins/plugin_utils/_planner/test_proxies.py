@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     interrupted,
     step_of,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, peer_url
 
 
 def test_only_a_bootstrap_needs_the_discovery_service() -> None:

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals impo
     texts,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
-from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_code
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import refusals_by_code
 
 ROOT = Path(__file__).resolve().parents[5]
 PLACES = ("action", "plugin_utils")

@@ -57,7 +57,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, texts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps import plan_upgrade_steps
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.datacenters.failed_over import (
     after_failover,
 )
@@ -97,8 +96,9 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     with_tls,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.startup.denying_servers import denying
-from ansible_collections.quorum.etcd.tests.unit.remedies import assert_mentions, note_as_followed, terms_of
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired, peer_url, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, make_desired, peer_url, run
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, note_as_followed, terms_of
 
 Options = t.Dict[str, t.Any]
 Follow = t.Callable[[t.Any], t.Any]

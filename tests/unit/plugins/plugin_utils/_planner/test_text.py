@@ -7,7 +7,7 @@ from __future__ import annotations
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, Step, Turn, plan_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.text import format_members
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 
 COUNT = Change("ETCD_SNAPSHOT_COUNT", None, "5")
 NAME = Change("ETCD_NAME", "a", "etcd1")

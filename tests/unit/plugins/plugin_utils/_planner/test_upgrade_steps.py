@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     actions,
     steps_of,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, refusals_by_code, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, refusals_by_code, run
 
 ETCD_3_5, ETCD_3_6, ETCD_3_7 = (str(MINOR_VERSIONS[line].recommended) for line in ("3.5", "3.6", "3.7"))
 STEPS = ("3.5.35", "3.6.16", "3.7.3")

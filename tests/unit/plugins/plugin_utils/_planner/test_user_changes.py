@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import 
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.users import empty_accounts, plan_users
-from ansible_collections.quorum.etcd.tests.unit.fake_users import ClusterWithUsers, FakeUser
+from ansible_collections.quorum.etcd.tests.unit.support.fake_users import ClusterWithUsers, FakeUser
 
 Access = t.Dict[str, t.List[str]]
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Backups in other formats become snapshots. Real data is converted in ``tests/integration/test_formats.py``."""
+"""Backups in other formats become snapshots.
+
+Real data is converted in ``tests/integration/backups/test_formats.py``.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import ENTRY, encode_message
-from ansible_collections.quorum.etcd.tests.unit.packed_backups import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
+    WalRecord,
+    wal_header,
+    write_data_dir,
+)
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import (
     PAGE_BYTES,
     WAL_FILE,
     bolt,
@@ -44,14 +54,7 @@ from ansible_collections.quorum.etcd.tests.unit.packed_backups import (
     with_checksum,
     zip_of,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
-    WalRecord,
-    wal_header,
-    write_data_dir,
-)
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 DATABASE, OTHER = database(), database(b"other")
 SNAPSHOT = with_checksum(DATABASE)

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which changes of users and members etcd has applied. ``tests/integration/test_history.py`` uses real servers."""
+"""Which changes of users and members etcd has applied.
+
+``tests/integration/backups/test_history.py`` uses real servers.
+"""
 
 from __future__ import annotations
 
@@ -31,8 +34,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
     decode_fields,
     encode_message,
 )
-from ansible_collections.quorum.etcd.tests.unit.packed_backups import bolt
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import bolt
 
 ADD, REMOVE, UPDATE, ADD_LEARNER = range(4)
 

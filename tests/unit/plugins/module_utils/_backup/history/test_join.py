@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import Operation, compact
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
-from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
+from ansible_collections.quorum.etcd.tests.unit.support.stored_keys import StoredKeys
 
 PUT, DELETE, TXN, REVOKE = 4, 5, 6, 9
 SUCCESS, FAILURE = 2, 3  # branches of a transaction

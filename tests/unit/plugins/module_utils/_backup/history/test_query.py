@@ -29,7 +29,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule impor
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import utc_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
-from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
@@ -37,6 +36,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
     wal_header,
     write_data_dir,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import ENVIRONMENT, PlainRestic
 
 Ask = t.Callable[..., t.Dict[str, t.Any]]
 

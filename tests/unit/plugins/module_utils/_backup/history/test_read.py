@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The changes in a WAL archive, with their times and users. ``tests/integration/test_history.py`` uses real servers."""
+"""The changes in a WAL archive, with their times and users.
+
+``tests/integration/backups/test_history.py`` uses real servers.
+"""
 
 from __future__ import annotations
 

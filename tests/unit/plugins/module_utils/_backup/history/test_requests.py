@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.reques
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import encode_message
-from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
+from ansible_collections.quorum.etcd.tests.unit.support.stored_keys import StoredKeys
 
 PUT, DELETE, TXN, COMPACTION, REVOKE, ALARM = 4, 5, 6, 7, 9, 10
 Content = t.Dict[int, t.Union[int, bytes]]

@@ -47,9 +47,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import R
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner, ensure_parent_directory
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
-from ansible_collections.quorum.etcd.tests.unit.packed_backups import WAL_FILE, tar_of
-from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import (
     RESTORED_CLUSTER_ID,
     FakeEtcd,
@@ -60,7 +57,10 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
     ArchivedMember,
     write_data_dir,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import WAL_FILE, tar_of
+from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import ENVIRONMENT, PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 RUN = mock.Mock(return_value=(0, "", ""))
 BRANCH = str(Branch(RESTORED_CLUSTER_ID, "c1", REPLACEMENT, 500))

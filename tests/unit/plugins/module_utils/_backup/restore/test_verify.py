@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.verify import verify_cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NotFound, Unavailable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 
 
 class FakeClient:

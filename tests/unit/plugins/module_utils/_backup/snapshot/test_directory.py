@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot impor
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can create files of another user")
 NOBODY = pwd.getpwnam("nobody").pw_uid

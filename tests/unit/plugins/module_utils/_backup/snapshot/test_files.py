@@ -37,7 +37,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
     ArchivedMember,
     write_data_dir,
 )
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY, write
 
 
 def test_old_snapshots_are_removed_but_never_the_newest_nor_the_last_proven(tmp_path: Path) -> None:

@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     not_after,
     to_pem,
 )
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import FakePrograms, write
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import FakePrograms, write
 
 
 def test_metrics_are_written_where_node_exporter_reads_them(tmp_path: Path) -> None:

@@ -29,8 +29,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.store
     note_path,
     read_store_outcome,
 )
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 
 FIRST_ID, SECOND_ID = "a" * 64, "b" * 64
 MISSING = "no such file or directory."

@@ -33,10 +33,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ow
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import format_timestamp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY, write
 
 OWN = WantedCluster(("c1",))
 

@@ -14,8 +14,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import ensure_own_repository
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 class Repository(Restic):

@@ -20,7 +20,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryLocked, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_program import ResticProgram
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 
 DEAD_PID = 1 << 23  # above the highest process ID of Linux
 

@@ -24,11 +24,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
-from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, FakePrograms, write
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY, FakePrograms, write
 
 
 class Uploads:

@@ -26,8 +26,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot impor
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.owner_files import create_private_directory
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 
 PACKAGE = "ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot"
 

@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import directory, verification
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.archiver import archive_with_retries
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import unmounted_parent
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 ROOT_MOUNT, SHARE = "/dev/sda / ext4 rw 0 0\n", "nas:/backups /mnt/nas nfs nofail 0 0\n"
 

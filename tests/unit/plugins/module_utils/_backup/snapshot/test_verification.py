@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Snapshots are verified against the members. ``tests/integration/test_snapshot.py`` uses real servers."""
+"""Snapshots are verified against the members. ``tests/integration/backups/test_snapshot.py`` uses real servers."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verif
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import FakePrograms
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import FakePrograms
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The WAL archiver. ``tests/integration/test_moments.py`` runs the archiver for real members."""
+"""The WAL archiver. ``tests/integration/point_in_time/test_moments.py`` runs the archiver for real members."""
 
 from __future__ import annotations
 
@@ -71,8 +71,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_re
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_tail import Gap
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
-from ansible_collections.quorum.etcd.tests.unit.plain_restic import PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import (
@@ -85,8 +83,10 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_direc
     segment,
     write,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY
 
 
 class Member:

@@ -4,7 +4,7 @@
 
 """Which backup is the newest when clocks are wrong or a machine was reset, and which backups stay in a repository.
 
-``tests/integration/test_timelines.py`` restores real members.
+``tests/integration/point_in_time/test_timelines.py`` restores real members.
 """
 
 from __future__ import annotations
@@ -45,9 +45,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.timeline import contradicts_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT, Branch, Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
-from ansible_collections.quorum.etcd.tests.unit.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY, write
+from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import ENVIRONMENT, PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY, write
 
 NOW = float(int(time.time()))
 FUTURE = NOW + 180 * DAY

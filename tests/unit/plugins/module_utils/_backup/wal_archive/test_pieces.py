@@ -41,7 +41,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import put
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import DAY
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY
 
 CLUSTER = "B\u00fcro"
 CONTENT = Content(7, ("a.wal", 8, 16, 9), moments=((5.5, 3),), metadata="0a")

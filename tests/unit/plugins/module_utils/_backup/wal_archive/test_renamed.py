@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, Branch
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import History
-from ansible_collections.quorum.etcd.tests.unit.stored_snapshots import write
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import write
 
 HOUR = 3600.0
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A WAL archive is replayed in portions. ``tests/integration/test_moments.py`` replays archives with real servers."""
+"""A WAL archive is replayed in portions.
+
+``tests/integration/point_in_time/test_moments.py`` replays archives with real servers.
+"""
 
 from __future__ import annotations
 

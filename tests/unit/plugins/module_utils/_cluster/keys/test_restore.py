@@ -19,9 +19,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore 
     format_restored,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NoSpace, Rejected
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.stored_keys import StoredKeys
 
 
 @pytest.fixture

@@ -27,9 +27,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.usage_re
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions, sort_by_key
 from ansible_collections.quorum.etcd.plugins.modules import usage_info
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster, FakeMember
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.stored_keys import StoredKeys
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeMember
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.stored_keys import StoredKeys
 
 
 def keys_of(sizes: dict[str, int]) -> list[KeyUsage]:

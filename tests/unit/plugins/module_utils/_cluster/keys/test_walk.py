@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range impo
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import restore as _restore
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import reader_at_one_revision, walk
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Rejected
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
 
 
 class Server:

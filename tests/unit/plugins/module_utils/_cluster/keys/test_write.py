@@ -9,7 +9,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.write import KeyRequest, change_keys
-from ansible_collections.quorum.etcd.tests.unit.fakes import FakeCluster
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
 
 
 def value_after(stored: bytes, request: KeyRequest) -> bytes | None:

@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
     Rejected,
     Unauthenticated,
 )
-from ansible_collections.quorum.etcd.tests.unit.fake_users import ClusterWithUsers, FakeUser
+from ansible_collections.quorum.etcd.tests.unit.support.fake_users import ClusterWithUsers, FakeUser
 
 APP = ListedUser("app", "p", access={"read": ["/app/*"]})
 

@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile
     render_raw,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import diff_environments, redact
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 KEYS = st.from_regex(r"[A-Za-z_][A-Za-z0-9_]{0,12}", fullmatch=True)
 VALUES = st.text(st.characters(exclude_categories=("Cc", "Cs")), max_size=40)

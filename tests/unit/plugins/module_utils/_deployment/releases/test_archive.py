@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ReleaseError
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.archive import pack, unpack
-from ansible_collections.quorum.etcd.tests.unit.release_archive import PROGRAMS, TOP, WHOLE, packed, program
+from ansible_collections.quorum.etcd.tests.unit.support.release_archive import PROGRAMS, TOP, WHOLE, packed, program
 
 
 def evil(name: str, kind: bytes = tarfile.REGTYPE, target: str = "") -> tarfile.TarInfo:

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.i
     install_registry_ca,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 NAME = "gcr.io/etcd-development/etcd:v3.6.16"
 RIGHT, OLD = "sha256:" + "75" * 32, "sha256:" + "5f" * 32

@@ -36,8 +36,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.d
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.download import UrlFetcher
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.sources import Builder
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.release_archive import PROGRAMS, TOP, WHOLE, archive, program
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.release_archive import PROGRAMS, TOP, WHOLE, archive, program
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 MIRROR = "https://mirror.example.com/etcd"
 OTHER = "https://other.example.com/etcd"

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.served_name
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import ClusterHost, ClusterUsage, Usage
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.resolver import Answer, DnsProblem, Resolver
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.served_records import records
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 NAME, PEER_NAME = "etcd1.example.test", "etcd2.example.test"
 OLD, NEW, PEER = "192.0.2.1", "192.0.2.11", "192.0.2.2"

@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards.listener_g
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards.record_guard import Served
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import ClusterHost, ClusterUsage, Usage
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server.listeners import render_retained_addresses
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 NAME = "etcd1.example.test"
 FIRST, SECOND = "192.0.2.54", "2001:db8::54"

@@ -36,7 +36,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.fake_n
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.resolv_conf_host import Host
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.served_records import records
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 PATH = "/etc/dnsmasq-etcd.conf"
 

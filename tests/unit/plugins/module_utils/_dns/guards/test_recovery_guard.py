@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage impor
     Usage,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.served_records import records
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 NAME, OLD, NEW = "etcd1.one.test", "127.0.0.1", "127.0.0.2"
 

@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.fake_n
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.resolv_conf_host import Host
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.resolved_host import ResolvedHost
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 UNUSED = Usage("etcd1", (ClusterUsage((ClusterHost("etcd1"),), is_complete=True),), local_names=())
 UNOBSERVED = Usage("etcd1", (ClusterUsage((ClusterHost("etcd1"),)),), local_names=())

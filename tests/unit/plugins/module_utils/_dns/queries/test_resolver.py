@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.resolver 
     system_addresses,
 )
 from ansible_collections.quorum.etcd.plugins.modules import dnsmasq, resolv_conf, srv_info
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 ZONE = {
     ("_etcd-server._tcp.example.com.", "SRV"): Answer(

@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.srv impor
     split_url,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 DOMAIN = "example.com"
 ANSWERS = ObservedResolver("192.0.2.53", 53, answered=True)

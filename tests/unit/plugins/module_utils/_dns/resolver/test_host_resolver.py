@@ -11,7 +11,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._dns.resolver.resolv_conf import PATH, NoResolution
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.resolver.resolv_conf import NoResolution
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.resolver.resolv_conf_text import PATH
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.resolver.resolved import DROP_IN
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.resolver.resolved_text import (
     GlobalSettings,
@@ -19,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.resolver.resolved
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.resolv_conf_host import Killed
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.resolved_host import ResolvedHost
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.fixture

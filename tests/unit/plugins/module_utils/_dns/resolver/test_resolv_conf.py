@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.resolv
     Killed,
     break_call,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 OURS = f"{MARK}\nsearch lan\nnameserver 127.0.0.1\nnameserver 192.0.2.53\noptions edns0\n"
 PENDING = "/etc/resolv.conf.pending"

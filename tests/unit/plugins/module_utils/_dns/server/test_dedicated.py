@@ -19,8 +19,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.stateless 
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server import dedicated as _dedicated
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server.dedicated import Dedicated
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server.restart_hooks import RestartHooks
-from ansible_collections.quorum.etcd.tests.unit.fake_service import Host
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import Host
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 UNIT = "[Service]\nType=forking\nExecStart=/usr/sbin/dnsmasq\n"
 ALL = ["define", "enable", "restart"]

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.dnsmas
     Unit,
     use_clock_of,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 RECORDS = "srv-host=_etcd-client._tcp.example.com,etcd1.example.com,2379\n"
 FILE = "/etc/dnsmasq.d/quorum-etcd.conf"

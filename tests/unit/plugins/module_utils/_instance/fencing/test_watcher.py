@@ -14,9 +14,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.watc
     observe_watcher,
     repair_watcher,
 )
-from ansible_collections.quorum.etcd.tests.unit.fake_systemd import FakeSystemd
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.written_remedies import PLUGINS
+from ansible_collections.quorum.etcd.tests.unit.support.fake_systemd import FakeSystemd
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.written_remedies import PLUGINS
 
 TEMPLATE = Path(PLUGINS, "plugin_utils/_desired/units/fence.conf").read_text(encoding="utf-8")
 UNIT = TEMPLATE.format(config_dir="/etc/etcd", service="etcd") + "ExecStart=/bin/sh -c 'etcd'\n"

@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers.survey
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as process_module
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.process import listeners
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until, start_in_thread
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def no_command(args: list[str], **_options: t.Any) -> t.NoReturn:
@@ -82,7 +82,7 @@ def tls_peer(files: t.Mapping[str, str], *, answers: bool = True) -> t.Iterator[
 
 def import_pki() -> t.Any:
     pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
-    return importlib.import_module("ansible_collections.quorum.etcd.tests.unit.peer_pki")
+    return importlib.import_module("ansible_collections.quorum.etcd.tests.unit.support.peer_pki")
 
 
 def tls_fault(own: t.Mapping[str, str], peer: t.Mapping[str, str], *, answers: bool = True) -> str:

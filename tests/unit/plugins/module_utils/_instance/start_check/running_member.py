@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check.
     find_start_obstacles,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
-from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed, issue_certificate
+from ansible_collections.quorum.etcd.tests.unit.support.openssl import create_self_signed, issue_certificate
 
 IMAGE_ID = "sha256:" + "1" * 64
 WAL_FILE = "member/wal/0000000000000000-0000000000000000.wal"

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
     RunningMember,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 LOST = "192.0.2.1"
 

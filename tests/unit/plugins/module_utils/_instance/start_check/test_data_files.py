@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.s
     WAL_FILE,
     RunningMember,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 DATABASE = "member/snap/db"
 

@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.s
     IMAGE_ID,
     RunningMember,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 NO_CHAIN = "iptables: No chain/target/match by that name"
 

@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.start_check 
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.start_check.running_member import (
     RunningMember,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def issue_list(member: RunningMember, *, has_number: bool = True, side: str = "CLIENT") -> str:

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.s
     RunningMember,
     make_certificate,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 TRUNCATED = "-----BEGIN {0}-----\nMIIBAAA=\n-----END {0}-----\n"
 

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._instance.s
     USER,
     RunningMember,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.mark.skipif(sys.version_info < (3, 10), reason="only the controller renders units")
@@ -25,7 +25,7 @@ def test_the_units_of_the_collection_have_no_obstacle(
     member: RunningMember, monkeypatch: pytest.MonkeyPatch, deployment: str, variables: dict[str, t.Any]
 ) -> None:
     units = importlib.import_module("ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit")
-    spec = importlib.import_module("ansible_collections.quorum.etcd.tests.unit.desired").spec(
+    spec = importlib.import_module("ansible_collections.quorum.etcd.tests.unit.support.desired").spec(
         deployment=deployment,
         user=USER.user,
         group=USER.group,

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint, ObservedProcess
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.gateway_wait import check_after_reconnect
-from ansible_collections.quorum.etcd.tests.unit.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 
 EXPIRED = "https://10.0.0.1:2379 is not available: error reading server preface: remote error: tls: expired certificate"
 NOW = 10_000.0

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls import key_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.key_directory import KeyDirectory
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.mark.parametrize(

@@ -25,8 +25,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.certific
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.install_files import FilesRequest, install_files
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.tests.unit.key_replacement import certify, install_until, read_files, run_command
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.key_replacement import (
+    certify,
+    install_until,
+    read_files,
+    run_command,
+)
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
 

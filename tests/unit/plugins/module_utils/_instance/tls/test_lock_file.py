@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls import lock_file
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.lock_file import LOCK_FILE, locked_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import locks
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_the_wait_for_a_lock_ends(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

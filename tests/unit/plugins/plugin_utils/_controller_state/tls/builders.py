@@ -32,8 +32,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.tests.unit import pki
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.support import pki
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 NOW = dt.datetime(2030, 1, 1, tzinfo=dt.timezone.utc)
 DAY = dt.timedelta(days=1)

@@ -15,11 +15,11 @@ from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.tests.unit.openssl import openssl
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
     NOW,
     YEAR,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.openssl import openssl
 
 CA, IDENTIFIER = "basicConstraints=critical,CA:TRUE", "subjectKeyIdentifier=hash"
 

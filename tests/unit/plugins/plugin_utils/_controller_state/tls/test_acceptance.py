@@ -18,11 +18,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     rejected_names,
     signing_problem,
 )
-from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     IS_CA,
     build_certificate,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.openssl import create_self_signed
 
 SERVER, CLIENT = ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH
 NETWORK = x509.IPAddress(ipaddress.ip_network("192.0.2.0/24"))

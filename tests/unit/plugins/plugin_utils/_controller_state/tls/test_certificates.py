@@ -20,7 +20,6 @@ from cryptography.x509.oid import ExtensionOID
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.tests.unit.openssl import issue_certificate, openssl
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     DAY,
@@ -36,6 +35,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     verify,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern, is_error
+from ansible_collections.quorum.etcd.tests.unit.support.openssl import issue_certificate, openssl
 
 NOW = dt.datetime.now(dt.timezone.utc)
 NAMES = ("192.0.2.11", "::1", "etcd1.example.com")

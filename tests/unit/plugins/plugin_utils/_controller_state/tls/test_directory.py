@@ -41,8 +41,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, spec
-from ansible_collections.quorum.etcd.tests.unit.openssl import create_self_signed
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     CLIENT_CA,
@@ -57,6 +55,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     verify,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern
+from ansible_collections.quorum.etcd.tests.unit.support.desired import BY_DNS, spec
+from ansible_collections.quorum.etcd.tests.unit.support.openssl import create_self_signed
 
 NOW = dt.datetime.now(dt.timezone.utc)
 CREATE = Update("etcd")

@@ -59,7 +59,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     Cluster,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import error_pattern
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 FORGED_NAMES = ("*.example.org", "192.0.2.99", "bank.example.org")
 FOREIGN = certificates.generate_ca("foreign", NOW)

@@ -27,8 +27,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.certificates import diagnose_expiry
-from ansible_collections.quorum.etcd.tests.unit import pki
-from ansible_collections.quorum.etcd.tests.unit.openssl import issue_certificate
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.own_certificates import (
     AUTHORITY,
@@ -39,7 +37,9 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     observed,
     signed,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import note_as_followed, tried
+from ansible_collections.quorum.etcd.tests.unit.support import pki
+from ansible_collections.quorum.etcd.tests.unit.support.openssl import issue_certificate
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed, tried
 
 
 @pytest.mark.parametrize(

@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.fi
     check,
     server,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 GAINED_ADDRESS = "10.0.0.100"
 

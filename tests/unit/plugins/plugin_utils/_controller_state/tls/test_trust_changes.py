@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     running_member,
     with_extra_file,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 
 BEFORE_ROTATION = running_member(clients=[OLD_CLIENT_CA], peers=[OLD_PEER_CA])
 ROTATING = DesiredCas(rotating_directory().trusts() or {})

@@ -9,9 +9,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import gates, setting_names
-from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V37, setting_errors_of
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.desired import V34, V35, V36, V37, setting_errors_of
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 class TestNames:

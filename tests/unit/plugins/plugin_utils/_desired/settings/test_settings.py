@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.sett
     merge,
     setting_names,
 )
-from ansible_collections.quorum.etcd.tests.unit.desired import V34, V35, V36, V37, setting_errors_of
+from ansible_collections.quorum.etcd.tests.unit.support.desired import V34, V35, V36, V37, setting_errors_of
 
 
 class TestEnvironment:

@@ -20,11 +20,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.va
     warnings,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, errors_of, simultaneous, spec
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status import observed_hosts
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.roles import member_spec
+from ansible_collections.quorum.etcd.tests.unit.support.desired import BY_DNS, DISCOVERY, errors_of, simultaneous, spec
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.roles import member_spec
 
 
 def test_two_clusters_cannot_share_records() -> None:

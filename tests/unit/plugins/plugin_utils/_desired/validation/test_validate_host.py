@@ -10,8 +10,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
-from ansible_collections.quorum.etcd.tests.unit.desired import BY_DNS, DISCOVERY, errors_of, spec
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.desired import BY_DNS, DISCOVERY, errors_of, spec
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.mark.parametrize(

@@ -27,14 +27,14 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.fall
     list_candidates,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
-from ansible_collections.quorum.etcd.tests.unit.compat import trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.role_variables import (
     OBSERVE,
     HostVars,
     act,
     role,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
+from ansible_collections.quorum.etcd.tests.unit.support.compat import trust_as_template
 
 pytestmark = pytest.mark.long
 

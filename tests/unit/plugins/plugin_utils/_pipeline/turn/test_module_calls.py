@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     StartAfterReconnecting,
     StartWithoutWaiting,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired, peer_url
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired, peer_url
 
 URL = peer_url(1)
 ADDED = {"member": {"id": "abc"}, "initial_cluster": "a=http://a,b=http://b"}

@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, moved, order, step_of
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, peer_url
 
 
 def test_a_member_moves_in_its_own_turn() -> None:

@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     steps_of,
     warned_hosts,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, other_url, peer_url
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, other_url, peer_url
 
 LISTENS = {"ETCD_LISTEN_PEER_URLS": "http://0.0.0.0:2380"}
 NEW_PORT = "http://10.0.0.2:2390"

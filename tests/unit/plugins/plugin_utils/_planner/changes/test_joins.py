@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     order,
     step_of,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, make_desired
 
 
 @pytest.mark.parametrize("size", [1, 3])

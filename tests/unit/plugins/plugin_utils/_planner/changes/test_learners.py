@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warnings_with,
     with_standby,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, peer_url
 
 
 @pytest.mark.parametrize("down", [(), (2,)], ids=["running", "stopped"])

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     step_of,
     warned_hosts,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired, peer_url, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, make_desired, peer_url, run
 
 
 def test_a_member_that_is_down_is_started_before_anything_else() -> None:

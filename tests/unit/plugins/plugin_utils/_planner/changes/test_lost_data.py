@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     hosts_in,
     step_of,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, run
 
 REPLACE_LOST = dataclasses.replace(OPTIONS, replace_lost=True)
 

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warned,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, make_desired, peer_url
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, make_desired, peer_url
 
 
 def test_a_healthy_member_leaves_last() -> None:

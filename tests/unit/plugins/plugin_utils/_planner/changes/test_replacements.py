@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     steps_of,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import Run, peer_url, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import Run, peer_url, run
 
 
 @pytest.mark.parametrize("new_address", [False, True])

@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warnings_with,
     with_tls,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, refusals_by_code
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, refusals_by_code
 
 
 def test_followers_restart_first_and_the_leader_last() -> None:

@@ -40,7 +40,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.clients import summarize_clients
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, hosts_in
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name
 
 LISTEN = "ETCD_LISTEN_CLIENT_URLS"
 PLAIN = {LISTEN: "http://10.0.0.1:2379,http://127.0.0.1:2379"}

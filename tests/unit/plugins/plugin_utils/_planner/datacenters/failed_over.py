@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
-from ansible_collections.quorum.etcd.tests.unit.simulation import peer_url
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import peer_url
 
 RECORD = FenceRecord({"etcd1": peer_url(1), "fra1": "http://10.9.0.1:2380"}, ("9",))
 

@@ -25,13 +25,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters i
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.restore_setting import SURVIVORS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
-from ansible_collections.quorum.etcd.tests.unit.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.fencing_world import COARSE_STEP
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     OPTIONS as WITHOUT_DATACENTERS,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import step_of
-from ansible_collections.quorum.etcd.tests.unit.simulation import (
+from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import (
     Host,
     Run,
     World,
@@ -40,6 +39,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulation import (
     refusals_by_code,
     run,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 SIDES = {"fra": (1, 2, 3), "ams": (4, 5, 6)}
 OPTIONS = dataclasses.replace(WITHOUT_DATACENTERS, datacenter="fra")

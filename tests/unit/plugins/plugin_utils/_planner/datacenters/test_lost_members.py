@@ -37,7 +37,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warned,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired, peer_url
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired, peer_url
 
 
 def status_of(scene: Scene) -> str:

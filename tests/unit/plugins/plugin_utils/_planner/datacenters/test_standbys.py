@@ -34,7 +34,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     steps_of,
     with_standby,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import World, make_desired, peer_url, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, peer_url, run
 
 FRA, AMS = (1, 2, 3), (4, 5, 6)
 LEARNERS = {"ETCD_MAX_LEARNERS": "64"}

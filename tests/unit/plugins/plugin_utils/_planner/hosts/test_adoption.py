@@ -38,14 +38,14 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warnings_with,
     with_standby,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.simulation import (
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import (
     client_url,
     host_name,
     other_url,
     peer_url,
     refusals_by_code,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_an_unmanaged_cluster_is_adopted_one_by_one() -> None:

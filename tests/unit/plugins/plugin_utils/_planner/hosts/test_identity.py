@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     step_of,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired, peer_url
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired, peer_url
 
 
 def test_a_member_can_be_renamed() -> None:

@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     step_of,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name
 
 
 def test_members_of_the_previous_cluster_join_the_restored_cluster() -> None:

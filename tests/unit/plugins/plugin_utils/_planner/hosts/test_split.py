@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.ho
     serves,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name
 
 HOSTS = ("etcd1", "etcd2", "etcd3")
 

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warned_hosts,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name
 
 FULL = 2 * 2**30 - 4096
 NO_SPACE = Alarm("dead", "NOSPACE")

@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.ma
     Inventory,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import hosts_in
-from ansible_collections.quorum.etcd.tests.unit.simulation import refusals_by_code
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import refusals_by_code
 
 
 def cluster(group: Group = ETCD, size: int = 3) -> Inventory:

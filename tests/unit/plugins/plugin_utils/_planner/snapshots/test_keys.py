@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     SnapshotOnController,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, warnings_with
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 
 FILE = Source("file", "a snapshot", "/tmp/x", "etcd2", "/srv/x.db", time=1000.0, revision=5)
 CONTROLLER = Source("controller", "a file", "/home/me/x.db", time=1000.0)

@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warned,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 
 HOSTS = ["etcd1", "etcd2", "etcd3"]
 SNAPSHOT = Source("file", "a snapshot", "/tmp/x", "etcd2", "/srv/x.db", time=1000.0, revision=5, version="3.6.16")

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
-from ansible_collections.quorum.etcd.tests.unit.simulation import client_url
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import client_url
 
 
 def denying(scene: Scene) -> Scene:

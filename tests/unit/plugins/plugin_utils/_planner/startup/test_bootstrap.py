@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warned_hosts,
     warnings_with,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, peer_url, run
 
 
 def test_a_plan_has_the_id_of_the_cluster_that_it_changes() -> None:

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warnings_with,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.startup.denying_servers import denying
-from ansible_collections.quorum.etcd.tests.unit.simulation import client_url, host_name, peer_url, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import client_url, host_name, peer_url, run
 
 
 def test_all_down_start_together() -> None:

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     StartWithoutWaiting,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
-from ansible_collections.quorum.etcd.tests.unit.simulation import other_url, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import other_url, run
 
 
 def moved(*numbers: int, size: int = 3) -> Scene:

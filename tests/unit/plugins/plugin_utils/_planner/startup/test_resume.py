@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     steps_of,
     warned,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import host_name, peer_url, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, peer_url, run
 
 
 def test_an_interrupted_bootstrap_resumes_with_its_token() -> None:

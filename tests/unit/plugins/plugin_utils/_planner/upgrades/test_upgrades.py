@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     step_of,
     steps_of,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulation import make_desired, peer_url, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired, peer_url, run
 
 
 @pytest.mark.parametrize("versions", [("3.4.45", "3.5.35"), ("3.5.35", "3.4.45")])

@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.st
     host,
     status_of,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 PLAIN, SECURE = "http://192.0.2.1:2379", "https://192.0.2.1:2379"
 CA = {"ETCD_TRUSTED_CA_FILE": "/ca.crt"}

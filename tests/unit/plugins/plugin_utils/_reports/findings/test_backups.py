@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.st
     host,
     status_of,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 HOUR = 3600
 NOW = 1000.0 * HOUR

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import CaAccess, build_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import host
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 NOW = dt.datetime.now(dt.timezone.utc)
 OLD_VAULT, NEW_VAULT = (VaultLib([("default", VaultSecret(password))]) for password in (b"old", b"new"))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test findings near their thresholds. ``tests/integration/test_findings.py`` causes the real faults."""
+"""Test findings near their thresholds. ``tests/integration/reports/test_findings.py`` causes the real faults."""
 
 from __future__ import annotations
 

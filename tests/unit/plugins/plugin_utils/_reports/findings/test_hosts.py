@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.st
     status_of,
     stopped,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def codes(observed: ObservedHost) -> list[str]:

@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.st
     status_of,
     stopped,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 CODES = {
     UNRESOLVED: "peer-name-unresolved",

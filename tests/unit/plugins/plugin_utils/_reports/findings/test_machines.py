@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.st
     host,
     stopped,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 DNS_ADDRESS = "192.0.2.53"
 WITHOUT_DNSMASQ = dataclasses.replace(stopped(5, data="absent"), internal=InternalObservations(runs_dnsmasq=False))

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.fi
     server,
     writes,
 )
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_remedy_for_data_in_a_volume() -> None:

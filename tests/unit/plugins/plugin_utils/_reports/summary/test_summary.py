@@ -34,7 +34,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.colle
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.dns import summarize_with_dns
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summaries
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
-from ansible_collections.quorum.etcd.tests.unit.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 ROLES = Path(__file__).parents[6] / "roles"
 HOSTS = ("etcd1", "etcd2", "etcd3")

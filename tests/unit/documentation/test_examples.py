@@ -1,0 +1,50 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The tutorial writes the files of ``examples/production``, and the other examples are safe to copy."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+import yaml
+from ansible.parsing.dataloader import DataLoader
+
+from ansible_collections.quorum.etcd.plugins.filter.endpoints import endpoints
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.compat import load_inventory
+from ansible_collections.quorum.etcd.tests.system.tutorial import page
+
+EXAMPLES = Path(__file__).resolve().parents[3] / "examples"
+
+
+def read_without_header(path: Path) -> str:
+    return re.sub(r"\A(?:(?:#.*|---|)\n)*", "", path.read_text())
+
+
+def test_the_tutorial_writes_the_files_of_the_production_example() -> None:
+    files = [path for path in (EXAMPLES / "production").iterdir() if path.is_file()]
+    assert page.read_example_files() == {path.name: read_without_header(path) for path in files}
+
+
+def test_the_tutorial_uses_one_etcd_version() -> None:
+    versions = re.findall(r"(?:etcd_version: |/opt/etcd/)([\d.]+)", page.PAGE.read_text())
+    assert len(set(versions)) == 1
+
+
+@pytest.mark.parametrize("inventory", sorted(EXAMPLES.glob("*/inventory.yml")), ids=lambda path: path.parent.name)
+def test_the_inventory_determines_the_endpoints_and_has_tls_beyond_loopback(inventory: Path) -> None:
+    urls = endpoints(*load_inventory(str(inventory), DataLoader(), "etcd"))
+    assert len(urls) == 3
+    assert all(url.startswith(("https://", "http://127.0.0.1:")) for url in urls)
+
+
+def test_the_local_scenario_uses_no_port_of_the_demo() -> None:
+    demo_hosts = yaml.safe_load((EXAMPLES / "local" / "inventory.yml").read_text())["etcd"]["hosts"]
+    demo_ports = {port for variables in demo_hosts.values() for port in variables.values()}
+    for host, variables in demo_hosts.items():
+        overrides = yaml.safe_load((EXAMPLES.parent / "molecule/local/host_vars" / f"{host}.yml").read_text())
+        assert overrides.keys() == variables.keys()
+        assert demo_ports.isdisjoint(overrides.values())

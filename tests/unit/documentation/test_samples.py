@@ -12,7 +12,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks, page
+from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks, page, walkthrough
+from ansible_collections.quorum.etcd.tests.system.tutorial.reader import Reader
 from ansible_collections.quorum.etcd.tests.system.tutorial.samples import compare, extract_sample, is_unchanged
 from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Command, Edit, Task
 
@@ -193,6 +194,22 @@ def test_rewriting_changes_only_the_samples(example_task: Task) -> None:
     example_task.write_samples(["new\nlines\n", "last\n"])
     expected = PAGE.replace("first sample", "new\nlines").replace("```text\n```", "```text\nlast\n```")
     assert example_task.page.read_text() == expected
+
+
+def test_a_mismatch_is_recorded_and_the_walkthrough_continues(
+    example_task: Task, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.delenv("REWRITE_SAMPLES", raising=False)
+    monkeypatch.setattr(walkthrough, "_LOG_DIRECTORY", tmp_path)
+    monkeypatch.setattr(Reader, "run", lambda _reader, _command: OUTPUT)
+    session = walkthrough.Walkthrough(Reader({}, {}, tmp_path), [])
+
+    session.follow(example_task)
+
+    first_sample, _second_sample, further_run = session.problems
+    assert "-first sample" in first_sample
+    assert PLAN in further_run
+    assert example_task.page.read_text() == PAGE
 
 
 @pytest.mark.parametrize("inventory", ["other_size: 1\n", "size: 1\nname: a\nsize: 1\n"])

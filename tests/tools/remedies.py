@@ -19,7 +19,7 @@ _PROPERTY = "followed remedy"
 
 def _import_from_unit_tests(name: str) -> t.Any:
     """Import a module, which is possible only after ``conftest.py`` has made the collection importable."""
-    return importlib.import_module(f"ansible_collections.quorum.etcd.tests.unit.{name}")
+    return importlib.import_module(f"ansible_collections.quorum.etcd.tests.unit.support.{name}")
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -1,7 +1,7 @@
 ---
 minor_changes:
-  - etcd role - add ``etcd_skip_start_checks``, which turns the listed start checks into warnings for one run. The module
-    ``server`` has the option ``skip_start_checks``, and ``etcd-away`` has the flag ``--skip-start-checks``.
+  - etcd role - add ``etcd_skip_start_checks``, which turns the listed start checks into warnings for one run. The
+    module ``server`` has the option ``skip_start_checks``, and ``etcd-away`` has the flag ``--skip-start-checks``.
   - etcd and dnsmasq roles - the refusals of the quorum gate, the start checks, the connection checks and the DNS checks
     have codes, which the failed task returns in ``refusals``.
 bugfixes:

@@ -32,7 +32,8 @@ def find_test_files(command: runner.Command) -> set[Path]:
     """Return the test files that a pytest command selects."""
     paths = [ROOT / word for word in command if word.startswith("tests/")]
     files = {file for path in paths for file in (path.rglob("test_*.py") if path.is_dir() else [path])}
-    return files - {ROOT / word.partition("=")[2] for word in command if word.startswith("--ignore=")}
+    ignored_folders = {ROOT / word.partition("=")[2] for word in command if word.startswith("--ignore=")}
+    return {file for file in files if file.parent not in ignored_folders}
 
 
 def test_each_file_with_soak_tests_is_in_exactly_one_part() -> None:

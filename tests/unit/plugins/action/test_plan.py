@@ -1067,7 +1067,7 @@ def test_the_strategy_is_refused_where_it_is_set(
     myself = t.cast("t.Any", types.SimpleNamespace(_task=task))
     for act_once, arguments in (
         (functools.partial(action.ActionModule._plan_all, last={}), {}),
-        (reboots.ActionModule.act, {"plan": None}),
+        (reboots.ActionModule.act, {"plan": None, "refused": None}),
     ):
         with pytest.raises(Refused, match="free") as caught:
             act_once(myself, arguments, {"inventory_hostname": "etcd1"})

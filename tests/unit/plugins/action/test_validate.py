@@ -144,6 +144,7 @@ def test_text_and_what_was_left_empty_are_valid() -> None:
             given = {name: values[one["type"]] for name, one in specified.items() if one["type"] in values}
             if given.get("etcd_accepted_findings"):
                 given["etcd_accepted_findings"] = "disk-slow,backup-overdue"
+                given["etcd_skip_start_checks"] = "binary-unusable,unit-cannot-start"
             assert find_argument_errors(specified, given) == []
 
 

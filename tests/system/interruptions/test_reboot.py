@@ -114,7 +114,7 @@ def test_all_machines_reboot_beside_other_runs(cluster: Cluster, writer: Writer,
     leader, follower = cluster.leader, cluster.followers[0]
     need_reboot(cluster, leader, follower)
     shown = cluster.play(REBOOT, "--check").output
-    assert re.findall(r"turn (\d): (\w+) \(.*libc6", shown) == [("1", follower), ("2", leader)]
+    assert re.findall(r"turn (\d): reboot (\w+) \(.*libc6", shown) == [("1", follower), ("2", leader)]
     stopped = "! systemctl --quiet is-active etcd"
     patch = tasks(tmp_path, f"{stopped} && sleep 5 && {stopped} && date >>/srv/updated")
     before = boots(cluster)

@@ -65,7 +65,7 @@ from .._machine.service_user import make_public_directory
 from .._machine.trust import is_changeable_by_others
 from .host_tool.launcher import COMMAND as AWAY
 from .host_tool.launcher import DrainCommand
-from .package_guard import RPM_SCRIPTS_DIRECTORY, PackageGuard
+from .package_guard import HOOK_SCRIPT_NAME, RPM_SCRIPTS_DIRECTORY, PackageGuard
 
 # --- The change log of an instance ---
 
@@ -615,6 +615,7 @@ class Files:
         names = (
             CHANGE_LOG,
             AWAY,
+            HOOK_SCRIPT_NAME,
             ENVIRONMENT,
             BOOTSTRAP,
             COMMAND,

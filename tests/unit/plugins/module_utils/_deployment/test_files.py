@@ -280,6 +280,8 @@ def test_sweep_removes_only_temporary_files(config: Path) -> None:
     left[2].mkdir()
     (left[2] / "etcd.env").write_text("")
     left[3].symlink_to("/opt")
+    (config / ".package-guard.z5").write_text("half")
+    (config / ".away.json.z6").write_text("half")
     (config / ".mine").write_text("")
     (config / "notes").write_text("")
     files.remove_temporary_files()

@@ -1,3 +1,3 @@
 ---
-minor_changes:
-  - etcd role - the controller needs less CPU time for each host, because it prepares the host tool once for each run.
+trivial:
+  - etcd role - the controller prepares the host tool once for each run, instead of once for each host and turn.

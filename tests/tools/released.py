@@ -19,7 +19,7 @@ from pathlib import Path
 
 import yaml
 
-from .environment import CACHE, COLLECTION, ROOT
+from .environment import CACHE, COLLECTION, ROOT, lock
 
 RECORDS = ROOT / "tests" / "unit" / "fixtures" / "released"
 VERSIONS_FILE = RECORDS / "versions.yml"
@@ -74,7 +74,9 @@ def checkout(release: str) -> Path:
     :raises LookupError: the clone does not have the commit.
     """
     directory = CACHE / "released" / release
-    if not directory.exists():
+    with lock("released"):
+        if directory.exists():
+            return directory
         archive = subprocess.run(["git", "archive", release], cwd=ROOT, capture_output=True, check=False)
         if archive.returncode:
             raise LookupError(f"no commit {release} in this clone: {archive.stderr.decode().strip()}")

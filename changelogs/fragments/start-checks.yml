@@ -1,5 +1,7 @@
 ---
 bugfixes:
+  - server - before a restart, do not take a wildcard such as ``*.prod.example.com`` in a peer certificate as valid for
+    the name ``etcd1.prod``.
   - server - refuse to restart a member with etcd 3.6 or newer if that version cannot read the member's revocation list,
     and print the command that converts a list in PEM format.
   - server - do not roll back to the previous minor version if no member answers, but the database shows that the

@@ -15,7 +15,7 @@ import ssl
 import typing as t
 
 from ..._core.address import PEER_PORT, bracketed, split_http_url
-from ..._core.formats.pem import has_wildcard_for
+from ..._core.formats.certificate import has_wildcard_for
 from ..._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, WRONG_SCHEME, ObservedLink
 from ..._core.model import Member
 from ..._machine.waiting import map_in_parallel

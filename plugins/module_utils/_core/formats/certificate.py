@@ -13,9 +13,12 @@ import datetime as dt
 import typing as t
 
 _VERSION_TAG = 0xA0
+_EXTENSIONS_TAG = 0xA3
+_DNS_NAME_TAG = 0x82
 _SEQUENCE_TAG = 0x30
 _UTC_TIME_TAG = 0x17
 _COMMON_NAME_OID = b"\x55\x04\x03"  # 2.5.4.3
+_ALTERNATIVE_NAMES_OID = b"\x55\x1d\x11"  # 2.5.29.17
 
 
 class Certificate(t.NamedTuple):
@@ -42,12 +45,34 @@ def parse_certificate(der: bytes) -> Certificate:
         raise ValueError("there is no valid certificate") from error
 
 
+def has_wildcard_for(der: bytes, host: str) -> bool:
+    """Return whether a certificate's alternative names include the wildcard for the first label of a name.
+
+    Unlike OpenSSL, Go accepts wildcards such as ``*.internal``, and wildcards for names with underscores.
+    """
+    _label, dot, domain = host.rstrip(".").lower().partition(".")
+    try:
+        return bool(dot) and f"*.{domain}".encode() in (name.lower() for name in _list_dns_names(der))
+    except (IndexError, ValueError):
+        return False
+
+
 def is_version_1_revocation_list(der: bytes) -> bool:
     """Return whether a revocation list certainly has version 1, which starts with an algorithm instead of a version."""
     try:
         return _contents(_contents(der)[0])[0][0] == _SEQUENCE_TAG
     except (IndexError, ValueError):
         return False
+
+
+def _list_dns_names(der: bytes) -> list[bytes]:
+    """Return the DNS names among a certificate's alternative names."""
+    fields = dict(_der_elements(_contents(_contents(der)[0])[0]))
+    extensions = _contents(_contents(fields[_EXTENSIONS_TAG])[0]) if _EXTENSIONS_TAG in fields else []
+    for oid, *_is_critical, value in map(_contents, extensions):
+        if oid == _ALTERNATIVE_NAMES_OID:
+            return [name for tag, name in _der_elements(_contents(value)[0]) if tag == _DNS_NAME_TAG]
+    return []
 
 
 def _parse_time(tag: int, content: bytes) -> dt.datetime:

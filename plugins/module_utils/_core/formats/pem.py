@@ -68,15 +68,6 @@ def separate_certificate_markers(text: str) -> str:
     return _TEXT_AFTER_BEGIN.sub("\n", _TEXT_BEFORE_MARKER.sub("\n", text))
 
 
-def has_wildcard_for(certificate_der: bytes, host: str) -> bool:
-    """Return whether a certificate has the wildcard for the first label of a name.
-
-    Unlike OpenSSL, Go accepts wildcards such as ``*.internal``, and wildcards for names with underscores.
-    """
-    _label, dot, domain = host.rstrip(".").lower().partition(".")
-    return bool(dot) and f"*.{domain}".encode() in certificate_der.lower()
-
-
 def is_pem(text: str) -> bool:
     """Return whether content looks like PEM that etcd can read: its first ``-----BEGIN`` starts a line."""
     before, begins, _rest = text.partition("-----BEGIN ")

@@ -13,7 +13,8 @@ import typing as t
 
 from ..._core.address import url_host
 from ..._core.errors import DataError, Problem
-from ..._core.formats.pem import first_certificate, has_wildcard_for
+from ..._core.formats.certificate import has_wildcard_for
+from ..._core.formats.pem import first_certificate
 from ..._data_directory.datadir import read_members
 from ..._machine.process import data_directories
 from ..tls.key_pair import load_server_context

@@ -40,6 +40,7 @@ def write_certificate_with_key(directory: Path, key_type: str, name: str) -> str
         ("ec", "*.members.test", "etcd_1.members.test", ""),
         ("rsa:1024", "etcd1.members.test", "etcd1.members.test", ""),
         ("ec", "*.other.test", "etcd1.members.test", TLS),
+        ("ec", "*.test.example", "etcd1.test", TLS),
         ("ec", "etcd2", "etcd1", TLS),
         ("ec", "etcd2.test", "etcd1.test", TLS),
     ],

@@ -38,6 +38,7 @@ def test_an_expired_certificate_is_an_obstacle_unless_the_member_is_alone(
         ("IP:10.0.0.2", "https://10.0.0.1:2380", True),
         ("DNS:etcd2.example.com", "https://etcd1.example.com:2380", True),
         ("DNS:*.example.org", "https://etcd1.example.com:2380", True),
+        ("DNS:*.prod.example.com", "https://etcd1.prod:2380", True),
         ("IP:fd00::1", "https://[fd00::2]:2380", True),
         ("IP:fd00::1", "https://[fd00::1]:2380", False),
         ("DNS:etcd1.example.com", "https://ETCD1.example.com.:2380", False),

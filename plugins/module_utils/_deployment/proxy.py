@@ -16,6 +16,7 @@ import shlex
 
 from .._core.address import addresses_overlap, is_loopback, unreachable_reason, url_host
 from .._core.errors import InvalidInput
+from .._core.formats.unit_file import list_values
 from .._core.model import ObservedProxy
 from .._core.settings.flags import parse_flags
 from .._core.settings.unit import DIGEST
@@ -107,9 +108,9 @@ def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
 
 def _exec_start_words(unit: str) -> list[str]:
     """Return the words of the unit's ``ExecStart`` command, which may span lines, or no words if it is missing."""
-    command = re.search(r"(?m)^ExecStart=(.*)$", unit.replace("\\\n", " "))
+    commands = list_values(unit, "ExecStart")
     try:
-        return shlex.split(command.group(1)) if command is not None else []
+        return shlex.split(commands[0]) if commands else []
     except ValueError as error:
         raise InvalidInput(
             f"ExecStart in the unit is not valid: {error}.", remedy="Correct the quoting in ExecStart."
@@ -122,8 +123,8 @@ def _credential_digests(world: _stateless.ServiceContext, unit: str) -> bytes:
     :raises InvalidInput: a file cannot be read. In check mode, such files are ignored instead.
     """
     digests = b""
-    for word in re.findall(r"(?m)^LoadCredential=[^:\n]+:(.+)$", unit):
-        path = word.replace("%%", "%")
+    paths = [value.partition(":")[2].replace("%%", "%") for value in list_values(unit, "LoadCredential")]
+    for path in filter(None, paths):
         try:
             digests += hashlib.sha256(read_bytes(path)).digest()
         except OSError as error:

@@ -13,6 +13,7 @@ import re
 import typing as t
 
 from ...module_utils._core.choices import CONTAINER_ENGINES
+from ...module_utils._core.formats.unit_file import list_values
 from ...module_utils._core.image_name import ImageName
 from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.settings.unit import ManagedUnit, parse_managed_unit, split_words
@@ -20,8 +21,7 @@ from .template import Template
 
 _DEFAULT_RELEASE_DIR, _DEFAULT_EXISTING_PATH = "/opt/etcd", "/usr/local/bin"
 _DEFAULT_REPOSITORY = "gcr.io/etcd-development/etcd"
-_SHUTDOWN_WAIT = re.compile(r"^ExecStop=.*/away --wait=(\d+)", re.MULTILINE)
-_ACCOUNT = re.compile(r"^(User|Group)=(.+)", re.MULTILINE)
+_SHUTDOWN_WAIT = re.compile(r"/away --wait=(\d+)")
 _OPTION_LINE = re.compile(r"^  (\S.*) \\$", re.MULTILINE)
 _ESCAPE = re.compile(r"\\(.)|%(%)|\$(\$)")
 _MOUNT = re.compile(r"--volume=[^:]+:[^:]+:[^:]+")
@@ -39,8 +39,10 @@ def unit_variables(observed: ObservedHost) -> dict[str, object]:
     if managed is None:
         return {}
     variables: dict[str, object] = {"etcd_cluster_name": managed.cluster, "etcd_deployment": managed.deployment}
-    variables.update({f"etcd_{directive.lower()}": name for directive, name in _ACCOUNT.findall(unit)})
-    shutdown_wait = _SHUTDOWN_WAIT.search(unit)
+    for directive in ("User", "Group"):
+        for name in list_values(unit, directive):
+            variables[f"etcd_{directive.lower()}"] = name
+    shutdown_wait = _SHUTDOWN_WAIT.search(" ".join(list_values(unit, "ExecStop")))
     if shutdown_wait is not None:
         variables["etcd_shutdown_wait"] = int(shutdown_wait[1])
     if managed.deployment in CONTAINER_ENGINES:

@@ -55,6 +55,11 @@ def parse_unit(text: str, path: str = "") -> t.Iterator[Directive]:
             yield Directive(section, "", line, path)
 
 
+def list_values(text: str, name: str) -> list[str]:
+    """Return the effective values of a directive in a single unit file."""
+    return [directive.value for directive in effective_directives(parse_unit(text)) if directive.name == name]
+
+
 def list_comments(text: str) -> list[str]:
     """Return the comment lines of a unit."""
     return [comment.strip() for comment in _COMMENT.findall(text)]

@@ -11,6 +11,7 @@ import os
 import re
 
 from ..._core.errors import InvalidInput
+from ..._core.formats.unit_file import list_values
 from ..._core.model import RunCommand
 from ..._core.settings.unit import is_managed_stateless_unit
 from ..._deployment.stateless import Outcome, ServiceContext, ensure_running, remove
@@ -84,7 +85,8 @@ class Dedicated:
     def find_config_path(self) -> str:
         """Return the configuration file that the installed unit reads, which may be a previous path."""
         unit = self._world.service.unit() or ""
-        match = re.search(r"(?m)^ExecStart=.* --conf-file=(\S+)", unit) if is_managed_stateless_unit(unit) else None
+        commands = list_values(unit, "ExecStart") if is_managed_stateless_unit(unit) else []
+        match = re.search(r" --conf-file=(\S+)", " ".join(commands))
         return match[1] if match else self._path
 
     def remove(self) -> tuple[str, Outcome]:

@@ -6,14 +6,13 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
+from ..._core.formats.unit_file import list_values
 from ..._core.model import RunCommand
 from .properties import show_units
 
 _START_JOB_TYPES = ("start", "restart", "try-restart", "reload-or-start")
-_AFTER = re.compile(r"^After=(.*)$", re.MULTILINE)
 
 
 class Job(t.NamedTuple):
@@ -39,7 +38,7 @@ def blocking_units(unit: str, run: RunCommand, *, desired_unit: str = "") -> tup
     jobs = list_start_jobs(run)
     if not jobs:
         return ()
-    desired = {name for line in _AFTER.findall(desired_unit) for name in line.split()}
+    desired = {name for value in list_values(desired_unit, "After") for name in value.split()}
     return awaited_units(desired | _ordered_after([unit], run)[0], jobs)
 
 

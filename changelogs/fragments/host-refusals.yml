@@ -4,6 +4,8 @@ minor_changes:
     module ``server`` has the option ``skip_start_checks``, and ``etcd-away`` has the flag ``--skip-start-checks``.
   - etcd and dnsmasq roles - the refusals of the quorum gate, the start checks, the connection checks and the DNS checks
     have codes, which the failed task returns in ``refusals``.
+  - etcd role - with ``etcd_verify_ports=false``, the plan only warns if a peer would reject a member's new
+    certificates.
 bugfixes:
   - outcome callback - report ``refused`` instead of ``failed`` if the quorum gate, a start check, a connection check or
     a DNS check stops a step before the step has changed its host.

@@ -743,6 +743,7 @@ class Desired:
     :param registry: whether the address of the discovery service is known.
     :param managed_release: whether the role installs the release.
     :param stands_by: whether this is a standby member, which stays a learner.
+    :param verify_ports: whether a connection that would fail prevents a change of the member.
     :param fence_record: ``None`` if the run leaves fencing unchanged.
     :param first_start: the variables that etcd reads only at its first start.
     :param connect_files: the paths in the variables ``etcd_connect_*`` that are set, by module option.
@@ -767,6 +768,7 @@ class Desired:
     registry: bool = True
     managed_release: bool = True
     stands_by: bool = False
+    verify_ports: bool = True
     fence_record: t.Optional[FenceRecord] = None
     first_start: t.Dict[str, str] = dataclasses.field(default_factory=dict)
     connect_files: t.Dict[str, str] = dataclasses.field(default_factory=dict)

@@ -26,6 +26,7 @@ def with_root_for_changes(act: Act, subject: str) -> Act:
             return act(module)
         refusal = Refused(
             f"Ansible has no root privileges, which it needs to manage {subject}.",
+            code="not-root",
             remedy="Add --become, or set ansible_become: true in the inventory.",
             root=True,
         )

@@ -195,6 +195,7 @@ class Gate:
         if not lock.held:
             raise Refused(
                 f"{self.request.name} was not restarted: the cluster lock has expired, and another run may hold it.",
+                code="cluster-locked",
                 remedy="Run again.",
                 temporary=True,
             )

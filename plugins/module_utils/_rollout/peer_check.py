@@ -121,7 +121,7 @@ class PeerCheck:
         faults = self._find_faults_since_start(process, survey, peers)
         faults = self._without_connected_peers(faults, survey, member_id, healthy)
         rejection = self._find_rejection(process) if faults.incoming else ""
-        return _describe(faults, members, member_id, process, rejection)
+        return _with_way_out(_describe(faults, members, member_id, process, rejection))
 
     def find_lost_client_urls(self, previous: t.Mapping[str, str]) -> Problem | None:
         """Return the obstacle that a voter's new settings have closed all client URLs that it advertises, or ``None``.
@@ -142,7 +142,8 @@ class PeerCheck:
         return host_problem(
             "client-url-closed",
             f"clients and other members cannot reach it at {advertised} (its server listens at {listened})",
-            "Correct etcd_listen_address, or listen-client-urls and advertise-client-urls in etcd_settings.",
+            "Correct etcd_listen_address, or listen-client-urls and advertise-client-urls in etcd_settings. "
+            + SKIP_CONNECTION_CHECKS,
         )
 
     def _survey(

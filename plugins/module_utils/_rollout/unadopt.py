@@ -164,6 +164,7 @@ class Unadoption:
                 raise Refused(
                     f"With the certificates of its previous unit, {self._context.service.name} could not connect to "
                     f"{', '.join(untrusted)}: {next(iter(untrusted.values())).rstrip('.')}.",
+                    code="authority-replaced",
                     remedy="Replace the certificate files of the previous unit with certificates from the current CA.",
                 )
 

@@ -916,7 +916,8 @@ Members that join, move or leave:
         {subject} could not reconnect to {others} after its restart, since their certificates do not match: {problem}
       remedy: >-
         Correct a file that is wrong. Rotate a CA in three runs: first install a file with both CAs, then the new
-        certificates, then the new CA alone. Restore the previous certificates until the first run is done.
+        certificates, then the new CA alone. Restore the previous certificates until the first run is done. If you are
+        sure that the members can connect, set etcd_verify_ports: false.
     loaded:
       reason: "{subject} has not loaded the current {outdated}"
       remedy: >-
@@ -932,7 +933,9 @@ Members that join, move or leave:
       remedy: "{repair} If you are sure that the members can connect, set etcd_verify_ports: false."
     move:
       reason: "{problem}, so {subject} keeps the peer URL at which that member reaches it"
-      remedy: "{repair} To change the URLs of several members, include all hosts in the run."
+      remedy: >-
+        {repair} To change the URLs of several members, include all hosts in the run. If you are sure that the members
+        can connect, set etcd_verify_ports: false.
   member-cannot-be-spared:
     page: |
       The cluster would [lose its quorum](../explanations/plan.md#safety-rules) while a member restarts. A reboot even
@@ -1224,7 +1227,8 @@ Start checks on a host:
 The quorum gate and concurrent runs:
   cluster-locked:
     page: |
-      The host did not get the cluster lock within `etcd_gate_timeout`, usually because another run holds the lock.
+      The host did not get the cluster lock within `etcd_gate_timeout`, usually because another run holds the lock. Or
+      the lock expired before the host could stop its server.
 
   lock-not-writable:
     page: |
@@ -1274,6 +1278,10 @@ DNS:
   resolver-has-split-zones:
     page: |
       systemd-resolved routes other domains to its global nameservers, which the run would replace.
+
+  previous-resolver-missing:
+    page: |
+      The run would restore a host's previous `/etc/resolv.conf`, but the saved copy of that file has been deleted.
 
   dns-service-conflicts:
     page: |

@@ -270,6 +270,7 @@ class ResolvConf:
             if state.managed and state.previous_text is None:
                 raise Refused(
                     f"{PATH} cannot be restored, as {PREVIOUS} is missing.",
+                    code="previous-resolver-missing",
                     remedy=f"Edit {PATH} manually, and remove its first line.",
                 )
             changed = state.managed or state.unfinished or bool(overrides)

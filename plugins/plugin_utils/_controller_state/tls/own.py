@@ -42,8 +42,11 @@ def check_user_certificates(
         environment = desired_member(spec).environment
         desired = ServerSettings(environment)
         running = ServerSettings(server_environment(host) if host.process is not None else {})
-        if "tls-file-unusable" not in spec.skip_start_checks:
-            errors += _unreadable_file_errors(spec, host, environment)
+        unreadable = list(_unreadable_file_errors(spec, host, environment))
+        if "tls-file-unusable" in spec.skip_start_checks:
+            notes += [f"{error.subject}: {error.problem} [tls-file-unusable, skipped]" for error in unreadable]
+        else:
+            errors += unreadable
         for side in SIDES:
             trusted = by_setting.get(side.trusted_ca)
             if trusted is not None and trusted.problem and running.value(side.trusted_ca) != trusted.path:

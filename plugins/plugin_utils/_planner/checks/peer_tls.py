@@ -11,6 +11,7 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.server_settings import PEER_SIDE, ServerSettings
+from ..messages import Message, PlanWarning
 from ..refusals import make_refusal
 from ..view import ClusterView
 
@@ -38,8 +39,8 @@ def check_tls_transition(
 
 def check_peer_trust(
     view: ClusterView, staying: t.Sequence[Desired], listed: t.Mapping[str, Member]
-) -> t.Iterator[Problem]:
-    """Yield a refusal for each staying host whose observation lists peers with which TLS would fail after a restart.
+) -> t.Iterator[Message]:
+    """Refuse restarts after which TLS with a peer would fail, or only warn if the connection checks are off.
 
     Existing connections survive a replaced certificate, but new connections fail. Peers that are unhealthy staying
     members do not count: they restart first, and may accept the other members afterwards.
@@ -51,12 +52,13 @@ def check_peer_trust(
         untrusted = {name: why for name, why in view.observed[desired.host].untrusted.items() if name not in unhealthy}
         if untrusted:
             first_problem, *_other_problems = untrusted.values()
-            yield make_refusal(
+            refusal = make_refusal(
                 "authority-replaced/restart",
                 desired.host,
                 others=", ".join(untrusted),
                 problem=first_problem.rstrip("."),
             )
+            yield refusal if desired.verify_ports else PlanWarning(refusal.reason)
 
 
 def _has_tls(urls: t.Iterable[str]) -> bool:

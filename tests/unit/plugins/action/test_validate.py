@@ -136,6 +136,12 @@ def test_release_sources_are_not_shown_where_they_cannot_be_read() -> None:
     assert "secret" not in found
 
 
+@pytest.mark.parametrize("code", ["unit-cannot-begin", "data-files-unusable"])
+def test_only_the_code_of_a_skippable_start_check_is_valid(code: str) -> None:
+    (found,) = find_argument_errors(options("etcd"), {"etcd_skip_start_checks": f"binary-unusable,{code}"})
+    assert code in found
+
+
 def test_text_and_what_was_left_empty_are_valid() -> None:
     text = {"bool": "yes", "int": "5", "list": "a,b", "dict": '{"a": 1}'}
     for role in ("etcd", "proxy"):

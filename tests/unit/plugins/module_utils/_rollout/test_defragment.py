@@ -166,8 +166,9 @@ def test_lock_is_renewed_until_the_defragmentation_ends(
 def test_no_defragmentation_after_the_lock_expired(cluster: FakeCluster, tmp_path: Path) -> None:
     lock = FakeLock()
     lock.renew = lambda: setattr(lock, "held", cluster.leader == "n1")  # type: ignore[method-assign]
-    with pytest.raises(Refused):
+    with pytest.raises(Refused) as caught:
         run(cluster, tmp_path / "db", lock=lock)
+    assert [refusal["code"] for refusal in caught.value.details["refusals"]] == ["cluster-locked"]
     assert not cluster.defragmented
 
 

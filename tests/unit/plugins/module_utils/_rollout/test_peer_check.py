@@ -326,7 +326,12 @@ def test_a_member_that_nobody_reaches_is_rolled_back(network: Network) -> None:
         network.restart(WRONG)
     assert network.host.calls == ["restart", "stop", "restart"]
     assert "ETCD_LISTEN_PEER_URLS" not in running(network.host).environment
-    tried(lambda: network.restart(WRONG), network.restart, mentions=["etcd_listen_address"])
+    tried(
+        lambda: network.restart(WRONG),
+        network.restart,
+        lambda: network.restart(WRONG, verify_ports=False),
+        mentions=["etcd_listen_address", "etcd_verify_ports: false"],
+    )
 
 
 @pytest.mark.parametrize(
@@ -345,9 +350,11 @@ def test_a_voter_that_no_longer_listens_at_its_client_url_is_rolled_back(network
     network.restart(advertised)
     with expect_rollback("192.0.2.1:2379"):
         network.restart(loopback)
-    tried(lambda: network.restart(loopback), lambda: network.restart(advertised))
+    tried(lambda: network.restart(loopback), lambda: network.restart(advertised), mentions=["etcd_verify_ports: false"])
     assert network.restart({**loopback, STANDS_BY: "ams"}).changed
     assert network.restart({**loopback, "ETCD_X": "1"}).changed, "the update has not closed the URL"
+    network.restart(advertised)
+    assert network.restart(loopback, verify_ports=False).changed
 
 
 def test_a_failure_names_the_peer_urls_that_are_configured_afterwards(network: Network) -> None:

@@ -1103,7 +1103,10 @@ CASES: dict[str, Case] = {
     ),
     "authority-replaced/restart": Case(
         lambda: Scene().change(1, untrusted={"etcd2": "no", "etcd3": "no"}),
-        {"restore the previous certificates": shows(1, untrusted={})},
+        {
+            "restore the previous certificates": shows(1, untrusted={}),
+            "set `etcd_verify_ports: false`": desired(1, verify_ports=False),
+        },
     ),
     "authority-replaced/loaded": Case(
         lambda: denying(Scene()).change(2, "process", outdated=("/etc/pki/ca.pem",)),
@@ -1111,7 +1114,11 @@ CASES: dict[str, Case] = {
     ),
     "peer-unreachable/move": Case(
         lambda: Scene().set_desired(1, peer_urls=("http://new:2380",)).cut(1, 2).leave_out(2),
-        {"open the port": shows(1, links=()), "include all hosts in the run": lambda scene: scene.absent.clear()},
+        {
+            "open the port": shows(1, links=()),
+            "include all hosts in the run": lambda scene: scene.absent.clear(),
+            "set `etcd_verify_ports: false`, so that no link is observed": shows(1, links=()),
+        },
     ),
     "peer-unreachable/restart": Case(
         lambda: Scene().set_desired(0, settings=CHANGED).cut(1, 2),

@@ -204,6 +204,14 @@ def test_a_file_that_is_too_long_to_be_observed_is_no_error(setting: str) -> Non
     assert check(with_file(observed(signed()), setting, text="")) == ([], [])
 
 
+def test_an_unreadable_file_is_only_noted_if_its_check_is_skipped() -> None:
+    blocked = with_file(observed(signed()), "cert-file", obstacle="/closed")
+    spec = dataclasses.replace(SPEC, skip_start_checks=("tls-file-unusable",))
+    errors, (note,) = check_user_certificates([spec], {"etcd1": blocked}, NOW)
+    assert errors == []
+    assert mentions(note, "/closed", "tls-file-unusable")
+
+
 def test_a_stopped_server_needs_access_to_new_files_only() -> None:
     blocked = with_file(observed(signed()), "cert-file", obstacle="/pki")
     assert [error.subject for error in check(blocked)[0]] == ["etcd1: etcd_settings: cert-file"]

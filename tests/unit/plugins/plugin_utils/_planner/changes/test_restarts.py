@@ -195,6 +195,14 @@ def test_no_member_restarts_that_others_would_reject() -> None:
     assert actions(scene.plan()) == [{"etcd2": "restart"}, {"etcd1": "restart"}]
 
 
+def test_without_connection_checks_a_rejected_certificate_is_only_a_warning() -> None:
+    scene = Scene().set_desired(0, verify_ports=False)
+    made = scene.change(1, untrusted={"etcd3": REFUSAL}).change(1, "process", outdated=(AUTHORITY,)).plan()
+    assert actions(made) == [{"etcd1": "restart"}]
+    (warning,) = made.warnings
+    assert REFUSAL.rstrip(".") in warning
+
+
 def test_another_version_in_the_same_directory_needs_a_restart() -> None:
     """As with an image without a version in its tag, or a directory of the user's choice."""
     made = at_version(Scene(), 1, "3.6.14").plan()

@@ -157,7 +157,7 @@ changes:
     description:
       description: How the subject changes.
       type: str
-      sample: now asks 192.0.2.53 (was 192.0.2.1)
+      sample: "nameservers: 192.0.2.1 → 192.0.2.53"
 deferred:
   description: Whether the host keeps settings that are no longer desired, because etcd members may still need them.
   returned: success

@@ -100,7 +100,7 @@ RETURN:
     type: list
     elements: str
     version_added: 1.3.0
-    sample: ["etcd starts with the snapshot, which has revision 42"]
+    sample: ["a test start of etcd with this data has succeeded, at revision 42"]
   run:
     description: RV(quorum.etcd.plan#module:run) of the plans to which RV(reports) belong.
     returned: with RV(reports)

@@ -84,7 +84,7 @@ def _describe_service(change: ContentChange) -> t.Iterator[tuple[str, str, str]]
     if "remove" in change.actions:
         yield "dns-remove", change.path, "is stopped and removed"
     elif not change.before:
-        yield "dns-start", change.path, "is set up and starts"
+        yield "dns-start", change.path, "starts as a new service"
     else:
         if "restart" in change.actions:
             yield "dns-restart", change.path, "restarts"
@@ -96,4 +96,4 @@ def _describe_resolver(change: ContentChange) -> str:
     if change.path != PATH:
         return "is written" if change.after else "is removed"
     before, after = (", ".join(parse(text).nameservers) or "no nameserver" for text in (change.before, change.after))
-    return SAME_NAMESERVERS if before == after else f"now asks {after} (was {before})"
+    return SAME_NAMESERVERS if before == after else f"nameservers: {before} → {after}"

@@ -92,8 +92,6 @@ def _with_preparations(view: ClusterView, step: Step, version_paths: t.Mapping[s
     reason = step.reason
     if path.snapshot:
         reason += "; takes a raft snapshot first, since the new release cannot read the old WAL"
-    if path.downgrade:
-        reason += f"; the cluster is downgraded to {path.downgrade}"
     return dataclasses.replace(step, reason=reason, downgrade=path.downgrade or step.downgrade, snapshot=path.snapshot)
 
 

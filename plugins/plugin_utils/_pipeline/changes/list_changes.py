@@ -77,5 +77,5 @@ def _list_effects_of_starts(planned: PlannedCluster) -> t.Iterator[PlannedChange
 def _list_further_changes(planned: PlannedCluster) -> t.Iterator[PlannedChange]:
     """Yield a notice if the run will plan again, unless the plan has a forecast of the upgrade that continues."""
     if any(host.again for host in planned.hosts) and not planned.plan.later:
-        description = "will be planned after these turns, if any remain"
+        description = "after these turns, the run will apply whatever still differs from the inventory"
         yield PlannedChange("further-changes", "further changes", (), description, certain=False)

@@ -27,7 +27,7 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
     if step.action in (USAGE, RESTORE_KEYS) and result.get("msg") and not result.get("failed"):
         lines.append(result["msg"])
     if step.action == "prepare" and "revision" in result:
-        lines.append(f"etcd starts with the snapshot, which has revision {result['revision']:,}")
+        lines.append(f"a test start of etcd with this data has succeeded, at revision {result['revision']:,}")
     return "\n".join(f"cluster {cluster}: {line}" for line in lines)
 
 

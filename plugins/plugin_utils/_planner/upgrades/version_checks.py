@@ -93,10 +93,16 @@ def check_version_changes(
             messages.append(make_refusal(path.code, desired.host, **values))
             continue
         paths[desired.host] = path
-        note = PlanNote(f"members can be reverted to {before.line} until the last one runs {after.line}")
-        if before[:2] < after[:2] and note not in messages:
-            messages.append(note)
+        messages += [note for note in _note_cluster_version(before, after, path) if note not in messages]
     return paths, messages
+
+
+def _note_cluster_version(before: Version, after: Version, path: VersionPath) -> t.Iterator[PlanNote]:
+    """Yield what a member's change of its minor version means for the whole cluster."""
+    if path.downgrade:
+        yield PlanNote(f"with a downgrade of the cluster to {path.downgrade}")
+    elif before[:2] < after[:2]:
+        yield PlanNote(f"members can be reverted to {before.line} until the last one runs {after.line}")
 
 
 def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Iterator[Problem]:

@@ -21,9 +21,9 @@ from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 @pytest.mark.parametrize(
     ("host", "description", "expected"),
     [
-        ("etcd1", "now asks 192.0.2.53", True),
+        ("etcd1", "nameservers: 192.0.2.1 → 192.0.2.53", True),
         ("etcd1", SAME_NAMESERVERS, False),
-        ("etcd3", "now asks 192.0.2.53", False),
+        ("etcd3", "nameservers: 192.0.2.1 → 192.0.2.53", False),
     ],
     ids=["other nameservers", "other options", "new host"],
 )

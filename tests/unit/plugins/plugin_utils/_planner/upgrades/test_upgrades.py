@@ -130,9 +130,10 @@ def test_an_unfinished_upgrade_continues_or_is_reverted() -> None:
 def test_a_downgrade_is_refused_unless_it_is_allowed() -> None:
     scene = mixed("3.7.3", "3.7.3", "3.7.3", desired="3.6.16", cluster="3.7.0")
     assert scene.refusal() == {"downgrade-not-allowed": ["etcd1", "etcd2", "etcd3"]}
-    steps = steps_of(scene.plan(allow_downgrade=True))
+    made = scene.plan(allow_downgrade=True)
+    steps = steps_of(made)
     assert [(step.action, step.downgrade, step.wait_for_quorum) for step in steps] == [("restart", "3.6", True)] * 3
-    assert steps[0].reason.endswith(" 3.6")
+    assert [re.findall(r"3\.\d", note) for note in made.notes] == [["3.6"]]
 
 
 def test_a_downgrade_in_progress_continues() -> None:

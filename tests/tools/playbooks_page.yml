@@ -75,7 +75,7 @@ restore:
     Test the newest backup: -e etcd_restore=latest --check
     Replace the cluster's data with that backup: -e etcd_restore=latest -e etcd_allow_data_loss=true
     Restore only one prefix, without an outage: -e etcd_restore=2026-12-21T14:05 -e etcd_restore_keys=/app/
-  variables: [etcd_restore*, etcd_allow_data_loss]
+  variables: [etcd_restore*, etcd_allow_data_loss, etcd_remove_members]
   never:
     - Replaces a cluster that serves clients, unless you set `etcd_allow_data_loss`.
     - Deletes the previous data directories. They are moved aside.

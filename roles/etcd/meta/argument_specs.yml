@@ -535,8 +535,8 @@ argument_specs:
         default: false
       etcd_allow_downtime:
         description:
-          - Whether to restart a member even if the cluster loses its quorum during the restart. This applies to a
-            two-member cluster, for example.
+          - Whether to restart, reboot or defragment a member even if the cluster loses its quorum meanwhile. This
+            applies to a two-member cluster, for example.
         type: bool
         default: false
       etcd_skip_start_checks:
@@ -568,8 +568,9 @@ argument_specs:
         default: false
       etcd_allow_data_loss:
         description:
-          - Whether a restore may replace data that is newer than the snapshot, or discard keys of the v2 API. Only
-            allowed in runs that restore a single cluster.
+          - Whether a restore may replace the data of a running cluster or data that may be newer than the backup,
+            discard keys of the v2 API, or lose the last writes in damaged data. Only allowed in runs that restore a
+            single cluster.
         type: bool
         default: false
       etcd_destroy:
@@ -644,8 +645,7 @@ argument_specs:
         default: ""
       etcd_restore_as:
         description:
-          - What a cluster that is restored on other machines is to the cluster that made the backup, either its V(copy)
-            or its V(replacement).
+          - Whether a cluster that is restored on other machines is a V(copy) of the original, or its V(replacement).
           - A V(copy) is a drill or a staging cluster, which never takes its original's place.
           - A V(replacement) declares that the original is gone, so that its backups expire with O(etcd_backup_keep).
           - If the variable is empty, the restored cluster counts as a copy if the original makes another backup, and

@@ -7,5 +7,6 @@ minor_changes:
   - dnsmasq - add the return value ``retained_names``.
 bugfixes:
   - site - replace a dead member that was the first DNS host, instead of refusing nameservers that lack its name.
+    This was a regression in 1.3.0.
   - site - print the summary of a run with DNS hosts once, and include the changes to DNS and unreachable DNS hosts.
   - site - go on to the clusters if all DNS hosts are unreachable.

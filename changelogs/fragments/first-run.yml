@@ -6,6 +6,7 @@ minor_changes:
 bugfixes:
   - site, status - do not report that the directory of a new cluster lacks the CA that the members trust, and do not
     skip the check of the CA keys for that reason.
+    This was a regression in 1.3.0.
   - roles - name the role's variables instead of a module's options in remedies, such as ``etcd_release_dir`` instead of
     ``dest``.
   - release - say how to use a mirror that has a private CA or needs a login.

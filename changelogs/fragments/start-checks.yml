@@ -8,5 +8,6 @@ bugfixes:
     cluster has been upgraded.
   - server - a member with the container option ``--userns=host`` can restart again if Docker runs with
     ``userns-remap``.
+    This was a regression in 1.3.0.
   - status playbook - no longer report ``start-blocked`` for a file that an unmanaged container has in its image.
   - status playbook - report that etcd 3.4 is affected by GHSA-xg4h-6gfc-h4m8 and GHSA-6vch-q96h-7gc3.

@@ -5,3 +5,4 @@ bugfixes:
     certificates and keys, a container's log directory, and directories in ``/tmp``.
   - server_info - find out that authentication is off without a failing login, which could fire etcd's alert
     ``etcdHighNumberOfFailedGRPCRequests``.
+    This was a regression in 1.3.0.

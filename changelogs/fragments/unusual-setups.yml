@@ -1,6 +1,7 @@
 ---
 bugfixes:
   - etcd role - a member whose name has only an IPv6 address can join while it listens at ``0.0.0.0``.
+    This was a regression in 1.3.0.
   - etcd role - allow a listen address that no interface has, if the sysctl ``ip_nonlocal_bind`` is set and the address
     is not in the member's peer URLs.
   - resolv_conf - accept nameservers that resolve a member's short name through a search domain.

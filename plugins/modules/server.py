@@ -681,7 +681,7 @@ def _apply_state(module: AnsibleModule, context: Context) -> UpdateResult:
         from ..module_utils._backup.schedule import Schedule
         from ..module_utils._rollout.unadopt import Unadoption, unadopt_server
 
-        limits = {name: params[name] for name in ("gate_timeout", "start_timeout", "allow_downtime")}
+        limits = {name: params[name] for name in ("gate_timeout", "start_timeout", "allow_downtime", "verify_ports")}
         unadoption = Unadoption(context, **limits, check_mode=check_mode)
         schedule = Schedule(instance.service, instance.config_dir, run)
         return unadopt_server(context, unadoption, schedule, check_mode=check_mode)

@@ -16,6 +16,7 @@ import typing as t
 from .._backup.schedule import Schedule
 from .._client.transport import local_url
 from .._cluster.health import cluster_version
+from .._cluster.skipped_checks import SKIP_CONNECTION_CHECKS
 from .._core.errors import ClientError, InvalidInput, QuorumError, Refused, ServerFailed
 from .._core.model import ObservedProcess
 from .._core.settings.environment import redact
@@ -51,6 +52,7 @@ class Unadoption:
         self._context = context
         self._any_process = ExpectedProcess(request.environment, unmanaged=True)
         self._check_mode = check_mode
+        self._verifies_connections = request.verify_ports
         self._result = UpdateResult()
         self._servers = Servers(context)
         self._gate = Gate(context, request.gate, self._servers, self._result)
@@ -153,7 +155,7 @@ class Unadoption:
 
     def _refuse_untrusted(self, former: PreviousFiles, process: ObservedProcess | None) -> None:
         """Raise ``Refused`` if the previous unit's peer certificates cannot connect to another member."""
-        if process is None or not former.listeners:
+        if process is None or not former.listeners or not self._verifies_connections:
             return
         with contextlib.suppress(ClientError, InvalidInput):
             url = local_url(process.environment)
@@ -165,7 +167,8 @@ class Unadoption:
                     f"With the certificates of its previous unit, {self._context.service.name} could not connect to "
                     f"{', '.join(untrusted)}: {next(iter(untrusted.values())).rstrip('.')}.",
                     code="authority-replaced",
-                    remedy="Replace the certificate files of the previous unit with certificates from the current CA.",
+                    remedy="Replace the certificate files of the previous unit with certificates from the current CA. "
+                    + SKIP_CONNECTION_CHECKS,
                 )
 
     def _stop(self, process: ObservedProcess | None) -> None:

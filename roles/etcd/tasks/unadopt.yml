@@ -23,6 +23,7 @@
         owner: "{{ etcd_user }}"
         group: "{{ etcd_group }}"
         allow_downtime: "{{ etcd_allow_downtime }}"
+        verify_ports: "{{ etcd_verify_ports }}"
         gate_timeout: "{{ etcd_gate_timeout }}"
         start_timeout: "{{ etcd_start_timeout }}"
         user: "{{ __etcd_user | default(omit, true) }}"

@@ -266,11 +266,17 @@ def test_previous_unit_with_tls_is_refused_if_peers_do_not_use_tls(
 
 def test_previous_unit_with_certificates_of_a_replaced_ca_is_refused(adopted: Host) -> None:
     context = dataclasses.replace(adopted.context(), untrusted=lambda *_arguments: {"infra2": "unknown authority."})
-    with pytest.raises(Refused, match="infra2: unknown authority"):
+    with pytest.raises(Refused, match="infra2: unknown authority") as raised:
         Unadoption(context).run()
+    assert [refusal["code"] for refusal in raised.value.details["refusals"]] == ["authority-replaced"]
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
-    tried(Unadoption(context).run, lambda: unadopt(adopted))
+    tried(
+        Unadoption(context).run,
+        Unadoption(context, verify_ports=False, check_mode=True).run,
+        lambda: unadopt(adopted),
+        mentions=["etcd_verify_ports"],
+    )
 
 
 def test_unadoption_passes_the_quorum_gate(adopted: Host) -> None:

@@ -44,7 +44,7 @@ def judge_start_obstacles(
     """
     codes = [code for code in skipped_codes if code in SKIPPABLE_START_CHECKS]
     refusals = [obstacle for obstacle in obstacles if obstacle.code not in codes]
-    warnings = [f"{obstacle.reason} [{obstacle.code}, skipped]" for obstacle in obstacles if obstacle.code in codes]
+    warnings = [mark_as_skipped(obstacle.reason, obstacle.code) for obstacle in obstacles if obstacle.code in codes]
     if refusals and all(refusal.code in SKIPPABLE_START_CHECKS for refusal in refusals):
         listed = ",".join(dict.fromkeys([*codes, *(refusal.code for refusal in refusals)]))
         flag = f" (for etcd-away, --skip-start-checks {listed})" if is_drain else ""
@@ -56,6 +56,11 @@ def judge_start_obstacles(
             *(dataclasses.replace(refusal, remedy=remedy) for refusal in refusals if refusal.remedy == repair),
         ]
     return StartVerdict(tuple(refusals), tuple(warnings))
+
+
+def mark_as_skipped(reason: str, code: str) -> str:
+    """Return the warning about an obstacle whose check the user has skipped."""
+    return f"{reason} [{code}, skipped]"
 
 
 def describe_skipped_checks(codes: t.Iterable[str]) -> str:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import datetime as dt
 import typing as t
 
+from ....module_utils._cluster.skipped_checks import mark_as_skipped
 from ....module_utils._core.address import parse_ip, url_host
 from ....module_utils._core.model import ObservedCertificate, ObservedHost, ValidationError
 from ....module_utils._core.settings.flags import variable_for_flag
@@ -44,7 +45,7 @@ def check_user_certificates(
         running = ServerSettings(server_environment(host) if host.process is not None else {})
         unreadable = list(_unreadable_file_errors(spec, host, environment))
         if "tls-file-unusable" in spec.skip_start_checks:
-            notes += [f"{error.subject}: {error.problem} [tls-file-unusable, skipped]" for error in unreadable]
+            notes += [mark_as_skipped(f"{error.subject}: {error.problem}", "tls-file-unusable") for error in unreadable]
         else:
             errors += unreadable
         for side in SIDES:

@@ -97,6 +97,7 @@ def test_a_module_changes_nothing_without_root(
 ) -> None:
     refused = call_as(USER, module, outcome, capfd)
     assert "missing" not in refused, "the role would try to install packages"
+    assert [refusal["code"] for refusal in refused["refusals"]] == ["not-root"]
     tried(lambda: refused, lambda: call_as(ROOT, module, {"changed": True}, capfd), mentions=["--become"])
 
 

@@ -405,8 +405,9 @@ def test_a_file_that_a_manager_has_rewritten_becomes_the_previous_file(host: Hos
 def test_a_lost_previous_file_cannot_be_restored(host: Host) -> None:
     host.resolv_conf().manage(["127.0.0.1"])
     host.previous.unlink()
-    with pytest.raises(Refused, match=r"resolv\.conf\.previous is missing"):
+    with pytest.raises(Refused, match=r"resolv\.conf\.previous is missing") as raised:
         host.resolv_conf().restore()
+    assert [refusal["code"] for refusal in raised.value.details["refusals"]] == ["previous-resolver-missing"]
     assert host.text == OURS
 
     def edit() -> None:

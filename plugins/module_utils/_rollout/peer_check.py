@@ -143,7 +143,7 @@ class PeerCheck:
             "client-url-closed",
             f"clients and other members cannot reach it at {advertised} (its server listens at {listened})",
             "Correct etcd_listen_address, or listen-client-urls and advertise-client-urls in etcd_settings. "
-            "If you are sure that clients can connect, set etcd_verify_ports: false.",
+            "If you are sure that clients and other members can connect, set etcd_verify_ports: false.",
         )
 
     def _survey(

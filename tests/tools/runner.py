@@ -35,8 +35,6 @@ _PARALLEL_STAGES = 3
 # Running clusters and their clients use CPU time while they wait, so each additional stage makes the run longer.
 _PARALLEL_STAGES_WITH_CLUSTERS = 2
 CORES_PER_STAGE = max(1, (os.cpu_count() or 1) // _PARALLEL_STAGES_WITH_CLUSTERS)
-# Each worker of "pytest -n auto" collects all tests again. With 0 workers, pytest runs the tests itself.
-_AUTOMATIC_WORKERS = str(CORES_PER_STAGE if CORES_PER_STAGE > 1 else 0)
 # With the maximum of 19, a stage would almost stand still on a busy machine.
 _LOW_PRIORITY_NICENESS = 10
 _SHOWN_LOG_LINES = 60
@@ -177,11 +175,7 @@ class Runner:
                     # A priority that is set after the start would miss the children that the command is just creating.
                     ("nice", "-n", str(_LOW_PRIORITY_NICENESS), *command) if has_low_priority else command,
                     cwd=ROOT,
-                    env={
-                        **environment.variables(),
-                        "NO_COLOR": "1",
-                        "PYTEST_XDIST_AUTO_NUM_WORKERS": _AUTOMATIC_WORKERS,
-                    },
+                    env={**environment.variables(), "NO_COLOR": "1"},
                     stdin=subprocess.DEVNULL,
                     stdout=log,
                     stderr=subprocess.STDOUT,

@@ -24,7 +24,7 @@ from . import environment, runner
 from .environment import CACHE, MAIN, ROOT, RULEBOOK
 from .runner import FAILED, PASSED, Command, Outcome, Stage
 from .soak_inputs import Tree
-from .stages import CORES_ONLY_IN_SOAK, PREPARE_MACHINES, PYTEST, RELEASES, TEST_HOSTS, select_stages
+from .stages import OTHER_UNIT_CORES, PREPARE_MACHINES, PYTEST, RELEASES, TEST_HOSTS, select_stages
 
 PROGRESS_DIRECTORY = CACHE / "soak"
 # The placeholder in commands for the file in which the plugin ``resume`` records the results of a stage's tests.
@@ -84,12 +84,12 @@ PARTS = (
     Part(
         "sanity",
         "ansible-test sanity with every Python, ansible-core 2.16 to 2.21",
-        select_stages(f"sanity-{core}" for core in ("2.16", "2.19", *CORES_ONLY_IN_SOAK)),
+        select_stages(f"sanity-{core}" for core in ("2.16", "2.17", "2.18", "2.19", "2.20", "2.21")),
     ),
     Part(
         "units",
         "unit tests with the other versions of ansible-core",
-        select_stages(f"unit-{core}" for core in (*CORES_ONLY_IN_SOAK, "newest")),
+        select_stages(f"unit-{core}" for core in OTHER_UNIT_CORES),
     ),
     _part(
         "simulation",

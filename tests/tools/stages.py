@@ -29,9 +29,10 @@ PREPARE_MACHINES = (MAIN.program("python"), "-m", "tests.lab.machine_image")
 TEST_HOSTS = ("releases", "lab")
 """The stages that prepare test hosts."""
 
-CORES_ONLY_IN_SOAK = ("2.17", "2.18", "2.20", "2.21")
+# "make test-all" does not run the unit tests with these versions of ansible-core. Its system tests use 2.16 and 2.22.
+OTHER_UNIT_CORES = ("2.16", "2.17", "2.18", "2.20", "2.21", "2.22", "newest")
 
-# These files take long, and a scenario or another test covers their main case.
+# These files take long, and a scenario or a faster test covers their main case.
 SYSTEM_TESTS_ONLY_IN_SOAK = (
     "adopt_clients",
     "adopt_containers",
@@ -44,6 +45,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "changed_addresses",
     "chaos",
     "client_certificate",
+    "clients",
     "clusters",
     "concurrent",
     "connections",
@@ -51,6 +53,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "database_size",
     "datacenters",
     "discovery",
+    "disks",
     "dns",
     "dns_networks",
     "dnsmasq",
@@ -66,6 +69,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "plain_molecule",
     "point_in_time",
     "proxy",
+    "reboot",
     "release_fallback",
     "tutorial",
 )
@@ -75,8 +79,6 @@ _LONGEST_SYSTEM_TESTS = (
     "life_cycle",
     "mistakes",
     "ansible",
-    "reboot",
-    "disks",
     "upgrade",
     "adopt_manual_setup",
     "destroy",
@@ -213,8 +215,6 @@ _REMAINING_STAGES = (
     Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
     _targets_stage("targets", "--skip-tags=soak", "--exclude=group/soak/"),
     Stage("unit-3.8", (_ansible_test("2.19", "units", "--local", "--python=3.8", _WORKERS),), environment=OLDEST),
-    _unit_stage("2.22"),
-    _unit_stage("2.16"),
     *(dataclasses.replace(stage, has_low_priority=True) for stage in _STATIC_CHECKS),
 )
 
@@ -238,7 +238,7 @@ STAGES = (
     # Together, these two versions of ansible-core support each of those Pythons.
     *(_sanity_stage(core, ansible_test.ALL_PYTHONS) for core in ("2.16", "2.21")),
     *(_sanity_stage(core) for core in ("2.17", "2.18", "2.19", "2.20")),
-    *(_unit_stage(core) for core in (*CORES_ONLY_IN_SOAK, "newest")),
+    *(_unit_stage(core) for core in OTHER_UNIT_CORES),
     Stage("bench", tuple(_tool("python", f"tests/bench/{name}.py") for name in _BENCHMARKS), needs=TEST_HOSTS),
 )
 

@@ -249,5 +249,7 @@ def test_adopted_members_get_new_certificates_and_then_refuse_to_be_unadopted(cl
     cluster.site(etcd_tls_new_authority=True)
     assert not cluster.site().changes
     refused = cluster.play("quorum.etcd.unadopt", fails=True)
-    assert "certificate" in refused.messages
+    assert "[authority-replaced]" in refused.messages
     assert not refused.changes
+    cluster.play("quorum.etcd.unadopt", "--check", fails=True)
+    assert cluster.play("quorum.etcd.unadopt", "--check", etcd_verify_ports=False).changes

@@ -24,7 +24,7 @@ from . import environment, runner
 from .environment import CACHE, MAIN, ROOT, RULEBOOK
 from .runner import FAILED, PASSED, Command, Outcome, Stage
 from .soak_inputs import Tree
-from .stages import OTHER_UNIT_CORES, PREPARE_MACHINES, PYTEST, RELEASES, TEST_HOSTS, select_stages
+from .stages import OTHER_SANITY_STAGES, OTHER_UNIT_CORES, PREPARE_MACHINES, PYTEST, RELEASES, TEST_HOSTS, select_stages
 
 PROGRESS_DIRECTORY = CACHE / "soak"
 # The placeholder in commands for the file in which the plugin ``resume`` records the results of a stage's tests.
@@ -81,11 +81,7 @@ def _system_parts(folder: str) -> list[Part]:
 
 PARTS = (
     Part("lint", "ansible-lint on all files, and two more examples", select_stages(["ansible-lint", "more-scenarios"])),
-    Part(
-        "sanity",
-        "ansible-test sanity with every Python, ansible-core 2.16 to 2.21",
-        select_stages(f"sanity-{core}" for core in ("2.16", "2.17", "2.18", "2.19", "2.20", "2.21")),
-    ),
+    Part("sanity", "ansible-test sanity with every Python, ansible-core 2.16 to 2.21", OTHER_SANITY_STAGES),
     Part(
         "units",
         "unit tests with the other versions of ansible-core",

@@ -223,6 +223,14 @@ _QUICK_UNIT_STAGES = (
     _quick_unit_stage("controller", "tests/unit", *_ignoring(_UNIT_TESTS_OF_HOSTS)),
 )
 
+# "make test-all" runs the sanity tests only with ansible-core 2.22.
+OTHER_SANITY_STAGES = (
+    # Importing each file with every Python that hosts may have takes longer than all other sanity tests.
+    # Together, these two versions of ansible-core support each of those Pythons.
+    *(_sanity_stage(core, ansible_test.ALL_PYTHONS) for core in ("2.16", "2.21")),
+    *(_sanity_stage(core) for core in ("2.17", "2.18", "2.19", "2.20")),
+)
+
 _BENCHMARKS = ("rollout", "keys", "disk", "moments", "history", "backup", "repository", "datacenters")
 
 STAGES = (
@@ -234,10 +242,7 @@ STAGES = (
     Stage("more-scenarios", (("tests/lab/molecule", "default", "public"),), needs=TEST_HOSTS),
     # The examples of all modules double the time of the targets.
     _targets_stage("all-targets"),
-    # Importing each file with every Python that hosts may have takes longer than all other sanity tests.
-    # Together, these two versions of ansible-core support each of those Pythons.
-    *(_sanity_stage(core, ansible_test.ALL_PYTHONS) for core in ("2.16", "2.21")),
-    *(_sanity_stage(core) for core in ("2.17", "2.18", "2.19", "2.20")),
+    *OTHER_SANITY_STAGES,
     *(_unit_stage(core) for core in OTHER_UNIT_CORES),
     Stage("bench", tuple(_tool("python", f"tests/bench/{name}.py") for name in _BENCHMARKS), needs=TEST_HOSTS),
 )

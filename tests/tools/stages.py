@@ -32,7 +32,7 @@ TEST_HOSTS = ("releases", "lab")
 # "make test-all" does not run the unit tests with these versions of ansible-core. Its system tests use 2.16 and 2.22.
 OTHER_UNIT_CORES = ("2.16", "2.17", "2.18", "2.20", "2.21", "2.22", "newest")
 
-# These files take long, and a scenario or a faster test covers their main case.
+# These files take too long for "make test-all".
 SYSTEM_TESTS_ONLY_IN_SOAK = (
     "adopt_clients",
     "adopt_containers",

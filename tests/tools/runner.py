@@ -94,8 +94,13 @@ class Runner:
         self._lock = threading.Lock()
         self._is_stopped = False
 
-    def run(self) -> dict[str, Outcome]:
-        """Run the stages, and return their outcomes and the earlier outcomes by name."""
+    def run(
+        self, on_finish: t.Callable[[Stage, Outcome], Outcome] = lambda _stage, outcome: outcome
+    ) -> dict[str, Outcome]:
+        """Run the stages, and return their outcomes and the earlier outcomes by name.
+
+        ``on_finish`` is called as soon as a stage has run, and returns the outcome to report.
+        """
         LOG_DIRECTORY.mkdir(parents=True, exist_ok=True)
         waiting = list(self._stages)
         known_names = {*self._outcomes, *(stage.name for stage in self._stages)}
@@ -117,7 +122,8 @@ class Runner:
                         running[pool.submit(self._run_stage, stage)] = stage
                 if running:
                     for future in _wait_with_progress(running):
-                        self._record(running.pop(future), future.result())
+                        stage = running.pop(future)
+                        self._record(stage, on_finish(stage, future.result()))
         return self._outcomes
 
     def _outcome_if_blocked(self, needs: t.Sequence[str]) -> Outcome | None:

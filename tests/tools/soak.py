@@ -163,29 +163,41 @@ def run_parts(parts: t.Sequence[Part], progress: Path, checkout: Path) -> dict[s
     """Run the stages that have not passed according to the directory ``progress``, and return all outcomes by name."""
     outcomes: dict[str, Outcome] = {}
     for part in parts:
-        tree = Tree(checkout)
-        records = {stage.name: _locate_record(stage, progress, tree) for stage in part.stages}
-        remaining = []
-        for stage in part.stages:
-            record = records[stage.name]
-            record.parent.mkdir(parents=True, exist_ok=True)
-            if record.exists():
-                outcomes[stage.name] = Outcome(PASSED, reason="passed in an earlier run")
-            else:
-                remaining.append(_with_results_file(stage, record.with_suffix(".results")))
-        preparations = select_stages(name for stage in remaining for name in stage.needs if name not in outcomes)
-        outcomes = runner.Runner([*preparations, *remaining], outcomes).run()
-        for stage in part.stages:
-            record = records[stage.name]
-            if record.exists():
-                continue
-            if record != _locate_record(stage, progress, Tree(checkout)):
-                record.with_suffix(".results").unlink(missing_ok=True)
-                outcomes[stage.name] = Outcome(FAILED, reason="its files changed while it ran")
-            elif outcomes[stage.name].status == PASSED:
-                commit = subprocess.check_output(["git", "describe", "--always", "--dirty"], cwd=checkout, text=True)
-                record.write_text(commit)
+        outcomes = _run_part(part, outcomes, progress, checkout)
     return outcomes
+
+
+def _run_part(
+    part: Part, earlier_outcomes: t.Mapping[str, Outcome], progress: Path, checkout: Path
+) -> dict[str, Outcome]:
+    """Run a part, and record each stage as soon as the stage has passed, because the part may be interrupted."""
+    tree = Tree(checkout)
+    stages = {stage.name: stage for stage in part.stages}
+    records = {stage.name: _locate_record(stage, progress, tree) for stage in part.stages}
+
+    def record_outcome(finished: Stage, outcome: Outcome) -> Outcome:
+        if finished in preparations:
+            return outcome
+        record = records[finished.name]
+        if record != _locate_record(stages[finished.name], progress, Tree(checkout)):
+            record.with_suffix(".results").unlink(missing_ok=True)
+            return Outcome(FAILED, reason="its files changed while it ran")
+        if outcome.status == PASSED:
+            commit = subprocess.check_output(["git", "describe", "--always", "--dirty"], cwd=checkout, text=True)
+            record.write_text(commit)
+        return outcome
+
+    outcomes = dict(earlier_outcomes)
+    remaining = []
+    for stage in part.stages:
+        record = records[stage.name]
+        record.parent.mkdir(parents=True, exist_ok=True)
+        if record.exists():
+            outcomes[stage.name] = Outcome(PASSED, reason="passed in an earlier run")
+        else:
+            remaining.append(_with_results_file(stage, record.with_suffix(".results")))
+    preparations = select_stages(name for stage in remaining for name in stage.needs if name not in outcomes)
+    return runner.Runner([*preparations, *remaining], outcomes).run(record_outcome)
 
 
 def print_status(parts: t.Sequence[Part], progress: Path, checkout: Path) -> int:

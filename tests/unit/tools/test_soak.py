@@ -121,6 +121,26 @@ def test_only_the_parts_that_have_not_passed_run_again(
         assert [outcomes[name].status for name in exit_statuses] == [PASSED, FAILED, SKIPPED]
 
 
+def test_an_interrupted_part_keeps_the_stages_that_have_passed(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, checkout: Path
+) -> None:
+    def interrupt_second_stage(virtualenv: environment.Environment) -> None:
+        if virtualenv == second.environment:
+            raise KeyboardInterrupt
+
+    first = Stage("first", (("true",),))
+    second = Stage("second", (("true",),), needs=("first",), environment=environment.PUBLISH)
+    monkeypatch.setattr(environment, "ensure", interrupt_second_stage)
+    monkeypatch.setattr(soak, "select_stages", lambda _names: [])
+    progress = tmp_path / "progress"
+
+    with pytest.raises(KeyboardInterrupt):
+        soak.run_parts([soak.Part("both", "", [first, second])], progress, checkout)
+
+    assert soak.print_status([soak.Part("first", "", [first])], progress, checkout) == 0
+    assert soak.print_status([soak.Part("second", "", [second])], progress, checkout) == 1
+
+
 def make_sample_parts(checkout: Path) -> list[soak.Part]:
     return [
         soak.Part(name, "", [Stage(name, (("true", f"{checkout}/.venv", f"tests/{name}"),))])

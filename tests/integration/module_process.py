@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch
 Around = t.Callable[[], t.ContextManager[object]]
 
 _TIMEOUT_SECONDS = 300.0
+_OUTPUT_FILES = ("stdout", "stderr")
 _MODULES = [f"{_modules.__name__}.{module.name}" for module in pkgutil.iter_modules(_modules.__path__)]
 
 _processes = multiprocessing.get_context("forkserver")
@@ -50,6 +51,9 @@ class ModuleProcess:
     def __init__(self, module: str, options: t.Mapping[str, t.Any], around: Around = leaving_nothing_open) -> None:
         self._module = module
         self._directory = tempfile.TemporaryDirectory(prefix="module-")
+        # The process may be killed before it has opened these files.
+        for name in _OUTPUT_FILES:
+            Path(self._directory.name, name).touch()
         arguments = (module, dict(options), around, dict(os.environ), self._directory.name)
         self._process = _processes.Process(target=_run, args=arguments)
         self._process.start()
@@ -77,7 +81,7 @@ class ModuleProcess:
             self._process.join()
         directory = Path(self._directory.name)
         if directory.exists():
-            self.output, self.errors = ((directory / name).read_text() for name in ("stdout", "stderr"))
+            self.output, self.errors = ((directory / name).read_text() for name in _OUTPUT_FILES)
             self._directory.cleanup()
         if hangs:
             raise TimeoutError(f"the module has not ended within {timeout_seconds:g} s:\n{self.errors}")

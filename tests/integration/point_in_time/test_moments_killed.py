@@ -219,8 +219,8 @@ def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
     }
     longest = duration("snapshot", **options)
     before = {snapshot.path: content(snapshot.path) for snapshot in list_local_snapshots(str(archiver.backups))}
-    for _kill in range(KILLS):
-        killed("snapshot", chance.uniform(0, longest), **options)
+    for delay_seconds in (0, *(chance.uniform(0, longest) for _kill in range(KILLS))):
+        killed("snapshot", delay_seconds, **options)
         for snapshot in list_local_snapshots(str(archiver.backups)):
             assert content(snapshot.path) == before.get(snapshot.path, values)
     answer = modules.run("snapshot", **options)

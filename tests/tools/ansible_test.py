@@ -21,7 +21,7 @@ import typing as t
 from pathlib import Path
 
 from . import environment
-from .environment import CACHE, COLLECTION, CORES, OLDEST, ROOT
+from .environment import CACHE, COLLECTION, CORES, MAIN, OLDEST, ROOT
 from .etcd_versions import ETCD_3_5, ETCD_3_6
 from .runner import SKIPPED_EXIT_STATUS
 
@@ -159,7 +159,8 @@ def run(core: str, arguments: t.Sequence[str]) -> int:
     with environment.lock(f"ansible-test-{into}"):
         collection = copy_tree(into)
         if arguments[0] == "integration":
-            configure_targets(collection, virtualenv.program("python"))
+            # An example of the module "user" needs etcd3, which the main environment has.
+            configure_targets(collection, MAIN.program("python"))
         if arguments[0] == "sanity":
             # If this fails, the real run fails in the same way.
             subprocess.run([*command, "--test=import", "--prime-venvs"], cwd=collection, env=variables, check=False)

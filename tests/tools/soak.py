@@ -176,12 +176,12 @@ def _run_part(
     records = {stage.name: _locate_record(stage, progress, tree) for stage in part.stages}
 
     def record_outcome(finished: Stage, outcome: Outcome) -> Outcome:
-        if finished in preparations:
+        if finished.name not in records:
             return outcome
         record = records[finished.name]
         if record != _locate_record(stages[finished.name], progress, Tree(checkout)):
             record.with_suffix(".results").unlink(missing_ok=True)
-            return Outcome(FAILED, reason="its files changed while it ran")
+            return outcome if outcome.status == FAILED else Outcome(FAILED, reason="its files changed while it ran")
         if outcome.status == PASSED:
             commit = subprocess.check_output(["git", "describe", "--always", "--dirty"], cwd=checkout, text=True)
             record.write_text(commit)

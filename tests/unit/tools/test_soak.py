@@ -175,9 +175,14 @@ def test_a_result_is_valid_in_another_checkout_until_an_input_changes(
     assert [name for name, outcome in outcomes.items() if not outcome.reason] == outdated_parts
 
 
-def test_a_part_whose_files_change_while_it_runs_has_not_passed(tmp_path: Path, checkout: Path) -> None:
-    part = soak.Part("edit", "", [Stage("edit", (("touch", f"{checkout}/plugins/new.py"),))])
+@pytest.mark.parametrize("exit_status", [0, 1])
+def test_a_part_whose_files_change_while_it_runs_has_not_passed(
+    capsys: pytest.CaptureFixture[str], tmp_path: Path, checkout: Path, exit_status: int
+) -> None:
+    commands = (("touch", f"{checkout}/plugins/new.py"), ("sh", "-c", f"echo stage-output; exit {exit_status}"))
+    part = soak.Part("edit", "", [Stage("edit", commands)])
     assert soak.run_parts([part], tmp_path / "progress", checkout)["edit"].status == FAILED
+    assert ("stage-output" in capsys.readouterr().out) == (exit_status != 0)
     assert list(tmp_path.rglob("*.passed")) == []
 
 

@@ -100,9 +100,9 @@ class ModuleProcess:
 
 
 def _run(module: str, options: dict[str, t.Any], around: Around, environment: dict[str, str], directory: str) -> None:
-    for stream in (sys.stdout, sys.stderr):
-        with open(os.path.join(directory, stream.name.strip("<>")), "wb") as file:
-            os.dup2(file.fileno(), stream.fileno())
+    for name in _OUTPUT_FILES:
+        with open(os.path.join(directory, name), "wb") as file:
+            os.dup2(file.fileno(), getattr(sys, name).fileno())
     os.environ.clear()
     os.environ.update(environment)
     with around(), patch_module_args(options):

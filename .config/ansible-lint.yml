@@ -15,4 +15,5 @@ exclude_paths:
 kinds:
   - inventory: "**/inventory*.yml"
   - yaml: "molecule/*/molecule.yml"
+  - yaml: "tests/tools/playbooks_page.yml"
   - playbook: "molecule/*/*.yml"

@@ -15,5 +15,6 @@ exclude_paths:
 kinds:
   - inventory: "**/inventory*.yml"
   - yaml: "molecule/*/molecule.yml"
+  # ansible-lint would take this data file for a playbook because of its name.
   - yaml: "tests/tools/playbooks_page.yml"
   - playbook: "molecule/*/*.yml"

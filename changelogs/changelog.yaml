@@ -92,8 +92,8 @@ releases:
           which hosts need a reboot.
       release_summary: This release adds point-in-time recovery, standby data centers,
         rolling reboots and inventory generation for existing clusters. It also fixes
-        several security problems. Read ``docs/guides/upgrading-the-collection.md`` before
-        you upgrade.
+        several security problems. Read ``docs/guides/upgrading-the-collection.md``
+        before you upgrade.
       security_fixes:
         - auth, release - passwords of users and mirrors no longer appear in results
           or logs.
@@ -169,8 +169,8 @@ releases:
         - site playbook - add ``etcd_dns_group``, and work with systemd-resolved.
       release_summary: This release corrects recovery from damaged data, and after
         restores, drills and failovers. It also adds a tutorial and a production example.
-        Read ``docs/guides/upgrading-the-collection.md`` before you upgrade, because some
-        unsafe configurations are now refused.
+        Read ``docs/guides/upgrading-the-collection.md`` before you upgrade, because
+        some unsafe configurations are now refused.
       security_fixes:
         - adopt playbook, backups, server_info - do not reveal values from encrypted
           files, or passwords in URLs.
@@ -309,3 +309,201 @@ releases:
           name: site
           namespace: null
     release_date: '2026-12-31'
+  1.4.0:
+    changes:
+      bugfixes:
+        - backup_schedule - correct the owner and mode of ``backup.env`` if other
+          users can read its passwords.
+        - backup_schedule - write the metric for the expiry of certificates for unmanaged
+          servers too.
+        - dnsmasq - keep the records of another inventory's member whose client port
+          is open, even if a firewall rejects connections to its peer port.
+        - dnsmasq, proxy, resolv_conf - if a change needs root privileges that the
+          task lacks, say so before any change, also in check mode.
+        - etcd role - a member whose name has only an IPv6 address can join while
+          it listens at ``0.0.0.0``. This was a regression in 1.3.0.
+        - etcd role - allow a listen address that no interface has, if the sysctl
+          ``ip_nonlocal_bind`` is set and the address is not in the member's peer
+          URLs.
+        - etcd role - an adoption no longer assumes that an empty ``Requires=`` or
+          ``After=`` removes a unit's dependencies.
+        - etcd role - check ``client-cert-file`` and ``peer-client-cert-file`` before
+          a server starts with them.
+        - etcd role - the finding ``data-in-memory`` also covers etcd's binaries,
+          the configuration directory, your own certificates and keys, a container's
+          log directory, and directories in ``/tmp``.
+        - etcd role - understand all of etcd's spellings of a boolean setting, such
+          as ``ETCD_PEER_AUTO_TLS=True`` on an unmanaged server.
+        - etcd role - with ``serial``, the summary of a later batch lists the changes
+          of that batch, instead of reporting that nothing was changed.
+        - etcd role - write the expiry metric for your own certificates too, so that
+          the alert ``etcdCertificateExpires`` covers them.
+        - outcome callback - report ``refused`` instead of ``failed`` if the quorum
+          gate, a start check, a connection check or a DNS check stops a step before
+          the step has changed its host.
+        - playbooks - ask for ``--become`` before any change if a run lacks the root
+          privileges that it needs (refusal ``not-root``). Previously, the summary
+          could report a healthy cluster as down, and offer a restore.
+        - release - say how to use a mirror that has a private CA or needs a login.
+        - resolv_conf - accept nameservers that resolve a member's short name through
+          a search domain.
+        - resolv_conf - add ``options timeout:1 attempts:5`` by default if the host
+          has several remote nameservers and no timeout of its own. etcd could not
+          join a cluster while the first nameserver was silent. No member restarts.
+        - restore - the summary of a dry run says that a running cluster needs ``etcd_allow_data_loss``.
+        - roles - name the role's variables instead of a module's options in remedies,
+          such as ``etcd_release_dir`` instead of ``dest``.
+        - server - a member with the container option ``--userns=host`` can restart
+          again if Docker runs with ``userns-remap``. This was a regression in 1.3.0.
+        - server - a single member can restart without its revocation list for peers.
+        - server - before a restart, do not take a wildcard such as ``*.prod.example.com``
+          in a peer certificate as valid for the name ``etcd1.prod``.
+        - server - before the leader stops, prefer the voter with the smallest lag
+          among equally suitable voters.
+        - server - do not refuse a restart for a file that a service with ``WantedBy``
+          or ``RequiredBy``, or a hook with ``ReadWritePaths`` or ``PermissionsStartOnly``,
+          may provide, or that a container may read with ``--cap-add``.
+        - server - do not refuse a restart for peer certificates that etcd accepts,
+          such as certificates with 1024-bit RSA keys or for ``*.internal``, or for
+          the names in a certificate that a TLS proxy hides from the peers.
+        - server - do not roll back to the previous minor version if no member answers,
+          but the database shows that the cluster has been upgraded.
+        - server - refuse to restart a member with etcd 3.6 or newer if that version
+          cannot read the member's revocation list, and print the command that converts
+          a list in PEM format.
+        - server - remove the temporary file that a run leaves if it is killed while
+          it writes ``package-guard``.
+        - server_info - find out that authentication is off without a failing login,
+          which could fire etcd's alert ``etcdHighNumberOfFailedGRPCRequests``. This
+          was a regression in 1.3.0.
+        - site - go on to the clusters if all DNS hosts are unreachable.
+        - site - manage running clusters while the discovery service is unreachable,
+          and say how to retire the service.
+        - site - no longer advise ``/etc/hosts`` for a name that a container in a
+          bridge network cannot resolve.
+        - site - no longer claim that anyone can write to a cluster without TLS if
+          ``etcd_auth`` is true.
+        - site - no longer refuse restarts, and ``etcd-away``, if members have different
+          addresses on the same machine. This was a regression in 1.3.0.
+        - site - print the summary of a run with DNS hosts once, and include the changes
+          to DNS and unreachable DNS hosts.
+        - site - refuse a join with ``members-down`` if etcd would reject the join
+          because a member is dead, instead of waiting for the join to fail.
+        - site - replace a dead member that was the first DNS host, instead of refusing
+          nameservers that lack its name. This was a regression in 1.3.0.
+        - site - restart a container whose copy of ``/etc/hosts`` lacks the name of
+          a peer, instead of refusing both the join and the restart. This was a regression
+          in 1.3.0.
+        - site - restart members while their first nameserver is silent. Name lookups
+          no longer count against the timeout of a request in any module.
+        - site - say that two members tolerate no failure.
+        - site - the refusal ``quorum-lost`` names the voters that the inventory lacks,
+          and advises starting them before a restore.
+        - site - the summary names a removed member whose host is not available, and
+          no longer lists that member as unknown.
+        - site - the summary no longer lists installations as not done if a later
+          check has failed, and no longer asks to reach a host whose member the run
+          has removed.
+        - site - with ``etcd_discovery_size``, the run that removes a member also
+          fills the vacancy.
+        - site, status - do not report that the directory of a new cluster lacks the
+          CA that the members trust, and do not skip the check of the CA keys for
+          that reason. This was a regression in 1.3.0.
+        - site, status - no longer advise ``etcd_tls`` for the discovery service,
+          which ignores that variable.
+        - status - report ``peer-name-unresolved`` if the lookup of a peer's name
+          times out.
+        - status playbook - measure the latency to a container's peers from the container's
+          network.
+        - status playbook - no longer report ``start-blocked`` for a file that an
+          unmanaged container has in its image.
+        - status playbook - no longer report ``start-blocked`` for an unmanaged container
+          because of a unit that does not start the container, such as the masked
+          unit of a package.
+        - status playbook - report ``peer-tls-failed`` if a server does not use the
+          scheme of its peer URL. The module ``server_info`` returns such a link with
+          the fault ``scheme``.
+        - status playbook - report that etcd 3.4 is affected by GHSA-xg4h-6gfc-h4m8
+          and GHSA-6vch-q96h-7gc3.
+        - status playbook - report the expiry of ``client-cert-file`` and ``peer-client-cert-file``,
+          and name the file that expires.
+        - 'status playbook - show why a server has exited if it has ``log-format:
+          console``, or logs in the text format of etcd 3.4.'
+        - the demo in a checkout now works with Python 3.10 and 3.14, and no longer
+          begins with a deprecation warning.
+      minor_changes:
+        - dnsmasq - add the return value ``retained_names``.
+        - documentation - show each common task with its edit of the inventory, its
+          command, and the plan and summary of a real run. The README links to these
+          tasks.
+        - documentation - sort the pages of ``docs`` into the folders ``guides``,
+          ``explanations``, ``reference`` and ``development``, and add a reference
+          of the playbooks.
+        - documentation - the short description of a plugin that serves only the collection's
+          roles and playbooks begins with ``(internal)``. Plugins that were released
+          as public stay compatible.
+        - etcd and dnsmasq roles - the refusals of the quorum gate, the start checks,
+          the connection checks and the DNS checks have codes, which the failed task
+          returns in ``refusals``.
+        - etcd role - a run that chooses the release announces a build from source
+          before the build starts.
+        - etcd role - add ``etcd_skip_start_checks``, which turns the listed start
+          checks into warnings for one run. The module ``server`` has the option ``skip_start_checks``,
+          and ``etcd-away`` has the flag ``--skip-start-checks``.
+        - etcd role - with ``etcd_verify_ports=false``, the plan only warns if a peer
+          would reject a member's new certificates, and the playbook ``unadopt`` does
+          not test the certificates of the previous unit.
+        - release - the progress lines say when etcd is being built from source.
+        - restore, failover - set up dnsmasq and the members' resolvers if the inventory
+          has DNS hosts, and test the members' names before any server stops or starts.
+          A cluster with ``etcd_bootstrap=dns`` is restored onto blank machines in
+          one run.
+        - server - return ``cluster_id`` after a bootstrap.
+        - server_info - add the return value ``server.internal``, whose content can
+          change in any release.
+        - site - a new DNS host also serves the names that other DNS hosts retain
+          for members.
+        - site - if a server does not start, print only the last three messages of
+          its log, unless the run has ``-v``.
+        - site - no longer print a finding whose remedy is in the run's own plan,
+          or a note that repeats ``open-to-anyone``.
+        - site - note when a cluster of several members begins to depend on a single
+          DNS host.
+        - site - plans say what will happen, as in ``install etcd 3.6.18 on etcd1``,
+          and a removal names the member that leaves. The title ``converge`` is now
+          ``planned changes``. In the outcome file, some descriptions change, but
+          no code.
+        - site - the plan notes that the host of a removed member keeps its nameservers.
+        - site - the run that creates a cluster records the cluster's ID in ``cluster.json``,
+          so that you can commit the project without a second run.
+        - site - the summary says how to replace an unreachable member or proxy.
+        - status - report dead machines and their consequences with the findings ``host-unreachable``,
+          ``dns-host-down``, ``nameserver-down``, ``proxy-down`` and ``discovery-service-down``,
+          which ``etcd_status_fail`` counts. The playbook now also connects to the
+          DNS hosts and the discovery service.
+      release_summary: This release fixes regressions of 1.3.0, most of which refused
+        configurations that work. It also keeps a cluster manageable after the loss
+        of a member, a DNS host or the discovery service, and makes plans and summaries
+        clearer. Read ``docs/guides/upgrading-the-collection.md`` before you upgrade,
+        because some runs now have the outcome ``refused`` instead of ``failed``.
+    fragments:
+      - 1.4.0.yml
+      - common-tasks.yml
+      - connection-checks.yml
+      - controller-speed.yml
+      - dead-machines.yml
+      - dead-nameservers.yml
+      - demo.yml
+      - dns-recovery.yml
+      - first-run.yml
+      - host-refusals.yml
+      - internal-plugins.yml
+      - manual.yml
+      - peer-probe.yml
+      - screens.yml
+      - shared-readers.yml
+      - start-checks.yml
+      - temporary-files.yml
+      - unnoticed-risks.yml
+      - unusual-setups.yml
+    release_date: '2027-01-02'

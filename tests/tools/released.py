@@ -24,7 +24,18 @@ from .environment import CACHE, COLLECTION, ROOT, lock
 RECORDS = ROOT / "tests" / "unit" / "fixtures" / "released"
 VERSIONS_FILE = RECORDS / "versions.yml"
 
-RELEASES = ("e451198", "e87c250", "36571ff", "84f0d71", "3b8250f9", "31ba77ca", "8ff112c4", "9c5b344f", "928bb7e6")
+RELEASES = (
+    "e451198",
+    "e87c250",
+    "36571ff",
+    "84f0d71",
+    "3b8250f9",
+    "31ba77ca",
+    "8ff112c4",
+    "9c5b344f",
+    "928bb7e6",
+    "96e72dc4",
+)
 """Commits or tags, the newest last."""
 
 INTERNAL_PLUGINS = (

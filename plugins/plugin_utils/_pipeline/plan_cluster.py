@@ -62,7 +62,7 @@ from .._planner.step_changes import list_step_changes
 from .._planner.text import format_members
 from .._planner.upgrade_steps import plan_upgrade_steps
 from .changes.list_changes import PlannedCluster, list_changes
-from .changes.planned_work import AbsentMember, PlanRecord, list_work
+from .changes.planned_work import AbsentMember, PlanRecord, list_restored_peer_urls, list_work
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .dns.changes import DNS_PLAN, decode_changes
@@ -429,6 +429,7 @@ def _make_cluster_plan(
         for plan in hosts
         if not is_idle(plan)
     }
+    restored_peer_urls = list_restored_peer_urls(hosts)
     record = PlanRecord(
         kind=hosts[0].kind,
         work=list_work(hosts),
@@ -437,6 +438,8 @@ def _make_cluster_plan(
         source=_describe_source(cluster.source),
         members=tuple(table),
         absent=_list_absent_members(cluster),
+        replaces_cluster=bool(restored_peer_urls) and cluster.source.restore.replaces_cluster,
+        restored_peer_urls=restored_peer_urls,
     )
     client_urls = {plan.desired.host: list(plan.desired.client_urls) for plan in hosts}
     endpoints = {

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.model import decode, encode
-from ..._planner.plan import HostPlan, Step
+from ..._planner.plan import RESTORE, HostPlan, Step
 from ..._planner.step_options import StartWithoutWaiting
 from ..._planner.titles import step_phrase
 
@@ -55,6 +55,8 @@ class PlanRecord:
     :ivar continues: whether the cluster is to be planned again.
     :ivar source: a description of the source of a restore.
     :ivar members: the lines of the table of members, for the end of a successful run.
+    :ivar replaces_cluster: whether the run is a restore or a failover that replaces a cluster.
+    :ivar restored_peer_urls: the peer URLs of the members that start with restored data.
     """
 
     kind: str = ""
@@ -65,6 +67,8 @@ class PlanRecord:
     source: str = ""
     members: tuple[str, ...] = ()
     absent: tuple[AbsentMember, ...] = ()
+    replaces_cluster: bool = False
+    restored_peer_urls: tuple[str, ...] = ()
 
     @property
     def work_before_next_plan(self) -> tuple[Work, ...]:
@@ -75,6 +79,12 @@ class PlanRecord:
 def list_work(plans: t.Sequence[HostPlan]) -> tuple[Work, ...]:
     """Return the work of a cluster's hosts in the order of its stages."""
     return tuple(sorted((work for plan in plans for work in _list_host_work(plan)), key=lambda work: work.stage))
+
+
+def list_restored_peer_urls(plans: t.Sequence[HostPlan]) -> tuple[str, ...]:
+    """Return the peer URLs of the members that start with restored data."""
+    restored = [plan for plan in plans if any(own and own.step.action == RESTORE for own in plan.steps)]
+    return tuple(url for plan in restored for url in plan.desired.peer_urls)
 
 
 def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:
@@ -112,6 +122,13 @@ def continue_records(earlier: t.Mapping[str, t.Any], latest: t.Mapping[str, t.An
     for name in earlier.keys() & latest.keys():
         before, now = decode(PlanRecord, earlier[name]), decode(PlanRecord, latest[name])
         records[name] = encode(
-            dataclasses.replace(now, kind=before.kind, source=before.source, earlier=before.work_before_next_plan)
+            dataclasses.replace(
+                now,
+                kind=before.kind,
+                source=before.source,
+                earlier=before.work_before_next_plan,
+                replaces_cluster=before.replaces_cluster,
+                restored_peer_urls=before.restored_peer_urls,
+            )
         )
     return records

@@ -40,6 +40,7 @@ class Summary:
     :ivar reports: the lines that steps have reported, such as the revision of a backup.
     :ivar command: the command line for another playbook on the same hosts, with ``{}`` for its short name.
     :ivar dns_work: what the plays for DNS have done.
+    :ivar dns_advice: what remains to be done about the SRV records.
     :ivar reminders: what remains to be done about unreachable hosts that the run did not need.
     """
 
@@ -54,6 +55,7 @@ class Summary:
     command: str = ""
     dns_work: tuple[Work, ...] = ()
     reminders: tuple[str, ...] = ()
+    dns_advice: str = ""
 
 
 def format_summaries(summaries: t.Iterable[Summary]) -> str:
@@ -78,6 +80,7 @@ def format_summary(summary: Summary) -> str:
         *_label("members", [line.strip() for line in summary.record.members if is_complete and not failures]),
         *_paragraphs("cause", _list_causes(failures), _MAX_CAUSE_LINES),
         *_paragraphs("clients", _advise_applications(summary)),
+        *_paragraphs("DNS next", [summary.dns_advice]),
         *_paragraphs("next", [*_list_remedies(failures), *summary.reminders], _MAX_REMEDY_LINES),
     ]
     label, step = _choose_next_step(summary)

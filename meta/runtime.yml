@@ -3,6 +3,7 @@ requires_ansible: ">=2.16.0"
 action_groups:
   etcd:
     - auth
+    - auth_info
     - cluster_info
     - defragment
     - discovery_token
@@ -26,6 +27,8 @@ plugin_routing:
   # These modules have no action plugin of their own. The shared action plugin filters their results.
   modules:
     auth:
+      action_plugin: quorum.etcd.run_module
+    auth_info:
       action_plugin: quorum.etcd.run_module
     certificate_files:
       action_plugin: quorum.etcd.run_module

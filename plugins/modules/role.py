@@ -34,8 +34,10 @@ options:
     description:
       - The permissions of the role, as lists of keys. V(/app/colour) is a single key, V(/app/*) matches all keys that
         begin with V(/app/), and V(*) matches every key.
-      - Write a range as C(etcdctl) prints it. V([/a, /c\)) matches the keys from V(/a) up to but excluding V(/c), and
-        V([/a, \)) matches all keys from V(/a) on.
+      - The range V([/a, /c\)) matches the keys from V(/a) up to but excluding V(/c), and V([/a, \)) matches all keys
+        from V(/a) on. Write a range as a quoted item of a list, because Ansible splits a single string at its commas.
+      - You can also copy the lines that C(etcdctl role get) prints, such as V([/a, <open ended>) and
+        V([/app/, /app0\) (prefix /app/\)).
       - If not set, the permissions are not changed.
     type: dict
     suboptions:
@@ -67,14 +69,15 @@ author:
 seealso:
   - module: quorum.etcd.user
   - module: quorum.etcd.auth
+  - module: quorum.etcd.auth_info
 """
 
 EXAMPLES = r"""
 - name: Let an application write its own keys and read shared keys
   quorum.etcd.role:
     endpoints: http://192.0.2.11:2379
-    user: root
-    password: "{{ vaulted_root_password }}"
+    login_user: root
+    login_password: "{{ vaulted_root_password }}"
     name: app
     permissions:
       readwrite: [/app/*]
@@ -83,8 +86,8 @@ EXAMPLES = r"""
 - name: Remove a role
   quorum.etcd.role:
     endpoints: http://192.0.2.11:2379
-    user: root
-    password: "{{ vaulted_root_password }}"
+    login_user: root
+    login_password: "{{ vaulted_root_password }}"
     name: app
     state: absent
 """

@@ -335,6 +335,17 @@ class Client:
         entries = self.get_range(KeyRange(key), revision=revision, timeout=timeout).entries
         return entries[0] if entries else None
 
+    def get_many(self, keys: t.Sequence[bytes]) -> tuple[KeyValue, ...]:
+        """Read keys in one request, and return the keys that exist. etcd's limits for transactions apply."""
+        if len(keys) == 1:  # older versions reject even a read-only transaction if the database is full
+            entry = self.get(keys[0])
+            return () if entry is None else (entry,)
+        reads = [{"request_range": {"key": _base64(key)}} for key in keys]
+        responses = self._read("KV/Txn", {"success": reads}, None).get("responses", ())
+        return tuple(
+            _parse_key_value(fields) for response in responses for fields in response["response_range"].get("kvs", ())
+        )
+
     def get_range(
         self,
         keys: KeyRange,

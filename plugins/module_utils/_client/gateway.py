@@ -89,6 +89,7 @@ _ERROR_RULES = (
         Rejected,
         "etcd needs the user root with the role root while authentication is enabled. Disable authentication first.",
     ),
+    _ErrorRule("password length exceeds 72 bytes", Rejected, "Choose a password of at most 72 bytes."),
     _ErrorRule("user name not found", NotFound),
     _ErrorRule("role name not found", NotFound),
     _ErrorRule("role is not granted to the user", NotFound),

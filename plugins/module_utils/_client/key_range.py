@@ -14,6 +14,7 @@ import typing as t
 from .._core.errors import InvalidInput
 
 _OPEN = b"\0"
+_PRINTED_OPEN_END = ", <open ended>"
 
 
 class KeyRange(t.NamedTuple):
@@ -33,21 +34,50 @@ class KeyRange(t.NamedTuple):
 
     @classmethod
     def parse(cls, text: str) -> KeyRange:
-        """Parse ``/key``, ``/prefix/*``, or a range as etcdctl prints it: ``[/a, /c)``, or ``[/a, )`` without an end.
+        """Parse ``/key``, ``/prefix/*``, ``[/a, )``, or a range as ``etcdctl role get`` prints it.
 
-        :raises InvalidInput: the string is empty, or the range contains no keys.
+        :raises InvalidInput: the string is empty, or the range is malformed or contains no keys.
         """
-        if text.startswith("[") and text.endswith(")") and "," in text:
-            first, end = (part.strip(" ").encode() for part in text[1:-1].split(",", 1))
-            if end and end <= first:
-                raise InvalidInput(
-                    f"The range {text} ends before it begins.",
-                    remedy="Put the smaller key first. For a single key, write only that key.",
-                )
-            return cls(first or _OPEN, b"" if end == first + _OPEN else end or _OPEN)
         if not text:
             raise InvalidInput("A key is empty.", remedy="Use * for all keys.")
-        return cls.of_prefix(text[:-1].encode()) if text.endswith("*") else cls(text.encode())
+        if text.endswith("*"):
+            return cls.of_prefix(text[:-1].encode())
+        # A key such as "[section]" is no range.
+        if text.startswith("[") and ("," in text or "]" not in text):
+            return cls._parse_range(text)
+        return cls(text.encode())
+
+    @classmethod
+    def _parse_range(cls, text: str) -> KeyRange:
+        """Parse a string that begins with ``[``."""
+        if text.endswith(_PRINTED_OPEN_END):
+            return cls(text[1 : -len(_PRINTED_OPEN_END)].encode() or _OPEN, _OPEN)
+        _range, has_prefix, prefix = text[:-1].partition(") (prefix ")
+        if has_prefix:
+            keys = cls.of_prefix(prefix.encode())
+            if text == f"[{prefix}, {keys.end.decode('utf-8', 'replace')}) (prefix {prefix})":
+                return keys
+        if has_prefix or "," not in text or not text.endswith(")"):
+            raise InvalidInput(
+                f"{text!r} is not a valid range.",
+                remedy='Write each range as a quoted item of a list, such as ["[/a, /c)"], because Ansible splits a '
+                "single string at its commas.",
+            )
+        first, end = (part.strip(" ").encode() for part in text[1:-1].split(",", 1))
+        if end and end <= first:
+            raise InvalidInput(
+                f"The range {text} ends before it begins.",
+                remedy="Put the smaller key first. For a single key, write only that key.",
+            )
+        return cls(first or _OPEN, b"" if end == first + _OPEN else end or _OPEN)
+
+    @property
+    def has_notation(self) -> bool:
+        """Whether ``parse`` returns this range for its string, which binary keys or commas in keys can prevent."""
+        try:
+            return self.parse(str(self)) == self
+        except InvalidInput:
+            return False
 
     @property
     def request(self) -> dict[str, str]:
@@ -95,14 +125,14 @@ def to_bytes(value: t.Any) -> bytes:
 
 
 def from_base64(value: t.Any) -> bytes:
-    """Decode a Base64 value strictly.
+    """Decode a Base64 value strictly, except for line breaks.
 
     :raises InvalidInput: the value is ``None``, a list or a dictionary, or is not valid Base64.
     """
     if value is None or isinstance(value, (dict, list)):
         raise InvalidInput("With base64, the value must be a string.", remedy="Remove base64 to store it as JSON.")
     try:
-        return base64.b64decode(str(value), validate=True)
+        return base64.b64decode("".join(str(value).splitlines()), validate=True)
     except (binascii.Error, ValueError) as error:
         raise InvalidInput(f"The value is not valid Base64: {error}.") from error
 

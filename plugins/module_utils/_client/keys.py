@@ -68,9 +68,11 @@ def decode_value(entry: KeyValue, form: str) -> t.Any:
     """
     if form == "base64":
         return base64.b64encode(entry.value).decode("ascii")
+    name = entry.key.decode("utf-8", "replace")
     try:
         text = entry.value.decode()
         return json.loads(text) if form == "json" else text
-    except ValueError as error:
-        name = entry.key.decode("utf-8", "replace")
+    except UnicodeDecodeError as error:
         raise DataError(f"The value of {name} is not valid {form}.", remedy="Use the format base64.") from error
+    except ValueError as error:
+        raise DataError(f"The value of {name} is not valid json.", remedy="Use the format text.") from error

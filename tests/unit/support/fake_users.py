@@ -62,7 +62,7 @@ class _Transport(FakeTransport):
             "RoleAdd": lambda request: self._permissions.update({request["name"]: []}),
             "RoleDelete": lambda request: self._permissions.pop(request["role"]),
             "RoleGrantPermission": lambda request: self._permissions[request["name"]].append(request["perm"]),
-            "UserAdd": lambda request: self._accounts.update({request["name"]: FakeUser(request.get("password"))}),
+            "UserAdd": self._add_user,
             "UserChangePassword": self._change_password,
             "UserDelete": self._delete_user,
             "UserGrantRole": lambda request: self._accounts[request["user"]].roles.append(request["role"]),
@@ -80,6 +80,8 @@ class _Transport(FakeTransport):
 
         self._rpcs.update({f"Auth/{name}": changing(change) for name, change in changes.items()})
         self._rpcs["Auth/Authenticate"] = self._authenticate
+        self._rpcs["Auth/RoleList"] = lambda _member, _request: {"roles": list(self._permissions)}
+        self._rpcs["Auth/UserList"] = lambda _member, _request: {"users": list(self._accounts)}
         self._rpcs["Auth/RoleGet"] = lambda _member, request: {
             "perm": self._known(self._permissions, "role", request["role"])
         }
@@ -98,6 +100,11 @@ class _Transport(FakeTransport):
         if name not in entries:
             raise self._error("Auth", 404, 5, f"{kind} name not found")
         return entries[name]
+
+    def _add_user(self, request: Request) -> None:
+        if len(request.get("password", "").encode()) > 72:
+            raise self._error("Auth/UserAdd", 500, 2, "bcrypt: password length exceeds 72 bytes")
+        self._accounts[request["name"]] = FakeUser(request.get("password"))
 
     def _delete_user(self, request: Request) -> None:
         if self._cluster.users and request["name"] == "root":

@@ -101,6 +101,7 @@ class FakeCluster(FakeMonotonicClock):
         self.settles = 0.0
         self.max_learners = 1
         self.max_txn_ops = 128
+        self.max_txn_json_bytes = 2 << 20
         self.loses: list[str] = []
         self.hangs: list[str] = []
         self.downgrade = ""
@@ -407,6 +408,11 @@ class FakeTransport:
     def _txn(self, member: FakeMember, request: Request) -> Answer:
         if len(request["success"]) > self._cluster.max_txn_ops:
             self._refuse("KV/Txn", "too many operations in txn request")
+        if len(json.dumps(request)) > self._cluster.max_txn_json_bytes:
+            self._refuse("KV/Txn", "request is too large")
+        if "compare" not in request:
+            ranges = [self._range(member, operation["request_range"]) for operation in request["success"]]
+            return {"succeeded": True, "responses": [{"response_range": answer} for answer in ranges]}
         for compare in request["compare"]:
             entry = self._cluster.keys.get(base64.b64decode(compare["key"]))
             if int(compare["mod_revision"]) != (entry[2] if entry else 0):

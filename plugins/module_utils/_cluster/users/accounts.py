@@ -13,16 +13,14 @@ import base64
 import contextlib
 import typing as t
 
+from ..._client.any_server import AnyServer
 from ..._client.client import Client
-from ..._client.cluster import request_from_any
 from ..._client.gateway import AUTHENTICATION_OFF, NO_PASSWORD, WRONG_PASSWORD
 from ..._client.key_range import KeyRange
 from ..._client.keys import open_clients
 from ..._client.transport import Connection, common_name
 from ..._core.errors import ClientError, InvalidInput, NotFound, Refused, Rejected
 from .changes import ROOT, Call, Permissions, User, role_calls, user_calls
-
-_Answer = t.TypeVar("_Answer")
 
 
 class Accounts:
@@ -34,7 +32,7 @@ class Accounts:
 
     def __init__(self, clients: t.Sequence[Client], *, dry: bool = False, own_name: t.Callable[[], str] = str) -> None:
         """Prepare the access to users and roles without contacting the cluster."""
-        self._clients = clients
+        self._server = AnyServer(clients)
         self._dry = dry
         self._own_name = own_name
         self.changed = False
@@ -51,6 +49,14 @@ class Accounts:
             return False
         self.roles_of(ROOT)
         return True
+
+    def user_names(self) -> list[str]:
+        """Return the sorted names of all users."""
+        return sorted(self._server.request(lambda client: client.read_auth("UserList", {})).get("users", ()))
+
+    def role_names(self) -> list[str]:
+        """Return the sorted names of all roles."""
+        return sorted(self._server.request(lambda client: client.read_auth("RoleList", {})).get("roles", ()))
 
     def roles_of(self, user: str) -> tuple[str, ...] | None:
         """Return the roles of a user, or ``None`` if the user does not exist."""
@@ -160,21 +166,10 @@ class Accounts:
                 remedy="Something else may have changed it at the same time: run again.",
             )
 
-    def _request_from_any_server(self, request: t.Callable[[Client], _Answer]) -> _Answer:
-        """Send a request to any server, starting with the last server that answered, to avoid a hung server."""
-
-        def answered(client: Client) -> _Answer:
-            """Send the request to ``client``. If it succeeds, try that client first in later requests."""
-            answer = request(client)
-            self._clients = sorted(self._clients, key=lambda other: other is not client)
-            return answer
-
-        return request_from_any(self._clients, answered)
-
     def _change(self, call: Call) -> None:
         """Send one call, and ignore the error if its object is already added, deleted or revoked."""
         try:
-            self._request_from_any_server(lambda client: client.change_auth(call.name, call.request))
+            self._server.request(lambda client: client.change_auth(call.name, call.request))
         except NotFound:
             # An earlier attempt has succeeded, but its response was lost.
             if not call.name.endswith(("Delete", "RevokeRole", "RevokePermission")):
@@ -186,7 +181,7 @@ class Accounts:
     def _read(self, call: str, request: t.Mapping[str, t.Any]) -> dict[str, t.Any] | None:
         """Return the response to a read call, or ``None`` if the user or role does not exist."""
         try:
-            return self._request_from_any_server(lambda client: client.read_auth(call, request))
+            return self._server.request(lambda client: client.read_auth(call, request))
         except NotFound as error:
             if "name not found" in error.details.get("reason", ""):
                 return None
@@ -200,7 +195,7 @@ class Accounts:
         """
         request = {"name": user, "password": password}
         try:
-            self._request_from_any_server(lambda client: client.read_auth("Authenticate", request))
+            self._server.request(lambda client: client.read_auth("Authenticate", request))
         except ClientError as error:
             reason = error.details.get("reason", "")
             outcomes = {AUTHENTICATION_OFF: "off", NO_PASSWORD: "certificate", WRONG_PASSWORD: "refused"}

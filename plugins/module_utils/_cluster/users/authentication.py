@@ -114,24 +114,33 @@ def _apply_difference(accounts: Accounts, user: UserDifference) -> None:
 
 
 def _show_observed(users: t.Iterable[UserDifference]) -> dict[str, t.Any]:
-    """Return the permissions of each user that existed, for the diff."""
+    """Describe each user that existed, for the diff."""
     return {
-        user.listed.name: group_permissions_by_access(decode_permissions(user.observed.permissions))
+        user.listed.name: {
+            **group_permissions_by_access(decode_permissions(user.observed.permissions)),
+            **({"roles": sorted(user.observed.roles)} if _has_different_roles(user) else {}),
+        }
         for user in users
         if user.observed.roles is not None
     }
 
 
 def _show_desired(users: t.Iterable[UserDifference]) -> dict[str, t.Any]:
-    """Return the permissions of each user that is to exist, and whether its login has changed, for the diff."""
+    """Describe each user that is to exist, for the diff."""
     return {
         user.listed.name: {
             **group_permissions_by_access(user.listed.permissions),
+            **({"roles": [user.listed.name]} if _has_different_roles(user) else {}),
             **({"login": "changed"} if sets_login(user.calls) else {}),
         }
         for user in users
         if user.listed.state == "present"
     }
+
+
+def _has_different_roles(user: UserDifference) -> bool:
+    """Return whether the user exists, and does not have exactly the role of the same name."""
+    return user.observed.roles not in (None, (user.listed.name,))
 
 
 def _change_password(accounts: Accounts, user: ObservedUser, password: str) -> None:

@@ -120,6 +120,7 @@ def test_binary_values_use_base64(cluster: FakeCluster, call: Call) -> None:
     shown = call(key="k", value="AP8=", base64=True, show_values=True)
     assert value_of(cluster, b"k") == b"\x00\xff"
     assert shown["value"] == "AP8="
+    assert call(key="k", value="AP\r\n8=\n", base64=True) == {"changed": False, "key": "k", "existed": True}
     assert call(key="k", state="absent", base64=True, show_values=True)["previous"] == "AP8="
     refused = call(key="k", value="no base64!", base64=True)
     assert "not valid Base64" in refused["msg"]
@@ -269,6 +270,12 @@ def test_invalid_options_are_refused(cluster: FakeCluster, call: Call) -> None:
         lambda: call(kv_info, key="k"),
         lambda: call(kv_info, key="", prefix=True),
         mentions=["prefix=true"],
+    )
+    cluster.keys[b"k"] = (b"plain", 1, 1, 1)
+    tried(
+        lambda: call(kv_info, key="k", format="json"),
+        lambda: call(kv_info, key="k", format="text"),
+        mentions=["text"],
     )
     cluster.keys[b"k"] = (b"\xff", 1, 1, 1)
     tried(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the modules ``auth``, ``role`` and ``user`` refuse, and what to do then."""
+"""Test the modules for users and roles, and follow their remedies."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys
-from ansible_collections.quorum.etcd.plugins.modules import auth, role, user
+from ansible_collections.quorum.etcd.plugins.modules import auth, auth_info, role, user
 from ansible_collections.quorum.etcd.tests.unit.support.fake_users import ClusterWithUsers, FakeUser
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
@@ -148,3 +148,31 @@ def test_authentication_is_enabled(call: Call, cluster: ClusterWithUsers) -> Non
     cluster.switch(on=False)
     tried(changed_by_another, again)
     assert cluster.users["root"] == "secret"
+
+
+def test_a_password_that_is_too_long_is_not_reported_as_an_outage(call: Call) -> None:
+    tried(
+        lambda: call(user, name="app", password="p" * 73, **ROOT),
+        lambda: call(user, name="app", password="p" * 72, **ROOT),
+        mentions=["72"],
+    )
+
+
+@pytest.mark.parametrize("roles", [["app", "shared"], ["shared"], []])
+def test_the_diff_of_auth_shows_changed_roles(call: Call, cluster: ClusterWithUsers, roles: list[str]) -> None:
+    cluster.accounts["app"] = FakeUser("p", list(roles))
+    for check_mode in (True, False):
+        diff = call(auth, users=[APP], _ansible_diff=True, _ansible_check_mode=check_mode, **ROOT)["diff"]
+        assert (diff["before"]["app"], diff["after"]["app"]) == ({"roles": roles}, {"roles": ["app"]})
+
+
+def test_auth_info_lists_users_and_roles(call: Call, cluster: ClusterWithUsers) -> None:
+    app = {"name": "app", "permissions": {"read": ["/app/*", "[/m, )"]}}
+    call(role, **app, **ROOT)
+    result = call(auth_info, **ROOT)
+    assert (result["changed"], result["enabled"]) == (False, True)
+    assert result["users"] == [{"name": "admin", "roles": ["root"]}, {"name": "root", "roles": ["root"]}]
+    assert result["roles"] == [app, {"name": "root", "permissions": {}}]
+    assert call(auth_info)["failed"]
+    cluster.switch(on=False)
+    assert call(auth_info, _ansible_check_mode=True)["enabled"] is False

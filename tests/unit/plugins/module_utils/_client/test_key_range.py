@@ -20,6 +20,11 @@ from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
         ("*", (b"\0", b"\0")),
         ("[/a, /c)", (b"/a", b"/c")),
         ("[/a,/c)", (b"/a", b"/c")),
+        ("[/m, <open ended>", (b"/m", b"\0")),
+        ("[, <open ended>", (b"\0", b"\0")),
+        ("[/app/, /app0) (prefix /app/)", (b"/app/", b"/app0")),
+        ("[/a,b/, /a,b0) (prefix /a,b/)", (b"/a,b/", b"/a,b0")),
+        ("[section]/key", (b"[section]/key", b"")),
         ("[/a, )", (b"/a", b"\0")),
         ("[/a*, /a*\0)", (b"/a*", b"")),
     ],
@@ -37,6 +42,16 @@ def test_an_empty_range_is_refused() -> None:
     tried(lambda: KeyRange.parse(""), lambda: KeyRange.parse("*"))
 
 
+@pytest.mark.parametrize("text", ["[/a", "[/a, /c", "[/a, /c]", "[/a /c)", "[/a, /z) (prefix /a)"])
+def test_a_malformed_range_is_not_taken_for_a_key(text: str) -> None:
+    tried(lambda: KeyRange.parse(text), lambda: KeyRange.parse("[/a, /c)"))
+
+
+@pytest.mark.parametrize("keys", [KeyRange(b"\xff"), KeyRange(b"a,b", b"c"), KeyRange(b"b,a", b"c")])
+def test_some_ranges_have_no_notation(keys: KeyRange) -> None:
+    assert not keys.has_notation
+
+
 KEYS = st.text("/ab*[)\x7f\xff", min_size=1).map(str.encode)
 
 
@@ -49,3 +64,4 @@ def test_a_formatted_range_parses_to_the_same_range(first: bytes, end: bytes, ki
         "open": KeyRange(first, b"\0"),
     }[kind]
     assert KeyRange.parse(str(keys)) == keys
+    assert keys.has_notation

@@ -18,6 +18,7 @@ from ...module_utils._core.model import ValidationError
 from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.version import Version
 from .errors import make_validation_error
+from .spec_fields import cluster_values
 from .variables import MAX_LEARNERS, MemberSpec, ObservedHosts, Specs
 
 _MIN_STANDBY_VERSION = Version(3, 6, 0)  # earlier releases allow a single learner
@@ -36,8 +37,8 @@ def check_datacenters(specs: Specs) -> t.Iterator[ValidationError]:
         yield make_validation_error("etcd_datacenter/unset", hosts=", ".join(unset))
     if len(names) > 2:
         yield make_validation_error("etcd_datacenter/many", names=", ".join(names))
-    if len(names) > 1 and specs[0].bootstrap != "static":
-        yield make_validation_error("etcd_datacenter/bootstrap", bootstrap=specs[0].bootstrap)
+    if len(names) > 1 and cluster_values(specs).bootstrap != "static":
+        yield make_validation_error("etcd_datacenter/bootstrap", bootstrap=cluster_values(specs).bootstrap)
     versions = [(spec.host, Version.parse_or_none(spec.version)) for spec in specs if spec.datacenter]
     old = [f"{host}: {version}" for host, version in versions if version is not None and version < _MIN_STANDBY_VERSION]
     if old:
@@ -49,16 +50,15 @@ def check_switchover(specs: Specs) -> tuple[ValidationError, ...]:
     names = datacenter_names(specs)
     if len(names) < 2:
         return (make_validation_error("etcd_switchover_to/alone"),)
-    if specs[0].switchover_to not in names:
-        return (
-            make_validation_error("etcd_switchover_to/unknown", value=specs[0].switchover_to, names=" or ".join(names)),
-        )
+    to = cluster_values(specs).switchover_to
+    if to not in names:
+        return (make_validation_error("etcd_switchover_to/unknown", value=to, names=" or ".join(names)),)
     return ()
 
 
 def check_failover(specs: Specs) -> tuple[ValidationError, ...]:
     """Return an error unless ``etcd_failover_to`` names the data center of at least one of these hosts."""
-    names, to = datacenter_names(specs), specs[0].failover_to
+    names, to = datacenter_names(specs), cluster_values(specs).failover_to
     return (
         ()
         if to in names
@@ -101,7 +101,8 @@ def with_standby_roles(specs: Specs, observed: ObservedHosts, *, changes: bool =
         return tuple(dataclasses.replace(spec, had_learners=str(MAX_LEARNERS) in limits) for spec in specs)
     voting = voting_datacenters(specs, observed)
     if changes:
-        to = specs[0].failover_to or specs[0].switchover_to
+        common = cluster_values(specs)
+        to = common.failover_to or common.switchover_to
         voting = (to,) if to else voting[:1] or names[:1]
     voters = {member.id for member in listed_members(observed.values()) if not member.is_learner}
     return tuple(

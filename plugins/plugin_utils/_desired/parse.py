@@ -15,6 +15,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.model import ValidationError
+from .field_marks import Items, Parsed, Variable
+from .spec_fields import fields_with, marks_of_type
 from .variables import MemberSpec, normalize_host_name
 
 # --- Conversion of values, which may come from YAML, an INI file, ``-e`` or a vault ---
@@ -114,7 +116,7 @@ def parse_member_spec(
         if field.name not in _FIELD_READERS:
             continue
         image = field.name == "release" and variables.get("deployment") in CONTAINER_ENGINES
-        variable = f"{host}: etcd_{'image' if image else _VARIABLE_NAMES.get(field.name, field.name)}"
+        variable = f"{host}: {'etcd_image' if image else _VARIABLE_NAMES[field.name]}"
         value = _none_if_blank(field.name, variables.get(field.name))
         needed = field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING
         if needed and (value is None or value == ""):
@@ -159,7 +161,7 @@ def variables_of_fields(computed: t.Mapping[str, str]) -> dict[str, str]:
 
     :param computed: variable names, by field, that override the usual ``etcd_*`` names.
     """
-    return {field: computed.get(field, f"etcd_{_VARIABLE_NAMES.get(field, field)}") for field in _FIELD_READERS}
+    return {field: computed.get(field, _VARIABLE_NAMES[field]) for field in _FIELD_READERS}
 
 
 def _to_string(value: t.Any) -> str:
@@ -225,36 +227,13 @@ _READERS: dict[object, _Reader] = {
     tuple[str, ...]: _Reader(_to_string_tuple, "a list"),
     t.Mapping[str, t.Any]: _Reader(to_dict, "a dictionary"),
 }
-# The fields that have several spellings. For the directories that are part of a server's files, see deployed_paths.py.
+# The fields that have several spellings.
 _NORMALIZERS: dict[str, t.Callable[[t.Any], t.Any]] = {
     "version": _to_version,
     "upgrade_through": lambda value: tuple(map(_to_version, to_list(value))),
-    **dict.fromkeys(
-        ("procfile_dir", "release_dir", "former_data_dir", "backup_dir", "backup_metrics_dir"), _to_directory
-    ),
+    **dict.fromkeys(fields_with(Parsed.AS_DIRECTORY), _to_directory),
 }
-# What each list or dictionary contains, for error messages.
-_ITEM_DESCRIPTIONS = {
-    "settings": "etcd's settings",
-    "packages": "packages",
-    "destroy": "clusters",
-    "users": "users",
-    "tls_names": "names and addresses",
-    "discovery_endpoints": "URLs",
-    "image_sources": "images",
-    "upgrade_through": "versions",
-    "release_sources": "URLs",
-    "release_checksums": "checksums",
-    "python_requirements": "packages",
-    "container_mounts": "directories",
-    "container_limits": "limits",
-    "container_options": "options",
-    "container_nameservers": "IP addresses",
-    "dns_hosts": "hosts",
-    "dns_addresses": "IP addresses",
-    "remove": "member names",
-    "replace": "member names",
-}
+_ITEM_DESCRIPTIONS = {field: items.description for field, items in marks_of_type(Items).items()}
 
 
 def _reader_for_field(name: str, annotation: object) -> _Reader:
@@ -273,8 +252,7 @@ def _reader_for_field(name: str, annotation: object) -> _Reader:
     )
 
 
-# Fields that do not come from a variable.
-_DERIVED_FIELDS = ("host", "machine", "connections", "newer_data", "stands_by", "had_learners", "hosts_entries")
+_DERIVED_FIELDS = fields_with(Parsed.NEVER)
 _FIELD_READERS = {
     name: _reader_for_field(name, annotation)
     for name, annotation in t.get_type_hints(MemberSpec).items()
@@ -288,12 +266,7 @@ _REMEDIES_IF_EMPTY = {
         "installs it."
     ),
 }
-# The variables, without their etcd_ prefix, whose names differ from their fields.
 _VARIABLE_NAMES = {
-    "cluster": "cluster_name",
-    "token": "bootstrap_token",
-    "engine_install": "container_engine_install",
-    "remove": "remove_members",
-    "replace": "replace_members",
-    "release": "release_path",
+    **{field: f"etcd_{field}" for field in _FIELD_READERS},
+    **{field: variable.name for field, variable in marks_of_type(Variable).items()},
 }

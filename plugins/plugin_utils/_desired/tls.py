@@ -15,6 +15,7 @@ from ...module_utils._core.settings import certificate_names as _certificate_nam
 from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
 from .errors import make_validation_error
 from .parse import is_off
+from .spec_fields import cluster_values
 from .tls_settings import check_agreement_with_managed_tls, turns_managed_tls_off
 from .variables import (
     Connections,
@@ -203,14 +204,14 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
 def _choose_mode(
     specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]
 ) -> str:
-    """Return the cluster's TLS mode: the first host's ``etcd_tls``, or a default if that is unset.
+    """Return the cluster's TLS mode: ``etcd_tls``, or a default if that is unset.
 
     :param running: the environment of each existing server, by host.
     :param managed: the hosts whose servers use the collection's certificates.
     """
-    first = specs[0]
-    if first.tls:
-        return first.tls
+    configured = cluster_values(specs).tls
+    if configured:
+        return configured
     if running:
         # The advertised URLs decide, because the user may have added a listener, such as plain HTTP on loopback.
         advertised = [ServerSettings(running[host]).schemes(CLIENT_SIDE.advertise_urls) for host in managed]

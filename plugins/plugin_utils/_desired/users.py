@@ -15,6 +15,7 @@ from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import ValidationError
 from ...module_utils._core.url_passwords import without_password
 from .parse import to_dict, to_list
+from .spec_fields import cluster_values
 from .variables import MemberSpec
 
 MAX_COMMON_NAME_BYTES = 64
@@ -109,19 +110,14 @@ def build_auth_request(spec: MemberSpec) -> AuthRequest:
 
 def check_users(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
     """Yield the errors in ``etcd_auth``, ``etcd_auth_user`` and ``etcd_users`` of one cluster."""
-    first = specs[0]
-    for name in ("auth", "auth_user", "users"):
-        if any(getattr(spec, name) != getattr(first, name) for spec in specs):
-            yield ValidationError(
-                f"etcd_{name}", "must be the same on all members of a cluster.", "Set it for the group, not for a host."
-            )
-    if first.auth and not first.auth_password:
+    common = cluster_values(specs)
+    if common.auth and not common.auth_password:
         yield ValidationError("etcd_auth", "needs a password for root.", "Set etcd_auth_password.")
-    elif first.auth and first.auth_user != ROOT:
-        problem = f"{first.auth_user!r} cannot enable authentication, only root can."
+    elif common.auth and common.auth_user != ROOT:
+        problem = f"{common.auth_user!r} cannot enable authentication, only root can."
         yield ValidationError("etcd_auth_user", problem, "Unset it, and set etcd_auth_password to root's password.")
-    for name, options in first.users.items():
-        if name == first.auth_user != ROOT:
+    for name, options in common.users.items():
+        if name == common.auth_user != ROOT:
             problem = "is the user that the playbooks log in as (etcd_auth_user), which needs the role root."
             yield ValidationError(f"etcd_users: {name}", problem, "Remove it, or log in as another user.")
             continue

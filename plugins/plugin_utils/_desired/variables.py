@@ -18,6 +18,7 @@ from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.settings.server_settings import ServerSettings
 from ...module_utils._core.version import Version
 from ...module_utils._dns.names.usage import is_record_address
+from .field_marks import Consent, Items, Needed, OnlyFor, Option, Parsed, Scope, Variable
 from .settings import settings
 
 READS_NEWER_DATA = "next-cluster-version-compatible"
@@ -79,119 +80,136 @@ class MemberLocation(t.NamedTuple):
 class MemberSpec:
     """The variables of one host, templated and parsed.
 
-    Each field comes from the variable ``etcd_FIELD``, unless ``parse.py`` or the role's ``__etcd_spec`` names another
+    Each field comes from the variable ``etcd_FIELD``, unless a mark or the role's ``__etcd_spec`` names another
     variable. The variables are evaluated once each, in the order of the fields, so a field must come after the fields
     that its variable uses. Passwords and the secrets in ``backup_restic`` are masked.
+
+    ``field_marks.py`` explains the marks in the annotations.
     """
 
-    cluster: str
+    cluster: t.Annotated[
+        str, Scope.CLUSTER, Needed.STATUS, Needed.USERS, Option.SERVER_INFO, Variable("etcd_cluster_name")
+    ]
     datacenter: str = ""
-    deployment: str = "systemd"
-    bootstrap: str = "static"
-    install: str = "release"
-    engine_install: bool = False
-    packages: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
+    deployment: t.Annotated[str, Option.SERVER_INFO] = "systemd"
+    bootstrap: t.Annotated[str, Scope.EQUAL, Needed.STATUS, Needed.USERS] = "static"
+    install: t.Annotated[str, Needed.OBSERVATION] = "release"
+    engine_install: t.Annotated[bool, Variable("etcd_container_engine_install")] = False
+    packages: t.Annotated[t.Mapping[str, t.Any], Items("packages")] = dataclasses.field(default_factory=dict)
     architecture: str = ""
-    replace: tuple[str, ...] = ()
-    version: str
-    name: str
-    settings: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
-    tls: str = ""
-    tls_dir: str = ""
-    tls_names: tuple[str, ...] = ()
-    tls_new_authority: bool = False
-    connect_ca_path: str = ""
-    connect_client_cert: str = ""
-    connect_client_key: str = ""
-    service: str
-    user: str = ""
-    group: str = ""
-    config_dir: str
-    data_dir: str
-    former_data_dir: str = ""
+    replace: t.Annotated[
+        tuple[str, ...], Scope.EQUAL, Consent.RECONFIGURE, Variable("etcd_replace_members"), Items("member names")
+    ] = ()
+    version: t.Annotated[str, Needed.STATUS, Option.SERVER_INFO]
+    name: t.Annotated[str, Needed.STATUS]
+    settings: t.Annotated[t.Mapping[str, t.Any], Needed.OBSERVATION, Items("etcd's settings")] = dataclasses.field(
+        default_factory=dict
+    )
+    tls: t.Annotated[str, Scope.EQUAL] = ""
+    tls_dir: t.Annotated[str, Scope.EQUAL] = ""
+    tls_names: t.Annotated[tuple[str, ...], Items("names and addresses")] = ()
+    tls_new_authority: t.Annotated[bool, Scope.CLUSTER, Consent.ROTATE_CA] = False
+    connect_ca_path: t.Annotated[str, Needed.OBSERVATION] = ""
+    connect_client_cert: t.Annotated[str, Needed.OBSERVATION] = ""
+    connect_client_key: t.Annotated[str, Needed.OBSERVATION] = ""
+    service: t.Annotated[str, Option.SERVER_INFO]
+    user: t.Annotated[str, Needed.OBSERVATION] = ""
+    group: t.Annotated[str, Option.SERVER_AND_RESTORE] = ""
+    config_dir: t.Annotated[str, Option.SERVER_INFO]
+    data_dir: t.Annotated[str, Option.SERVER_INFO]
+    former_data_dir: t.Annotated[str, Option.SERVER_INFO, Option.SERVER, Parsed.AS_DIRECTORY] = ""
     address: str
-    client_port: int = 2379
-    peer_port: int = 2380
+    client_port: t.Annotated[int, Needed.OBSERVATION] = 2379
+    peer_port: t.Annotated[int, Needed.OBSERVATION, Needed.STATUS] = 2380
     listen_address: str = ""
-    firewall: bool = False
-    verify_ports: bool = True
-    accepted_findings: tuple[str, ...] = ()
-    proxy_kind: str = "gateway"
-    discovery_protocol: str = ""
-    discovery_hosts: tuple[str, ...] = ()
-    discovery_endpoints: tuple[str, ...] = ()
-    discovery_size: int = 0
-    discovery_user: str = ""
-    discovery_ca_path: str = ""
-    discovery_client_cert: str = ""
-    discovery_client_key: str = ""
-    dns_domain: str = ""
-    dns_service_name: str = ""
-    dns_hosts: tuple[str, ...] = ()
-    dns_addresses: tuple[str, ...] = ()
-    dns_timeout: int = 30
-    reached_at: str = ""
-    token: str = ""
+    firewall: t.Annotated[bool, Needed.OBSERVATION] = False
+    verify_ports: t.Annotated[bool, Needed.OBSERVATION] = True
+    accepted_findings: t.Annotated[tuple[str, ...], Needed.STATUS] = ()
+    proxy_kind: t.Annotated[str, OnlyFor("discovery")] = "gateway"
+    discovery_protocol: t.Annotated[str, Scope.EQUAL, OnlyFor("discovery")] = ""
+    discovery_hosts: t.Annotated[tuple[str, ...], Scope.CLUSTER, Needed.STATUS] = ()
+    discovery_endpoints: t.Annotated[tuple[str, ...], OnlyFor("discovery"), Items("URLs")] = ()
+    discovery_size: t.Annotated[int, Scope.EQUAL, Needed.USERS, OnlyFor("discovery")] = 0
+    discovery_user: t.Annotated[str, OnlyFor("discovery")] = ""
+    discovery_ca_path: t.Annotated[str, OnlyFor("discovery")] = ""
+    discovery_client_cert: t.Annotated[str, OnlyFor("discovery")] = ""
+    discovery_client_key: t.Annotated[str, OnlyFor("discovery")] = ""
+    dns_domain: t.Annotated[str, Scope.EQUAL, OnlyFor("dns")] = ""
+    dns_service_name: t.Annotated[str, Scope.EQUAL, OnlyFor("dns")] = ""
+    dns_hosts: t.Annotated[tuple[str, ...], Scope.CLUSTER, Needed.STATUS, Items("hosts")] = ()
+    dns_addresses: t.Annotated[tuple[str, ...], OnlyFor("dns"), Items("IP addresses")] = ()
+    dns_timeout: t.Annotated[int, OnlyFor("dns")] = 30
+    reached_at: t.Annotated[str, Needed.OBSERVATION, Needed.STATUS] = ""
+    token: t.Annotated[str, Scope.EQUAL, Variable("etcd_bootstrap_token")] = ""
     has_ignored_token: bool = False
-    release: str
-    release_dir: str = ""
-    release_sources: tuple[str, ...] = ()
-    release_checksums: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
+    release: t.Annotated[str, Needed.OBSERVATION, Variable("etcd_release_path")]
+    release_dir: t.Annotated[str, Option.SERVER_INFO, Option.SERVER_AND_RESTORE, Parsed.AS_DIRECTORY] = ""
+    release_sources: t.Annotated[tuple[str, ...], Items("URLs")] = ()
+    release_checksums: t.Annotated[t.Mapping[str, t.Any], Items("checksums")] = dataclasses.field(default_factory=dict)
     release_cache: str = ""
-    image_sources: tuple[str, ...] = ()
-    upgrade_through: tuple[str, ...] = ()
+    image_sources: t.Annotated[tuple[str, ...], Items("images")] = ()
+    upgrade_through: t.Annotated[tuple[str, ...], Scope.EQUAL, Items("versions")] = ()
     image_timeout: int = 300
-    python_client: str = ""
-    python_requirements: tuple[str, ...] = ()
-    procfile_dir: str = ""
-    procfile_runner: str = "honcho"
+    python_client: t.Annotated[str, Needed.OBSERVATION] = ""
+    python_requirements: t.Annotated[tuple[str, ...], Needed.OBSERVATION, Items("packages")] = ()
+    procfile_dir: t.Annotated[str, Option.SERVER_INFO, Option.SERVER_AND_RESTORE, Parsed.AS_DIRECTORY] = ""
+    procfile_runner: t.Annotated[str, Option.SERVER_INFO, Option.SERVER_AND_RESTORE] = "honcho"
     container_network: str = "host"
-    container_nameservers: tuple[str, ...] = ()
-    container_mounts: tuple[str, ...] = ()
-    container_limits: tuple[str, ...] = ()
-    container_options: tuple[str, ...] = ()
-    backup_every: str = ""
-    backup_log_every: str = "1m"
-    backup_keep: str = ""
-    backup_dir: str = ""
-    backup_metrics_dir: str = ""
+    container_nameservers: t.Annotated[tuple[str, ...], Items("IP addresses")] = ()
+    container_mounts: t.Annotated[tuple[str, ...], Items("directories")] = ()
+    container_limits: t.Annotated[tuple[str, ...], Items("limits")] = ()
+    container_options: t.Annotated[tuple[str, ...], Items("options")] = ()
+    backup_every: t.Annotated[str, Needed.OBSERVATION] = ""
+    backup_log_every: t.Annotated[str, Needed.OBSERVATION] = "1m"
+    backup_keep: t.Annotated[str, Needed.OBSERVATION] = ""
+    backup_dir: t.Annotated[str, Option.SERVER_INFO, Parsed.AS_DIRECTORY] = ""
+    backup_metrics_dir: t.Annotated[str, Needed.OBSERVATION, Parsed.AS_DIRECTORY] = ""
     backup_restic: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
-    backup_fetch_dir: str = ""
-    restore: str = ""
-    restore_as: str = ""
-    restore_skip_entries: tuple[str, ...] = ()
-    switchover_to: str = ""
-    failover_to: str = ""
-    restore_keys: tuple[str, ...] | None = None
-    restore_keys_overwrite: bool = True
-    restore_keys_delete: bool = False
-    allow_data_loss: bool = False
-    destroy: tuple[str, ...] = ()
-    destroy_data: bool = False
-    gate_timeout: int = 60
-    start_timeout: int = 120
+    backup_fetch_dir: t.Annotated[str, Scope.CLUSTER] = ""
+    restore: t.Annotated[str, Scope.EQUAL, Consent.RESTORE, Needed.OBSERVATION] = ""
+    restore_as: t.Annotated[str, Scope.EQUAL, Consent.RESTORE] = ""
+    restore_skip_entries: t.Annotated[tuple[str, ...], Scope.CLUSTER, Consent.READ_REPOSITORY] = ()
+    switchover_to: t.Annotated[str, Scope.EQUAL] = ""
+    failover_to: t.Annotated[str, Scope.EQUAL, Consent.RESTORE, Needed.OBSERVATION, Needed.USERS] = ""
+    restore_keys: t.Annotated[tuple[str, ...] | None, Scope.EQUAL, Consent.RESTORE] = None
+    restore_keys_overwrite: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = True
+    restore_keys_delete: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = False
+    allow_data_loss: t.Annotated[bool, Scope.EQUAL, Consent.RESTORE] = False
+    destroy: t.Annotated[tuple[str, ...], Scope.EQUAL, Consent.DESTROY, Items("clusters")] = ()
+    destroy_data: t.Annotated[bool, Scope.EQUAL, Consent.DESTROY] = False
+    gate_timeout: t.Annotated[int, Option.SERVER] = 60
+    start_timeout: t.Annotated[int, Option.SERVER] = 120
     shutdown_wait: int = 0
-    allow_downtime: bool = False
-    skip_start_checks: tuple[str, ...] = ()
-    allow_downgrade: bool = False
-    remove: tuple[str, ...] = ()
-    replace_lost: bool = False
-    auth: bool | None = None
-    auth_user: str = ""
-    auth_password: str = ""
-    auth_new_password: str = ""
-    users: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
+    allow_downtime: t.Annotated[bool, Scope.EQUAL, Consent.DOWNTIME, Option.SERVER] = False
+    skip_start_checks: t.Annotated[tuple[str, ...], Scope.EQUAL] = ()
+    allow_downgrade: t.Annotated[bool, Scope.EQUAL, Consent.RECONFIGURE] = False
+    remove: t.Annotated[
+        tuple[str, ...],
+        Scope.EQUAL,
+        Consent.RECONFIGURE,
+        Needed.USERS,
+        Variable("etcd_remove_members"),
+        Items("member names"),
+    ] = ()
+    replace_lost: t.Annotated[bool, Scope.EQUAL, Consent.RECONFIGURE] = False
+    auth: t.Annotated[bool | None, Scope.EQUAL, Needed.USERS] = None
+    auth_user: t.Annotated[str, Scope.EQUAL, Needed.OBSERVATION] = ""
+    auth_password: t.Annotated[str, Scope.CLUSTER, Needed.USERS] = ""
+    auth_new_password: t.Annotated[str, Scope.CLUSTER, Consent.RECONFIGURE, Needed.USERS] = ""
+    users: t.Annotated[t.Mapping[str, t.Any], Scope.EQUAL, Needed.USERS, Items("users")] = dataclasses.field(
+        default_factory=dict
+    )
 
     # These fields do not come from variables. ``machine`` is equal for hosts on the same machine. ``newer_data`` means
     # that the member's data may be from the next minor version. ``stands_by`` marks a standby member, which stays a
     # learner. ``had_learners`` means that the cluster previously had two data centers.
-    host: str
-    machine: str
-    connections: Connections = Connections()
-    newer_data: bool = False
-    stands_by: bool = False
-    had_learners: bool = False
-    hosts_entries: str = ""  # the value of QUORUM_HOSTS_ENTRIES
+    host: t.Annotated[str, Parsed.NEVER]
+    machine: t.Annotated[str, Parsed.NEVER]
+    connections: t.Annotated[Connections, Parsed.NEVER] = Connections()
+    newer_data: t.Annotated[bool, Parsed.NEVER] = False
+    stands_by: t.Annotated[bool, Parsed.NEVER] = False
+    had_learners: t.Annotated[bool, Parsed.NEVER] = False
+    hosts_entries: t.Annotated[str, Parsed.NEVER] = ""  # the value of QUORUM_HOSTS_ENTRIES
 
     @property
     def manages_users(self) -> bool:

@@ -13,32 +13,14 @@ from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.settings.data_directories import DataDirectories
 from ...module_utils._core.settings.server_settings import SIDES
 from .._desired.backup import render_schedule_files, timer_environment, timer_options
+from .._desired.field_marks import Needed, Option
 from .._desired.restore_setting import asks_for_survivors, moment_to_observe
+from .._desired.spec_fields import fields_with
 from .._desired.variables import connect_options
 
 # The spec fields that are passed to the module under the same name, and all fields that its options depend on.
-_PASSED_FIELDS = (
-    *("service", "deployment", "config_dir", "data_dir", "release_dir", "procfile_dir", "procfile_runner"),
-    *("version", "backup_dir", "cluster", "former_data_dir"),
-)
-OBSERVATION_FIELDS = (
-    *(
-        *_PASSED_FIELDS,
-        "install",
-        "release",
-        "settings",
-        "user",
-        "auth_user",
-        "restore",
-        "client_port",
-        "peer_port",
-        "firewall",
-        "verify_ports",
-    ),
-    *("python_client", "python_requirements", "reached_at", "failover_to"),
-    *("connect_ca_path", "connect_client_cert", "connect_client_key"),
-    *("backup_every", "backup_log_every", "backup_keep", "backup_metrics_dir"),
-)
+_PASSED_FIELDS = fields_with(Option.SERVER_INFO)
+OBSERVATION_FIELDS = fields_with(Option.SERVER_INFO, Needed.OBSERVATION)
 _TLS_FILES = tuple(name for side in SIDES for name in (*side.server_pair, *side.client_pair, side.trusted_ca))
 
 

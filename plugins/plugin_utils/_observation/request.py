@@ -9,7 +9,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .._desired.field_marks import Needed
 from .._desired.parse import variables_of_fields
+from .._desired.spec_fields import fields_with
 from .._desired.variables import MemberSpec
 from .._planner.plan import CONVERGE
 from .module_options import OBSERVATION_FIELDS
@@ -28,17 +30,7 @@ _ACTION_OPTIONS = (
 )
 # What a status also needs: the fields that identify a member, whose name may depend on the version, the accepted
 # findings, the hosts of services, and the variables that the status tasks use in their options.
-_STATUS_FIELDS = (
-    "cluster",
-    "version",
-    "name",
-    "reached_at",
-    "peer_port",
-    "accepted_findings",
-    "bootstrap",
-    "dns_hosts",
-    "discovery_hosts",
-)
+_STATUS_FIELDS = fields_with(Needed.STATUS)
 _STATUS_VARIABLES = (
     "__etcd_hosts",
     "__etcd_restic",

@@ -13,16 +13,15 @@ from ansible.errors import AnsibleError
 from ...module_utils._core.model import ObservedHost, decode, encode
 from .._ansible.hosts import OBSERVED, member_name
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
+from .._desired.field_marks import Needed
 from .._desired.parse import to_list, variables_of_fields
 from .._desired.releases.etcd_releases import DEFAULT_VERSION
+from .._desired.spec_fields import fields_with
 from .._desired.users import list_users_to_read
 from .._desired.variables import manages_users, observed_cluster_id
 from .request import ObservationRequest
 
-_FIELDS = (
-    *("cluster", "bootstrap", "discovery_size", "failover_to", "remove"),
-    *("auth", "auth_password", "auth_new_password", "users"),
-)
+_FIELDS = fields_with(Needed.USERS)
 
 
 class UsersReading(t.NamedTuple):

@@ -12,6 +12,7 @@ import typing as t
 from ...module_utils._core.model import Desired
 from .._ansible.inventory_addresses import find_hosts_by_address
 from .._controller_state.tls.client_ca import ClientCaChange
+from .._desired.spec_fields import cluster_values
 from .._planner.clients.client_impact import Circumstances, warn_of_affected_clients, warn_of_dead_urls
 from .._planner.plan import CONVERGE, Plan
 from .split_by_host import Cluster
@@ -31,10 +32,10 @@ def list_client_notes(
     :param variables: the task's variables, with which client addresses are mapped to inventory hosts.
     :param client_ca: whether the CA for clients is new, and which CAs the members stop trusting.
     """
-    spec = cluster.specs[0]
+    common = cluster_values(cluster.specs)
     circumstances = Circumstances(
-        has_users=bool(spec.auth_user),
-        new_ca_path=f"{spec.tls_dir}/ca.crt" if client_ca.is_new else "",
+        has_users=bool(common.auth_user),
+        new_ca_path=f"{common.tls_dir}/ca.crt" if client_ca.is_new else "",
         dropped_ca=", ".join(client_ca.dropped),
     )
     names = functools.partial(find_hosts_by_address, variables)

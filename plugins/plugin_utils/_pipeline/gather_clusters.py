@@ -24,6 +24,7 @@ from .._desired.member import default_member_version, joining_address, with_host
 from .._desired.parse import parse_member_spec
 from .._desired.releases.etcd_releases import DEFAULT_RELEASE
 from .._desired.settings.former_settings import translate_settings
+from .._desired.spec_fields import cluster_values
 from .._desired.validation.validate_cluster import check_conflicts_between_clusters
 from .._desired.variables import MemberSpec
 from .._planner.plan import CONVERGE, RESTORE, SWITCHOVER, AbsentHost
@@ -141,7 +142,8 @@ def plan_upgrade_versions(
     desired = list(filter(None, (Version.parse_or_none(spec.version) for _host, spec in members)))
     if not present or not desired or not all(spec.managed_release for _host, spec in members):
         return ()
-    through = filter(None, map(Version.parse_or_none, members[0][1].upgrade_through))
+    common = cluster_values([spec for _host, spec in members])
+    through = filter(None, map(Version.parse_or_none, common.upgrade_through))
     versions = list_intermediate_versions(min(present), max(desired), (*through, *fallbacks))
     running = [host.observed for host, _spec in members if host.version and host.observed is not None]
     serves = any(observed.local is not None and observed.local.members for observed in running)

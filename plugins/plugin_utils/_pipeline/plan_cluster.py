@@ -30,11 +30,12 @@ from .._controller_state.ownership import claim_snapshot_directory
 from .._controller_state.tls.directory import Directory
 from .._controller_state.tls.secure import Secured, with_connections
 from .._controller_state.tls.trust_changes import DesiredCas
-from .._desired.datacenters import check_failover, check_switchover
+from .._desired.datacenters import check_failover, check_switchover, datacenter_names
 from .._desired.member import desired_member
 from .._desired.releases.fallback import Answers
 from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_restore_setting
 from .._desired.serving_hosts import PlannedHost
+from .._desired.spec_fields import cluster_values, is_discovery_service
 from .._desired.tls import next_change
 from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_proxies, note_single_dns_host, warnings
@@ -183,7 +184,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Ver
         remember_ids(cluster)
     if fails_over or cluster.operation == RESTORE:
         cluster = _with_restore_source(cluster, run, fails_over=fails_over)
-        if not fails_over and cluster.specs[0].restore_keys is not None:
+        if not fails_over and cluster_values(cluster.specs).restore_keys is not None:
             return _plan_operation(cluster, run)
     if cluster.operation == SWITCHOVER:
         raise_if_invalid(cluster, check_switchover(cluster.specs))
@@ -211,7 +212,7 @@ def _with_restore_source(cluster: Cluster, run: Run, *, fails_over: bool) -> Clu
         # prefer a surviving host if the data is equal
         here_first = sorted(cluster.specs, key=lambda spec: spec.stands_by)
         observed = {spec.host: cluster.observed[spec.host] for spec in here_first}
-        named = str(cluster.specs[0].restore)  # chooses a cluster if the hosts have data of several
+        named = str(cluster_values(cluster.specs).restore)  # chooses a cluster if the hosts have data of several
         setting = named if asks_for_survivors(named) else SURVIVORS
         source = find_source(
             setting, cluster.name, observed, "", cluster.owner, recorded_ids=list_recorded_ids(cluster)
@@ -219,14 +220,14 @@ def _with_restore_source(cluster: Cluster, run: Run, *, fails_over: bool) -> Clu
         return cluster._replace(source=source, fails_over=True)
     refuse_restore_of_several(cluster, run)
     refuse_empty_keys(cluster)
-    spec = cluster.specs[0]
-    places = (cluster.name, cluster.observed, spec.backup_fetch_dir)
+    common = cluster_values(cluster.specs)
+    places = (cluster.name, cluster.observed, common.backup_fetch_dir)
     source = find_source(
-        spec.restore,
+        common.restore,
         *places,
         cluster.owner,
-        spec.backup_log_every,
-        declared=spec.restore_as,
+        {spec.host: spec.backup_log_every for spec in cluster.specs},
+        declared=common.restore_as,
         recorded_ids=list_recorded_ids(cluster),
         backup_dirs={each.host: each.backup_dir for each in cluster.specs},
     )
@@ -245,9 +246,9 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     specs = with_connections(cluster.specs, next_change(cluster.specs, cluster.observed), {})
     members = collect_members(cluster, map(desired_member, specs))
     running = [with_observed_settings(desired, cluster.observed[host]) for host, desired in members.desired.items()]
-    cluster_plan = plan(running, cluster.observed, cluster.absent, plan_options(cluster, cluster.specs[0], ()))
+    cluster_plan = plan(running, cluster.observed, cluster.absent, plan_options(cluster, ()))
     if cluster.operation == BACKUP and not run.check_mode:
-        claim_snapshot_directory(specs[0].backup_fetch_dir, cluster.owner)
+        claim_snapshot_directory(cluster_values(specs).backup_fetch_dir, cluster.owner)
     notes = [*cluster_plan.warnings, *list_client_notes(cluster, cluster_plan, running, run.variables)]
     cluster = cluster._replace(specs=specs)
     hosts = [build_host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
@@ -268,7 +269,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     now = dt.datetime.now(dt.timezone.utc)
     cluster = with_tls_mode_of_original(cluster, open_directory)
     cluster, authorities_note = with_own_ca_directory(cluster, open_directory, check_mode=run.check_mode)
-    if cluster.specs[0].datacenter:
+    if datacenter_names(cluster.specs):
         cluster = cluster._replace(absent=tuple(with_datacenters(cluster.absent, run.variables["hostvars"])))
     others = list_other_member_names(cluster, run)
     secured, desired, cluster_plan, directory = plan_with_tls(
@@ -277,16 +278,17 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     specs, desired = _with_kept_names(secured.specs, desired, cluster_plan.names)
     cluster = cluster._replace(specs=specs)
     raise_if_invalid(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
+    common = cluster_values(specs)
     voters = count_voters_after_run(cluster, cluster_plan.proxies)
     changes_resolvers = may_change_nameservers(decode_changes(run.variables.get(DNS_PLAN)), cluster.observed)
     notes = [
         *note_unread_variable_files(cluster, run),
         *warnings(specs, voters, is_new=cluster_plan.kind == "bootstrap", is_open=_is_open_to_anyone(cluster)),
-        *note_single_dns_host(specs[0], voters, cluster.observed.values(), changes_resolvers=changes_resolvers),
+        *note_single_dns_host(common, voters, cluster.observed.values(), changes_resolvers=changes_resolvers),
         *secured.notes,
         *filter(None, [authorities_note]),
         *cluster_plan.warnings,
-        *note_kept_nameservers(specs[0], cluster_plan),
+        *note_kept_nameservers(common, cluster_plan),
         *note_unread_users(cluster, cluster_plan),
         *list_client_notes(cluster, cluster_plan, desired, run.variables, secured.client_ca),
     ]
@@ -294,14 +296,14 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     notes = [note for note in notes if not any(note.endswith(f"[{code}]") for code in accepted)]
     if run.operation == FAILOVER and cluster.round and cluster.absent:
         notes.append("once the lost data center is back, quorum.etcd.site makes it the standby")
-    if cluster.operation == CONVERGE and specs[0].backup_every:
+    if cluster.operation == CONVERGE and any(spec.backup_every for spec in specs):
         notes += describe_omitted_v2_keys(cluster.observed, desired)
     install_only = is_install_only(run.variables)
     if secured.unfinished and not is_fully_observed(cluster):
         notes.append("connections between members are changed once every member is available")
     if install_only:
         notes.append("with --tags install the run only installs releases and changes no server")
-    if "https" in specs[0].connections.clients and not run.check_mode:
+    if any("https" in spec.connections.clients for spec in specs) and not run.check_mode:
         notes += update_operator_files(directory, cluster, desired, now)
     at_once = runs_on_all_hosts_at_once(run.variables, throttle=run.throttle)
     members = collect_members(cluster, desired)
@@ -324,7 +326,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     if install_only:
         return _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies)
     shows_members = (cluster_plan.turns or cluster.round) and run.operation == CONVERGE
-    staying = [own for own in desired if own.host not in cluster_plan.proxies and own.name not in specs[0].remove]
+    staying = [own for own in desired if own.host not in cluster_plan.proxies and own.name not in common.remove]
     table = format_members(staying, cluster_plan.proxies) if shows_members else []
     changes += tuple(list_step_changes(shown, desired, cluster.observed))
     planned = _make_cluster_plan(cluster, text, hosts, changes, table, proxies=cluster_plan.proxies)
@@ -382,7 +384,7 @@ def _call_planner(
     if secured.needed.expired and cluster.operation == CONVERGE:
         # The members cannot connect to each other, so the rest is planned once they have new certificates.
         return with_certificates(Plan(cluster.name, "certificates"), secured.needed.reasons)
-    options = plan_options(cluster, secured.specs[0], others, check_mode=check_mode)
+    options = plan_options(cluster, others, check_mode=check_mode)
     specs = {spec.host: spec for spec in secured.specs}
 
     def rename(member: Desired, name: str) -> Desired:
@@ -490,7 +492,7 @@ def with_observed_settings(desired: Desired, observed: ObservedHost) -> Desired:
 def refuse_unknown_clusters(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
     """Raise ``InvalidInput`` if etcd_destroy names a cluster that is not in this run, perhaps through a typo."""
     cluster_names = {host.known.cluster for host in hosts}
-    unknown = sorted(set(cluster.specs[0].destroy) - cluster_names)
+    unknown = sorted(set(cluster_values(cluster.specs).destroy) - cluster_names)
     if unknown:
         problem = f"there is no cluster {', '.join(unknown)}."
         raise_if_invalid(
@@ -503,11 +505,11 @@ def refuse_restore_of_several(cluster: Cluster, run: Run) -> None:
     everyone = set(map(str, run.variables["ansible_play_hosts_all"]))
     selected = [host.known for host in run.hosts if host.known.host in everyone]
     names = sorted({known.cluster for known in selected})
-    spec = cluster.specs[0]
-    if len(names) == 1 or not (spec.allow_data_loss or parse_restore_setting(spec.restore).is_snapshot_path):
+    common = cluster_values(cluster.specs)
+    if len(names) == 1 or not (common.allow_data_loss or parse_restore_setting(common.restore).is_snapshot_path):
         return
     hosts = ",".join(known.host for known in selected if known.cluster == cluster.name)
-    subject = "etcd_allow_data_loss" if spec.allow_data_loss else "etcd_restore"
+    subject = "etcd_allow_data_loss" if common.allow_data_loss else "etcd_restore"
     problem = f"this applies to a single cluster, but the run would restore {', '.join(names)}."
     raise_if_invalid(
         cluster, [ValidationError(subject, problem, f"To restore only {cluster.name}, add --limit {hosts}.")]
@@ -516,7 +518,7 @@ def refuse_restore_of_several(cluster: Cluster, run: Run) -> None:
 
 def refuse_empty_keys(cluster: Cluster) -> None:
     """Raise ``InvalidInput`` if ``etcd_restore_keys`` is an empty list or has an empty prefix."""
-    prefixes = cluster.specs[0].restore_keys
+    prefixes = cluster_values(cluster.specs).restore_keys
     if prefixes is not None and not (prefixes and all(prefixes)):
         remedy = "Set it to a key prefix, such as /app/. To restore everything, leave it out."
         raise_if_invalid(
@@ -526,13 +528,13 @@ def refuse_empty_keys(cluster: Cluster) -> None:
 
 def refuse_ambiguous_member_names(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
     """Raise ``InvalidInput`` if a name to remove or replace would apply to members of several clusters."""
-    spec = cluster.specs[0]
-    named = {*spec.remove, *spec.replace} & {member.name for member in cluster.specs}
+    common = cluster_values(cluster.specs)
+    named = {*common.remove, *common.replace} & {member.name for member in cluster.specs}
     for host in hosts if named else ():
         namesake = host.known
         other = read_spec(host) if namesake.cluster != cluster.name and namesake.name in named else None
         for variable, field in (("etcd_remove_members", "remove"), ("etcd_replace_members", "replace")):
-            if other is not None and namesake.name in getattr(spec, field) and namesake.name in getattr(other, field):
+            if other is not None and namesake.name in getattr(common, field) and namesake.name in getattr(other, field):
                 problem = f"{namesake.name} is a member of the clusters {cluster.name} and {namesake.cluster}."
                 members = ",".join(member.host for member in cluster.specs)
                 remedy = f"To select only the member of {cluster.name}, add --limit {members}."
@@ -541,14 +543,15 @@ def refuse_ambiguous_member_names(cluster: Cluster, hosts: t.Iterable[PlayHost])
 
 def count_voters_after_run(cluster: Cluster, proxies: t.Container[str] = ()) -> int:
     """Return how many hosts are voters after this run, including absent hosts."""
+    common = cluster_values(cluster.specs)
     absent = list(cluster.absent)
     listed_names = {member.name for member in listed_members(cluster.observed.values())}
-    if listed_names and cluster.specs[0].bootstrap == "discovery" and cluster.specs[0].discovery_size:
+    if listed_names and common.bootstrap == "discovery" and common.discovery_size:
         absent = [host for host in absent if host.name in listed_names]  # The other hosts run proxies.
     serving = {spec.datacenter for spec in cluster.specs if not spec.stands_by}
     names = [spec.name for spec in cluster.specs if not spec.stands_by and spec.host not in proxies]
     names += [host.name for host in absent if not serving or host.datacenter in serving]
-    return len([name for name in names if name not in cluster.specs[0].remove])
+    return len([name for name in names if name not in common.remove])
 
 
 def with_datacenters(absent: t.Iterable[AbsentHost], hostvars: t.Any) -> t.Iterator[AbsentHost]:
@@ -562,10 +565,10 @@ def list_other_member_names(cluster: Cluster, run: Run) -> tuple[str, ...]:
 
     If etcd_replace_members is set, the member names of the inventory's hosts outside this play are appended.
     """
-    spec = cluster.specs[0]
-    candidates = run.other_hosts if spec.replace else ()
+    common = cluster_values(cluster.specs)
+    candidates = run.other_hosts if common.replace else ()
     names = [*cluster.others, *(read_member_name(host, run.variables["hostvars"]) for host in candidates)]
-    if spec.host in spec.discovery_hosts and run.variables.get("etcd_inventory_group") != DISCOVERY_GROUP:
+    if is_discovery_service(cluster.specs) and run.variables.get("etcd_inventory_group") != DISCOVERY_GROUP:
         # The plans of the clusters follow, and report the names that they do not know.
-        names += [name for name in spec.remove if name not in spec.discovery_hosts]
+        names += [name for name in common.remove if name not in common.discovery_hosts]
     return tuple(names)

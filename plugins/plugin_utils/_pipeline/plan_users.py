@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 
 from ...module_utils._core.accounts import ObservedAccounts
+from .._desired.spec_fields import cluster_values
 from .._desired.users import build_auth_request
 from .._desired.variables import observed_cluster_id
 from .._planner.plan import RESTORE, HostPlan, Plan
@@ -47,7 +48,7 @@ def note_unread_users(cluster: Cluster, cluster_plan: Plan) -> list[str]:
 
 
 def _plan_cluster_users(cluster: Cluster, cluster_plan: Plan) -> UsersPlan:
-    request = build_auth_request(cluster.specs[0])
+    request = build_auth_request(cluster_values(cluster.specs))
     is_new = cluster_plan.kind == "bootstrap"
     return plan_users(request, empty_accounts(request) if is_new else _find_accounts(cluster, cluster_plan))
 

@@ -24,7 +24,9 @@ from .._controller_state.tls.own import check_user_certificates
 from .._controller_state.tls.secure import Secured, plan_cluster_tls, with_connections
 from .._controller_state.tls.shared import find_ca_directory
 from .._desired.backup import check_foreign_units
+from .._desired.datacenters import datacenter_names
 from .._desired.member import desired_member
+from .._desired.spec_fields import cluster_values
 from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, next_change, server_environment
 from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_upgrade_steps
@@ -52,8 +54,8 @@ class PreparedTls:
 
     def choose_certificates(self) -> Secured:
         """Return the TLS settings for the CA directory as it is now, without writing anything."""
-        cluster, spec = self.cluster, self.cluster.specs[0]
-        joining = map(desired_member, cluster.specs) if spec.datacenter else ()
+        cluster, common = self.cluster, cluster_values(self.cluster.specs)
+        joining = map(desired_member, cluster.specs) if datacenter_names(cluster.specs) else ()
         return plan_cluster_tls(
             cluster.specs,
             cluster.observed,
@@ -61,15 +63,15 @@ class PreparedTls:
             self.directory,
             self.now,
             complete=is_fully_observed(cluster),
-            new_authority=spec.tls_new_authority and not cluster.round,
-            has_lost_members=bool(find_lost_members(cluster.observed.values(), joining, spec.remove)),
+            new_authority=common.tls_new_authority and not cluster.round,
+            has_lost_members=bool(find_lost_members(cluster.observed.values(), joining, common.remove)),
             refusals=Refusals(cluster.name, again=cluster.round > 0),
         )
 
     def write_cas(self, update: Update) -> None:
         """Write new CAs on the controller."""
         # Claim the directory first, because a later run does not use CAs in a directory without an owner.
-        claim(self.cluster.specs[0].tls_dir, self.cluster.owner, complete=is_fully_observed(self.cluster))
+        claim(cluster_values(self.cluster.specs).tls_dir, self.cluster.owner, complete=is_fully_observed(self.cluster))
         self.directory.apply(update, self.now)
 
 
@@ -88,7 +90,7 @@ def prepare_tls(cluster: Cluster, open_directory: OpenDirectory, now: dt.datetim
     errors, notes = check_user_certificates(cluster.specs, cluster.observed, now)
     raise_if_invalid(cluster, errors)
     refuse_cutting_off_clients(cluster, change)
-    return PreparedTls(cluster, change, open_directory(cluster.specs[0].tls_dir), now, tuple(notes))
+    return PreparedTls(cluster, change, open_directory(cluster_values(cluster.specs).tls_dir), now, tuple(notes))
 
 
 def warn_of_ineffective_tls_settings(cluster: Cluster) -> list[str]:
@@ -102,13 +104,13 @@ def with_tls_mode_of_original(cluster: Cluster, open_directory: OpenDirectory) -
 
     A backup does not say whether its cluster used TLS, but a cluster with managed TLS has left its CAs.
     """
-    spec = cluster.specs[0]
-    if cluster.operation != RESTORE or spec.tls or not had_no_tls_by_default(cluster.specs):
+    common = cluster_values(cluster.specs)
+    if cluster.operation != RESTORE or common.tls or not had_no_tls_by_default(cluster.specs):
         return cluster
     hosts = [host for host in cluster.observed.values() if not host.unused]
     if any(server_environment(host) or host.data.peer_urls for host in hosts):
         return cluster
-    directory = open_directory(spec.tls_dir)
+    directory = open_directory(common.tls_dir)
     if directory.is_named and directory.trusts() is not None:
         return cluster
     return cluster._replace(specs=tuple(dataclasses.replace(member, tls=NONE) for member in cluster.specs))
@@ -116,7 +118,7 @@ def with_tls_mode_of_original(cluster: Cluster, open_directory: OpenDirectory) -
 
 def refuse_cutting_off_clients(cluster: Cluster, change: TlsChange) -> None:
     """Raise ``PlanRefused`` if a TLS change would cut off the cluster's clients, unless downtime is allowed."""
-    if cluster.specs[0].allow_downtime:
+    if cluster_values(cluster.specs).allow_downtime:
         return
     refusals = Refusals(cluster.name, again=cluster.round > 0)
     if change.cut_off:
@@ -135,13 +137,13 @@ def with_own_ca_directory(cluster: Cluster, open_directory: OpenDirectory, *, ch
 
     :raises InvalidInput: it is not certain which cluster owns the CAs next to the inventory.
     """
-    spec, restores = cluster.specs[0], cluster.operation == RESTORE
+    common, restores = cluster_values(cluster.specs), cluster.operation == RESTORE
     if not next_change(cluster.specs, cluster.observed).files or (restores and not cluster.source.kind):
         return cluster, ""
     accepted = trusted_by_members(cluster.specs, cluster.observed).get(CLIENTS, ())
     restored = cluster.source.cluster.identity if restores else None
     own = find_ca_directory(
-        spec.tls_dir,
+        common.tls_dir,
         cluster.owner,
         accepted,
         open_directory,
@@ -149,10 +151,10 @@ def with_own_ca_directory(cluster: Cluster, open_directory: OpenDirectory, *, ch
             is_certified(member, cluster.observed[member.host], authorities) for member in cluster.specs
         ),
         restored=restored,
-        is_copy=restores and spec.restore_as == COPY,
+        is_copy=restores and common.restore_as == COPY,
         check_mode=check_mode,
     )
-    changes: dict[str, t.Any] = {"tls_dir": own.path, "tls_new_authority": spec.tls_new_authority or own.replaces}
+    changes: dict[str, t.Any] = {"tls_dir": own.path, "tls_new_authority": common.tls_new_authority or own.replaces}
     specs = tuple(dataclasses.replace(member_spec, **changes) for member_spec in cluster.specs)
     return cluster._replace(specs=specs), "" if cluster.round else own.note
 
@@ -167,7 +169,7 @@ def update_operator_files(
     """
     if not directory.is_kept:
         return
-    claim(cluster.specs[0].tls_dir, cluster.owner, complete=is_fully_observed(cluster))
+    claim(cluster_values(cluster.specs).tls_dir, cluster.owner, complete=is_fully_observed(cluster))
     if directory.encrypt_keys():
         yield (
             f"the keys in {directory.path} were in clear text, and are now encrypted with the vault password. If "

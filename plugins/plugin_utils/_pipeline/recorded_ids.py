@@ -14,6 +14,8 @@ import contextlib
 
 from ...module_utils._core.errors import QuorumError
 from .._controller_state.ownership import find_cluster_directory, read_recorded_ids, record_ids, snapshot_copy_directory
+from .._desired.datacenters import datacenter_names
+from .._desired.spec_fields import cluster_values
 from .split_by_host import Cluster
 
 
@@ -30,10 +32,10 @@ def remember_ids(cluster: Cluster) -> None:
 
 def _list_directories(cluster: Cluster) -> list[str]:
     """Return the CA directory and, unless its owner is uncertain, the directory for snapshot copies."""
-    spec = cluster.specs[0]
-    if not spec.datacenter or not cluster.owner.ids:
+    common = cluster_values(cluster.specs)
+    if not datacenter_names(cluster.specs) or not cluster.owner.ids:
         return []
-    directories = [find_cluster_directory(spec.tls_dir, cluster.owner, asks=False)[0]]
+    directories = [find_cluster_directory(common.tls_dir, cluster.owner, asks=False)[0]]
     with contextlib.suppress(QuorumError):  # a recovery must not depend on this record
-        directories.append(snapshot_copy_directory(spec.backup_fetch_dir, cluster.owner, directories[0]))
+        directories.append(snapshot_copy_directory(common.backup_fetch_dir, cluster.owner, directories[0]))
     return directories

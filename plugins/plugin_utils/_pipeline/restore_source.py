@@ -58,7 +58,7 @@ class _Search:
     :ivar name: the cluster's name.
     :ivar passing: the temporary file on the controller through which a host's snapshot is copied.
     :ivar now: the current time, in seconds since the epoch.
-    :ivar log_every: how often hosts write to their WAL archives, as a duration such as ``1m``.
+    :ivar log_every: how often each host writes to its WAL archive, as a duration such as ``1m``.
     :ivar backup_dirs: the directory with the snapshots and the WAL archive, by host.
     """
 
@@ -66,7 +66,7 @@ class _Search:
     observed: ObservedHosts
     passing: str
     now: float
-    log_every: str
+    log_every: t.Mapping[str, str]
     backup_dirs: t.Mapping[str, str]
 
 
@@ -76,7 +76,7 @@ def find_source(
     observed: ObservedHosts,
     directory: str,
     identity: Identity,
-    log_every: str = "1m",
+    log_every: t.Mapping[str, str] | None = None,
     *,
     declared: str = "",
     recorded_ids: t.Sequence[str] = (),
@@ -90,6 +90,7 @@ def find_source(
     :param cluster: the cluster's name.
     :param directory: the directory with copies of snapshots on the controller.
     :param identity: the identity of the inventory's cluster.
+    :param log_every: the value of ``etcd_backup_log_every``, by host.
     :param declared: the value of ``etcd_restore_as``.
     :param recorded_ids: the IDs that the controller has recorded for the cluster.
     :param backup_dirs: the value of ``etcd_backup_dir`` by host, which a restore from a WAL archive needs.
@@ -105,7 +106,7 @@ def find_source(
     named = selected.cluster_id
     observed = with_recoverable_data(observed) if selected.kind == SURVIVORS else observed
     now = max(host.clock for host in observed.values())
-    search = _Search(cluster, observed, passing, now, log_every, backup_dirs or {})
+    search = _Search(cluster, observed, passing, now, log_every or {}, backup_dirs or {})
     history = build_history(observed, name=cluster)
     current_id = find_current_id(observed, history, identity.ids[0]) if identity.ids else ""
     wanted = build_wanted_cluster(identity, history, current_id, seeks_original=declared == COPY)
@@ -249,7 +250,7 @@ def _find_latest_source(search: _Search, own: OwnBackups) -> Source:
     is_reading = data.initialised and not is_staging_path(data.path) and archive.identity.ids[:1] in ((), data.ids[:1])
     unwritten = CLOCK_SKEW_SECONDS
     with contextlib.suppress(ValueError):  # archiving is off, or the plan reports the invalid value
-        unwritten += parse_duration(search.log_every)
+        unwritten += parse_duration(search.log_every.get(host, "1m"))
     is_live = is_reading and search.now - until < unwritten
     if newest is not None and not _is_archive_newer(archive, newest[1], own, is_live=is_live):
         return _make_snapshot_source(search, *newest)

@@ -21,8 +21,10 @@ from .._ansible.inventory_dir import existing_path
 from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import NeededCertificates
 from .._controller_state.tls.secure import Secured, certificate_files_options
+from .._desired.field_marks import Option
 from .._desired.host_addresses import expected_addresses
 from .._desired.member import client_tls_options, desired_release
+from .._desired.spec_fields import cluster_values, fields_with
 from .._desired.variables import MemberSpec, connect_options, listen_address
 from .._planner.plan import (
     BACKUP,
@@ -64,9 +66,8 @@ _TASKS = {
     "plan_again": ("again",),
 }
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
-# Options of the module ``server`` that are named like fields of ``MemberSpec``. No other module has the first group.
-_SERVER_ONLY_OPTIONS = ("former_data_dir", "allow_downtime", "gate_timeout", "start_timeout")
-_SPEC_OPTIONS = ("release_dir", "procfile_dir", "procfile_runner", "group", *_SERVER_ONLY_OPTIONS)
+_SERVER_ONLY_OPTIONS = fields_with(Option.SERVER)
+_SPEC_OPTIONS = fields_with(Option.SERVER, Option.SERVER_AND_RESTORE)
 
 
 class Cluster(t.NamedTuple):
@@ -297,7 +298,7 @@ def _operation_fields(
             "data_dir": observed.data.path,
             "config_dir": desired.config_dir,
             "gate_timeout": spec.gate_timeout,
-            "allow_downtime": spec.allow_downtime,
+            "allow_downtime": cluster_values(cluster.specs).allow_downtime,
         }
         return {"operation": options}
     if kind not in (RESTORE, RESTORE_KEYS):

@@ -150,7 +150,7 @@ class PlanOptions:
     :ivar switchover_to: the data center that takes over in a switchover.
     :ivar failover_to: the surviving data center in a failover.
     :ivar datacenter: the data center of the first host. If it is not empty, the members use fencing.
-    :ivar backup_dir: the directory for snapshots on the hosts.
+    :ivar backup_dirs: the directory for snapshots, by host.
     :ivar destroy: the names of the clusters to destroy.
     :ivar delete_data: whether destroying a cluster deletes its data instead of moving it aside.
     """
@@ -177,7 +177,7 @@ class PlanOptions:
     switchover_to: str = ""
     failover_to: str = ""
     datacenter: str = ""
-    backup_dir: str = ""
+    backup_dirs: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     destroy: tuple[str, ...] = ()
     delete_data: bool = False
     check_mode: bool = False

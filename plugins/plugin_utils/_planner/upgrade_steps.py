@@ -157,7 +157,7 @@ def _prepend_backup(
         return step_plan
     taken = plan(desired_hosts, observed, (), dataclasses.replace(options, operation=BACKUP)).turns[0].steps[0]
     config_dir = next(desired.config_dir for desired in desired_hosts if desired.host == taken.host)
-    backup = BackupOptions(BackupDestination(options.backup_dir, config_dir, options.cluster))
+    backup = BackupOptions(BackupDestination(options.backup_dirs.get(taken.host, ""), config_dir, options.cluster))
     turn = Turn((dataclasses.replace(taken, options=backup),), "a verified snapshot comes before the upgrade")
     return dataclasses.replace(step_plan, turns=(turn, *step_plan.turns))
 

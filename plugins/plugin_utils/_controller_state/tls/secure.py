@@ -16,6 +16,7 @@ from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
 from ..._desired.settings import settings
+from ..._desired.spec_fields import cluster_values
 from ..._desired.tls import TlsChange, is_managed, server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from ..._planner.refusals import Refusals
@@ -121,7 +122,7 @@ def _plan_tls(
     :param renews: whether to renew CAs and certificates that are past half of their lifetime.
     :raises InvalidInput: a CA cannot be used, or cannot sign the required names.
     """
-    cluster, trusts = specs[0].cluster, directory.trusts()
+    cluster, trusts = cluster_values(specs).cluster, directory.trusts()
     trusted, files = trusted_by_members(specs, observed, trusts), trusted_files(specs, observed)
     unknown_peers = _unknown_peer_cas(trusted, trusts)
     agreed_peers = set(majority_cas(files.get(PEERS, ())))

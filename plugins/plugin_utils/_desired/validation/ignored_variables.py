@@ -9,21 +9,11 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ..field_marks import OnlyFor
+from ..spec_fields import cluster_values, marks_of_type
 from ..variables import MemberSpec
 
-_FIELDS_BY_METHOD = {
-    "discovery": (
-        "discovery_protocol",
-        "discovery_endpoints",
-        "discovery_size",
-        "discovery_user",
-        "discovery_ca_path",
-        "discovery_client_cert",
-        "discovery_client_key",
-        "proxy_kind",
-    ),
-    "dns": ("dns_domain", "dns_service_name", "dns_addresses", "dns_timeout"),
-}
+_METHOD_BY_FIELD = {field: mark.bootstrap for field, mark in marks_of_type(OnlyFor).items()}
 _DEFAULTS = {field.name: field.default for field in dataclasses.fields(MemberSpec)}
 
 
@@ -32,7 +22,7 @@ def note_ignored_variables(specs: t.Sequence[MemberSpec]) -> t.Iterator[str]:
     names = list(dict.fromkeys(name for spec in specs for name in _find_ignored_variables(spec)))
     if names:
         consequence = ", so every host is a member" if "etcd_discovery_size" in names else ""
-        yield f"etcd_bootstrap is {specs[0].bootstrap}, which ignores {', '.join(names)}{consequence}"
+        yield f"etcd_bootstrap is {cluster_values(specs).bootstrap}, which ignores {', '.join(names)}{consequence}"
 
 
 def _find_ignored_variables(spec: MemberSpec) -> t.Iterator[str]:
@@ -43,8 +33,8 @@ def _find_ignored_variables(spec: MemberSpec) -> t.Iterator[str]:
     if spec.discovery_hosts:
         # The endpoints have a default in this case.
         spec = dataclasses.replace(spec, discovery_endpoints=())
-    for method, fields in _FIELDS_BY_METHOD.items():
-        if method != spec.bootstrap:
-            yield from (f"etcd_{field}" for field in fields if getattr(spec, field) not in ("", _DEFAULTS[field]))
+    for field, method in _METHOD_BY_FIELD.items():
+        if method != spec.bootstrap and getattr(spec, field) not in ("", _DEFAULTS[field]):
+            yield f"etcd_{field}"
     if spec.has_ignored_token:
         yield "etcd_bootstrap_token" if spec.bootstrap == "discovery" else "etcd_discovery_token"

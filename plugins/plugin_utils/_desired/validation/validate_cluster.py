@@ -20,9 +20,10 @@ from ....module_utils._core.model import ObservedHost, ValidationError
 from ....module_utils._core.version import Version
 from ..datacenters import check_datacenters
 from ..errors import make_validation_error
+from ..field_marks import Scope
 from ..host_addresses import list_peer_names
-from ..parse import variables_of_fields
 from ..settings import setting_rules
+from ..spec_fields import cluster_values, fields_with, is_discovery_service
 from ..unit import LISTENING, host_warnings
 from ..users import check_users, user_warnings
 from ..variables import (
@@ -35,16 +36,9 @@ from ..variables import (
     role_settings,
     str_list,
 )
+from .agreement import check_equal_values
 from .ignored_variables import note_ignored_variables
 from .validate_host import as_directory, check_host, effective_data_dir, is_inside
-
-# The fields that must be equal on all members of a cluster.
-_CLUSTER_WIDE_FIELDS = (
-    *("bootstrap", "token", "discovery_protocol", "discovery_size", "dns_domain", "dns_service_name", "tls", "tls_dir"),
-    *("upgrade_through", "allow_downgrade", "allow_downtime", "remove", "replace", "replace_lost", "switchover_to"),
-    *("failover_to", "restore", "restore_as", "restore_keys", "allow_data_loss", "destroy", "destroy_data"),
-    "skip_start_checks",
-)
 
 
 def check_cluster(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
@@ -147,17 +141,17 @@ def warnings(
         failures = "1 failure" if tolerated == 1 else f"{tolerated} failures"
         yield f"{members} members tolerate only {failures}, as {members - 1} members do"
     yield from note_ignored_variables(specs)
-    yield from user_warnings(specs[0].users)
+    yield from user_warnings(cluster_values(specs).users)
     plain = [spec.host for spec in specs if _serves_without_tls(spec)]
-    if plain and "https" in specs[0].connections.clients:
+    if plain and any("https" in spec.connections.clients for spec in specs):
         yield (f"clients may also connect to {', '.join(plain)} without TLS; once all use TLS, set etcd_tls to true")
-    elif plain and specs[0].host in specs[0].discovery_hosts:
+    elif plain and is_discovery_service(specs):
         if is_new:
             yield (
                 "the discovery service has no TLS: let a firewall admit only the members to the client port of "
                 f"{', '.join(plain)} [open-to-anyone]"
             )
-    elif plain and specs[0].auth:
+    elif plain and cluster_values(specs).auth:
         yield (
             f"there is no TLS: passwords and data travel to {', '.join(plain)} unencrypted (to change that, begin "
             "with etcd_tls: optional)"
@@ -189,7 +183,7 @@ def note_single_dns_host(
 
 def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
     """Yield errors for members that do not fit together in their variables, versions, data centers or listeners."""
-    yield from _check_common_variables(specs)
+    yield from check_equal_values(specs, fields_with(Scope.EQUAL))
     yield from _check_versions(specs)
     yield from check_datacenters(specs)
     if len({spec.machine for spec in specs}) > 1:
@@ -199,22 +193,6 @@ def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
             yield make_validation_error(
                 "listen-client-http-urls", f"{spec.host}: etcd_settings: listen-client-http-urls"
             )
-
-
-def _check_common_variables(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:
-    """Yield an error for each variable in ``_CLUSTER_WIDE_FIELDS`` whose value differs between members."""
-    variables = variables_of_fields({})
-    for attribute in _CLUSTER_WIDE_FIELDS:
-        values: dict[t.Any, list[str]] = {}
-        for spec in specs:
-            values.setdefault(getattr(spec, attribute), []).append(spec.host)
-        if len(values) > 1:
-            differences = "; ".join(f"{value!r} on {', '.join(hosts)}" for value, hosts in values.items())
-            problem = f"must be the same on all members of a cluster: {differences}."
-            remedy = "Set one value for all of them, in the variables of their group."
-            if attribute in ("tls_dir", "restore"):
-                remedy += " Each inventory has its own inventory_dir, so write the full path instead."
-            yield ValidationError(variables[attribute], problem, remedy)
 
 
 def _check_versions(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationError]:

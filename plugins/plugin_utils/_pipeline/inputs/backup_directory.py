@@ -12,6 +12,7 @@ import typing as t
 from ....module_utils._core.branches import COPY
 from ..._controller_state.identification import identify_cluster
 from ..._controller_state.ownership import find_cluster_directory, snapshot_copy_directory, with_recorded_ids
+from ..._desired.spec_fields import cluster_values
 from ..._planner.plan import BACKUP, RESTORE
 from ..split_by_host import Cluster
 
@@ -24,13 +25,13 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
     :param inventories: the inventory files that contain the cluster's hosts.
     :raises InvalidInput: in a backup, it is not certain which cluster owns the directory for snapshot copies.
     """
-    spec = cluster.specs[0]
+    common = cluster_values(cluster.specs)
     owner = identify_cluster(cluster.name, cluster.specs, cluster.observed, inventories)
-    is_new_copy = cluster.operation == RESTORE and spec.restore_as == COPY and not owner.ids
+    is_new_copy = cluster.operation == RESTORE and common.restore_as == COPY and not owner.ids
     if cluster.operation not in (BACKUP, RESTORE) or is_new_copy:  # a copy must not inherit its original's record
         return cluster._replace(owner=owner)
-    authorities = find_cluster_directory(spec.tls_dir, owner, asks=False)[0]
+    authorities = find_cluster_directory(common.tls_dir, owner, asks=False)[0]
     owner = with_recorded_ids(owner, authorities)
-    copies = snapshot_copy_directory(spec.backup_fetch_dir, owner, authorities, reads=cluster.operation == RESTORE)
+    copies = snapshot_copy_directory(common.backup_fetch_dir, owner, authorities, reads=cluster.operation == RESTORE)
     specs = tuple(dataclasses.replace(member_spec, backup_fetch_dir=copies) for member_spec in cluster.specs)
     return cluster._replace(specs=specs, owner=with_recorded_ids(owner, copies))

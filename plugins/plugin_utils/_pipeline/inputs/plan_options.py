@@ -7,32 +7,34 @@
 from __future__ import annotations
 
 from ....module_utils._core.model import dataclass_from_mapping
-from ..._desired.variables import MemberSpec
+from ..._desired.datacenters import datacenter_names
+from ..._desired.spec_fields import cluster_values
 from ..._planner.plan import PlanOptions
 from ..split_by_host import Cluster
 
 
-def plan_options(
-    cluster: Cluster, spec: MemberSpec, others: tuple[str, ...], *, check_mode: bool = False
-) -> PlanOptions:
-    """Return the planner's options from one member's spec. These variables are the same for all members.
+def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool = False) -> PlanOptions:
+    """Return the planner's options for a cluster.
 
     :param others: the names of other clusters' members.
     """
+    common = cluster_values(cluster.specs)
     return dataclass_from_mapping(
         PlanOptions,
-        vars(spec),
+        vars(common),
         cluster=cluster.name,
-        users=bool(spec.auth_user),
-        size=spec.discovery_size if spec.bootstrap == "discovery" else 0,
+        users=bool(common.auth_user),
+        size=common.discovery_size if common.bootstrap == "discovery" else 0,
         again=cluster.round > 0,
         elsewhere=others,
         operation=cluster.operation,
         source=cluster.source,
-        keys=spec.restore_keys or (),
-        overwrite_keys=spec.restore_keys_overwrite,
-        delete_keys=spec.restore_keys_delete,
-        restore_skip_entries=spec.restore_skip_entries,
-        delete_data=spec.destroy_data,
+        keys=common.restore_keys or (),
+        overwrite_keys=common.restore_keys_overwrite,
+        delete_keys=common.restore_keys_delete,
+        restore_skip_entries=common.restore_skip_entries,
+        delete_data=common.destroy_data,
+        datacenter=next(iter(datacenter_names(cluster.specs)), ""),
+        backup_dirs={spec.host: spec.backup_dir for spec in cluster.specs},
         check_mode=check_mode,
     )

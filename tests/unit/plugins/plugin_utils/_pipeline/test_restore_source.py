@@ -164,7 +164,7 @@ def test_latest_includes_writes_after_the_last_snapshot(until: float, taken: flo
     """Though the log since then is not archived yet, unless nothing archives it any more."""
     hosts = observed_with(etcd1=((1000.0, until),))
     hosts["etcd1"] = dataclasses.replace(hosts["etcd1"], backup=dataclasses.replace(hosts["etcd1"].backup, time=taken))
-    assert find("latest", "etcd", hosts, "", Identity(), every).kind == kind
+    assert find("latest", "etcd", hosts, "", Identity(), {"etcd1": every}).kind == kind
 
 
 @pytest.mark.parametrize("left", [{"state": "absent"}, {"path": "/var/lib/etcd.aside-restored"}])

@@ -78,7 +78,7 @@ def planned(scene: Scene, *versions: str, settings: t.Any = None, **options: t.A
         for version in versions
     ]
     observed = {host: shown for host, shown in scene.observed.items() if host not in gone}
-    allowed = dataclasses.replace(OPTIONS, backup_dir="/srv/backups", **options)
+    allowed = dataclasses.replace(OPTIONS, backup_dirs={host: f"/srv/{host}" for host in observed}, **options)
     return plan_upgrade_steps(steps, observed, scene.absent, allowed, with_name)
 
 
@@ -96,7 +96,8 @@ def test_every_step_is_planned_and_begins_with_a_snapshot() -> None:
         assert list(first.values()) == ["backup"]
         assert sorted(host for turn in others for host in turn) == ["etcd1", "etcd2", "etcd3"]
         assert {action for turn in others for action in turn.values()} == {"restart"}
-    assert made.turns[0].steps[0].options == BackupOptions(BackupDestination("/srv/backups", "/etc/etcd", "etcd"))
+    backup = made.turns[0].steps[0]
+    assert backup.options == BackupOptions(BackupDestination(f"/srv/{backup.host}", "/etc/etcd", "etcd"))
     lines = plan_text(made).splitlines()
     assert lines[0].endswith("3.5.35, 3.6.16, 3.7.3")
     assert sum(line.startswith("  step 3, turn ") for line in lines) == 4

@@ -167,6 +167,12 @@ options:
   group:
     description: The group that owns the data.
     type: str
+  succession:
+    description:
+      - What the plan knows about the members before and after the restore.
+      - With this option, O(state=prepared) records the members that the restore leaves behind in the new data.
+    type: dict
+    version_added: 1.5.0
   name:
     description: The name of the member.
     type: str
@@ -231,6 +237,20 @@ snapshot:
   returned: if O(state=provided) and the snapshot was built from the WAL archive
   type: dict
   sample: {"revision": 53201, "time": 1797523200.0, "proven": true, "problem": ""}
+lost_members:
+  description: The members that only the snapshot lists, and that the restore leaves behind.
+  returned: if O(succession) is set, and the restore replaces the cluster of such members
+  type: list
+  elements: dict
+  sample: [{name: infra2, address: "192.0.2.12:2380"}]
+  version_added: 1.5.0
+other_members:
+  description: The members that only the snapshot lists, if the restore may be a drill.
+  returned: if O(succession) is set, and RV(lost_members) is not returned
+  type: list
+  elements: dict
+  sample: [{name: infra2, address: "192.0.2.12:2380"}]
+  version_added: 1.5.0
 kept:
   description: The path of the snapshot on the host.
   returned: if O(state) is V(provided), with O(keep=true)
@@ -273,6 +293,7 @@ from ..module_utils._backup.restore.request import RestoreRequest, Result
 from ..module_utils._backup.restore.verify import verify_restored_cluster
 from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
 from ..module_utils._client.keys import open_clients
+from ..module_utils._core.former_members import Succession
 from ..module_utils._core.lineage import Restore, WantedCluster
 from ..module_utils._core.model import dataclass_from_mapping, decode
 from ..module_utils._deployment.files import Files
@@ -311,6 +332,7 @@ def argument_spec() -> ArgumentSpec:
         "former_end": {"type": "list", "elements": "int", "default": [0, 0]},
         "branches": {"type": "list", "elements": "str", "default": []},
         "restore": {"type": "dict", "default": {}},
+        "succession": {"type": "dict"},
         "former_ids_file": {"type": "path"},
         "restic": {"type": "dict", "default": {}, "no_log": True},
         "release": {"type": "str"},
@@ -336,6 +358,7 @@ def build_request(params: t.Mapping[str, t.Any], *, check_mode: bool) -> Restore
         owner=owner_from_params(params),
         identity=decode(WantedCluster, params["identity"]),
         planned=decode(Restore, params["restore"]),
+        succession=decode(Succession, params["succession"]) if params["succession"] else None,
         check_mode=check_mode,
     )
 

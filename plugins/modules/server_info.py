@@ -58,6 +58,13 @@ options:
     description: Whether to read the whole WAL to find its last entry, see RV(server.data.last_index).
     type: bool
     default: false
+  stored_members:
+    description:
+      - Whether to read the members that the data lists, and to resolve their host names. The collection's restore needs
+        the result, which is part of RV(server.internal).
+    type: bool
+    default: false
+    version_added: 1.5.0
   wal_dir:
     description:
       - The desired WAL directory. If this option or O(data_dir) differs from the current directory,
@@ -1003,7 +1010,7 @@ server:
     fence:
       description:
         - The result of the fencing check, which queries the current and previous members of the cluster.
-        - V(null) unless the member is in one of two data centers.
+        - V(null) unless the member has fencing.
       type: dict
       version_added: 1.1.0
       contains:
@@ -1020,19 +1027,30 @@ server:
               type: list
               elements: str
               sample: [cdf818194e3a8c32]
+            resolved:
+              description: The IP addresses and ports that lost members had, keyed by their host names and ports.
+              type: dict
+              sample: {"fra1.example.com:2380": ["10.0.0.1:2380"]}
+              version_added: 1.5.0
+            unfenced:
+              description: The peer addresses of the lost members that fencing is not known to stop.
+              type: list
+              elements: str
+              sample: []
+              version_added: 1.5.0
         stop:
-          description: The reason why the member must not run. Empty unless the other data center has taken over.
+          description: The reason why the member must not run. Empty unless a restored cluster has taken over.
           type: str
           sample: ""
         doubt:
           description:
-            - The reason why a stopped member would not start, although it is not certain that the other data center has
+            - The reason why a stopped member would not start, although it is not certain that a restored cluster has
               taken over.
           type: str
           sample: ""
         problems:
           description:
-            - The problems that prevent the member from finding out whether the other data center serves clients.
+            - The problems that prevent the member from finding out whether a restored cluster serves clients.
           type: list
           elements: str
           sample: []
@@ -1888,6 +1906,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         **wanted,
         tls_files=params["tls_files"],
         last_entry=params["last_entry"],
+        stored_members=params["stored_members"],
         ports=params["ports"],
         verify_ports=params["verify_ports"],
         verify_stored_peers=params["check_start"],
@@ -1958,6 +1977,7 @@ def main() -> None:
         "package": {"type": "str"},
         "tls_files": {"type": "dict", "default": {}},
         "last_entry": {"type": "bool", "default": False},
+        "stored_members": {"type": "bool", "default": False},
         "wal_dir": {"type": "path"},
         "backup_dir": {"type": "path"},
         "cluster": {"type": "str", "default": "etcd"},

@@ -2,7 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide whether a member may run, so that two data centers never serve at the same time. This module does no I/O.
+"""Decide whether a member may run, so that a replaced cluster never serves next to its successor.
+
+This module does no I/O. The rules are:
 
 1. Before a member starts, and every ten seconds while it runs, it asks all current and previous members of its cluster
    for their cluster ID.
@@ -11,7 +13,7 @@
    be in use, or an unknown server at the address of a current member. It keeps asking, and starts when that doubt ends.
 
 Only rule 2 can take down a cluster that serves, and it needs a certificate from the peer CA. Rule 3 covers the cases in
-which the two data centers no longer accept each other's certificates.
+which the two clusters no longer accept each other's certificates.
 """
 
 from __future__ import annotations
@@ -25,8 +27,13 @@ from .._core.lineage import is_related, is_successor
 # The states of the watcher, the unit that checks a running member.
 RUNNING, OUTDATED, MISSING, FAILING = "running", "outdated", "missing", "failing"
 
+REJOIN_REMEDY = (
+    "Run quorum.etcd.site for this host and all current members, which lets the member join again or prints the option "
+    "for that"
+)
+
 STRANGER_MEMORY_SECONDS = 60.0
-"""How long an unknown server must be silent to count as gone. It may be the other data center, which only restarts."""
+"""How long an unknown server must be silent to count as gone. It may be a newer cluster, which only restarts."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -106,8 +113,17 @@ def choose_peers(
 
 
 def override_path(service: str) -> str:
-    """Return ``/run/SERVICE-fence.override``, which lets a voter start although a failover cannot be ruled out."""
+    """Return ``/run/SERVICE-fence.override``, which lets a voter start although a takeover cannot be ruled out."""
     return f"/run/{service}-fence.override"
+
+
+def describe_end_of_doubt(service: str) -> str:
+    """Return the sentences that say how to end the wait of a voter."""
+    return (
+        "The member starts when fencing can rule out that its cluster was replaced. Otherwise, run quorum.etcd.site "
+        "for all hosts. If you are sure that no restore or failover has happened, run "
+        f"`touch {override_path(service)}` on the host"
+    )
 
 
 def is_suspicious(member: LocalMember, answer: Answer) -> bool:
@@ -141,7 +157,7 @@ def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str
             if answer.has_served and is_successor(member.cluster_id, answer.cluster_id):
                 return f"{answer.peer} is in cluster {answer.cluster_id}, which has replaced this cluster"
         elif member.has_served:  # during a restore, other members still run with their previous data
-            return f"{_describe_stranger(answer)}, so the other data center may have taken over"
+            return f"{_describe_stranger(answer)}, so a restored cluster may have taken over"
     return ""
 
 
@@ -150,7 +166,7 @@ def update_doubts(
 ) -> tuple[Doubt, ...]:
     """Return the doubts of a waiting voter after another round of answers, at most one doubt for each peer.
 
-    Silence does not show that the other data center has not served, so a doubt can outlast the answer that caused it.
+    Silence does not show that the other cluster has not served, so a doubt can outlast the answer that caused it.
     """
     earlier = {doubt.answer.peer: doubt for doubt in doubts}
     updated = []
@@ -195,8 +211,8 @@ def find_problems(member: LocalMember, answers: t.Iterable[Answer]) -> t.Iterato
 
 
 def _describe_takeover(answer: Answer) -> str:
-    """Return a clause that says that the other data center serves now, naming the peer and its cluster ID."""
-    return f"the other data center serves now: {answer.peer} is in cluster {answer.cluster_id}"
+    """Return a clause that says that another cluster serves now, naming the peer and its cluster ID."""
+    return f"another restore of the cluster serves now: {answer.peer} is in cluster {answer.cluster_id}"
 
 
 def _describe_stranger(answer: Answer) -> str:

@@ -562,15 +562,41 @@ class ObservedPolicy:
 
 @dataclasses.dataclass(frozen=True)
 class FenceRecord:
-    """The input for fencing: the members' peer URLs by name, and the IDs that the cluster had before a restore."""
+    """What a cluster remembers about the cluster that a restore has replaced. An address is ``HOST:PORT``.
+
+    :ivar members: the previous members' peer URLs by name. Only fencing needs the members that are not lost.
+    :ivar former_ids: the IDs that the cluster had before.
+    :ivar resolved: for each lost member's address that has a host name, what the address meant before the restore.
+    :ivar unfenced: the addresses of the lost members that fencing is not known to stop.
+    """
 
     members: t.Dict[str, str] = dataclasses.field(default_factory=dict)
     former_ids: t.Tuple[str, ...] = ()
+    resolved: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
+    unfenced: t.Tuple[str, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class StoredMember:
+    """A member that a database lists. ``ip_addresses`` is empty unless ``url`` has a host name that resolves."""
+
+    name: str
+    url: str
+    ip_addresses: t.Tuple[str, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class ServerAtLostAddress:
+    """A server that answers where a lost member was. Without a ``cluster_id``, ``rejection`` has the reason."""
+
+    address: str
+    cluster_id: str = ""
+    rejection: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
 class ObservedFence:
-    """The state of fencing on the host of a member whose cluster spans two data centers."""
+    """The state of fencing on the host of a member whose unit has fencing."""
 
     record: FenceRecord = dataclasses.field(default_factory=FenceRecord)
     stop: str = ""
@@ -606,6 +632,9 @@ class InternalObservations:
     # The IP versions, 4 or 6, with which a server may listen at an address that the host does not have.
     nonlocal_bind_versions: t.Tuple[int, ...] = ()
     runs_dnsmasq: t.Optional[bool] = None  # only observed for the status
+    record_without_fencing: t.Optional[FenceRecord] = None
+    servers_at_lost_addresses: t.Tuple[ServerAtLostAddress, ...] = ()
+    stored_members: t.Tuple[StoredMember, ...] = ()  # only observed for a restore
 
 
 @dataclasses.dataclass(frozen=True)
@@ -652,6 +681,11 @@ class ObservedHost:
     def find_disk(self, directory: str) -> t.Optional[ObservedDisk]:
         """Return the file system of a present or desired directory of the instance, or ``None`` if unknown."""
         return next((disk for disk in self.disks if disk.path == posixpath.normpath(directory)), None)
+
+    @property
+    def fence_record(self) -> FenceRecord:
+        """The member's record of previous members, whether or not the member has fencing."""
+        return self.fence.record if self.fence else self.internal.record_without_fencing or FenceRecord()
 
     @property
     def unused(self) -> bool:
@@ -744,7 +778,7 @@ class Desired:
     :param managed_release: whether the role installs the release.
     :param stands_by: whether this is a standby member, which stays a learner.
     :param verify_ports: whether a connection that would fail prevents a change of the member.
-    :param fence_record: ``None`` if the run leaves fencing unchanged.
+    :param fence_record: ``None`` if the run leaves the record and fencing unchanged.
     :param first_start: the variables that etcd reads only at its first start.
     :param connect_files: the paths in the variables ``etcd_connect_*`` that are set, by module option.
     """

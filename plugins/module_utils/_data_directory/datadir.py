@@ -125,7 +125,11 @@ def read_members(path: str) -> dict[str, dict[str, t.Any]]:
 
     :raises DataError: the database is missing, unreadable or not safe to open.
     """
-    database_path = DataDirectories.of(path).database
+    return read_database_members(DataDirectories.of(path).database)
+
+
+def read_database_members(database_path: str) -> dict[str, dict[str, t.Any]]:
+    """Read the members like ``read_members``, but from a database file or a snapshot."""
     with reporting_os_errors(database_path, "read", DataError):
         os.close(open_pinned(database_path, os.O_RDONLY))  # refuses a named pipe or an unsafe link
     with contextlib.closing(Database(database_path)) as database:

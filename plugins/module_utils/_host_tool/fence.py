@@ -18,7 +18,9 @@ import time
 import typing as t
 
 from .._cluster.fencing_rules import (
+    REJOIN_REMEDY,
     Doubt,
+    describe_end_of_doubt,
     find_problems,
     override_path,
     reason_to_keep_waiting,
@@ -70,7 +72,7 @@ def _check_start(options: t.Mapping[str, str]) -> int:
     _publish_wait_reason(service, "")
     if not stop:
         return 0  # the watcher logs the problems
-    _log(f"{service} is not started, because {stop}. Run quorum.etcd.site for both data centers.")
+    _log(f"{service} is not started, because {stop}. {REJOIN_REMEDY}.")
     # systemd 243 to 245 restarts a unit whose condition has failed. Only a stop job ends that loop.
     if int(shown.get("NRestarts") or 0):
         _stop(service)
@@ -103,11 +105,7 @@ def _wait_for_decision(options: t.Mapping[str, str], *, is_restart: bool) -> str
             return ""
         if reason != previous_reason:
             _publish_wait_reason(service, reason)
-            _log(
-                f"{service} is not started yet, because {reason}. The check is repeated until that changes. If it does "
-                "not, run quorum.etcd.site for both data centers. If you are sure that no failover has happened, run "
-                f"`touch {override_path(service)}`."
-            )
+            _log(f"{service} is not started yet, because {reason}. {describe_end_of_doubt(service)}.")
         time.sleep(_DOUBT_PAUSE_SECONDS)
 
 
@@ -124,7 +122,7 @@ def _watch(options: t.Mapping[str, str]) -> int:
     reported: tuple[str, ...] = ()
     for observed in _check_periodically(options):
         if observed.stop:
-            _log(f"Stopping {options['service']}, because {observed.stop}. Run quorum.etcd.site for both data centers.")
+            _log(f"Stopping {options['service']}, because {observed.stop}. {REJOIN_REMEDY}.")
             break
         for problem in observed.problems:
             if problem not in reported:

@@ -22,7 +22,7 @@ _USAGE = """\
 usage: python3 -I quorum-etcd.pyz SUBCOMMAND ...
 
   drain CONFIG_DIR [--help]      stop the members of this machine before it reboots
-  fence CONFIG_DIR [--watch]     check whether the other data center has taken over
+  fence CONFIG_DIR [--watch]     check whether a restored cluster has taken over
   snapshot BACKUP_JSON           take the scheduled snapshot
   log BACKUP_JSON                archive the WAL until interrupted
   keep BACKUP_JSON MEMBER_ID     prune the WAL archive, and store it in the restic repository

@@ -36,6 +36,7 @@ from .._core.links import NO_ANSWER, UNRESOLVED, HostsEntry, ObservedLink, Obser
 from .._core.model import (
     MOUNT_POINT,
     DataMove,
+    FenceRecord,
     InternalObservations,
     Member,
     ObservedBackup,
@@ -51,6 +52,8 @@ from .._core.model import (
     ObservedProxy,
     ObservedRelease,
     RunCommand,
+    ServerAtLostAddress,
+    StoredMember,
     server_version,
 )
 from .._core.settings import environment as _environment
@@ -62,6 +65,7 @@ from .._core.settings.unit import has_fencing, is_managed_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
 from .._data_directory.disks import observe_disks
+from .._data_directory.fence_record import read_record_without_fencing
 from .._data_directory.other_files import find_occupying_files
 from .._deployment import containers as _containers
 from .._deployment.data_locations import find_manual_move, original_directories_during_adoption
@@ -146,6 +150,7 @@ def observe(
     package: str = "",
     tls_files: t.Mapping[str, str] | None = None,
     last_entry: bool = False,
+    stored_members: bool = False,
     backup: BackupQuery | None = None,
     ports: t.Sequence[int] = (),
     wal_dir: str = "",
@@ -167,6 +172,7 @@ def observe(
     :param tls_files: the paths of the desired TLS files, by setting names such as ``peer-cert-file``.
     :param last_entry: read the last WAL entry even if the server is healthy, for a restore from the members' data.
         Without data, the staging directory of an interrupted restore is observed instead.
+    :param stored_members: read the members that the data lists, and resolve their host names, for a restore.
     :param backup: the backups to observe, if any.
     :param ports: the TCP ports that the firewall must allow. Without ports, the firewall is not observed.
     :param wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
@@ -220,14 +226,7 @@ def observe(
         if not hidden:
             is_answering = local is not None and local.has_answered
             data = assess_data(data, is_answering=is_answering, is_thorough=last_entry or bool(data.damage))
-    if not data.initialised or data.unused:
-        places = (instance.data_dir, wal_dir, data.path, data.wal_path)
-        data = dataclasses.replace(data, missing_mounts=missing_mounts(filter(None, places)))
-    if not data.initialised:
-        other_files = find_occupying_files(instance.data_dir, wal_dir)
-        data = dataclasses.replace(data, other_files=tuple(other_files[:_MAX_OTHER_FILES]))
-    if not data.initialised and process is not None:
-        data = dataclasses.replace(data, held=_process.has_wal_open(process.pid))
+    data = _with_signs_of_missing_data(data, instance, process, wal_dir)
     if wal_dir and data.initialised:
         data = _with_planned_moves(data, instance, wal_dir)
     if hidden:
@@ -238,6 +237,8 @@ def observe(
     schedule = _observe_schedule(instance, run, backup, backups, data)
     links = _observe_links(process, local, data, on_host, run) if verify_ports and process and local else ()
     nameservers = _observe_nameservers(process, links, run) if process else ()
+    fence = _observe_fence(instance, files, data, process, run)
+    record = fence.record if fence else read_record_without_fencing(data.path)
     return ObservedHost(
         nonce=secrets.token_hex(8),
         system=_system.observe(peer_urls=[url for urls in data.peer_urls.values() for url in urls]),
@@ -265,7 +266,7 @@ def observe(
         backup_parts=backups.parts,
         firewall=_observe_firewall(ports) if ports else None,
         policy=_observe_policy(instance, engine, releases, release_path, wal_dir),
-        fence=_observe_fence(instance, files, data, process, run),
+        fence=fence,
         unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
         wal_neighbours=_list_foreign_entries_beside_wal(instance, wal_dir, owner),
         wal_dir_problem=_find_wal_dir_problem(instance, wal_dir, owner),
@@ -287,6 +288,9 @@ def observe(
         proxy=_observe_proxy(instance, run) if files.proxy else None,
         internal=InternalObservations(
             nameservers=nameservers,
+            record_without_fencing=None if fence else record,
+            servers_at_lost_addresses=_ask_lost_addresses(record, local, uses, on_host),
+            stored_members=_read_stored_members(data) if stored_members else (),
             nonlocal_bind_versions=_system.read_nonlocal_bind_versions("/"),
             missing_hosts_entries=_find_missing_hosts_entries(process, run)
             if verify_ports and engine and process
@@ -301,6 +305,21 @@ def _observe_proxy(instance: Instance, run: RunCommand) -> ObservedProxy | None:
     from .._deployment.stateless import ServiceContext
 
     return observe_proxy(ServiceContext(SystemdService(f"{instance.service}-proxy", run), dry=True))
+
+
+def _with_signs_of_missing_data(
+    data: ObservedData, instance: Instance, process: ObservedProcess | None, wal_dir: str
+) -> ObservedData:
+    """Return the data with the signs that a directory only seems to be empty."""
+    if not data.initialised or data.unused:
+        places = (instance.data_dir, wal_dir, data.path, data.wal_path)
+        data = dataclasses.replace(data, missing_mounts=missing_mounts(filter(None, places)))
+    if not data.initialised:
+        other_files = find_occupying_files(instance.data_dir, wal_dir)
+        data = dataclasses.replace(data, other_files=tuple(other_files[:_MAX_OTHER_FILES]))
+    if not data.initialised and process is not None:
+        data = dataclasses.replace(data, held=_process.has_wal_open(process.pid))
+    return data
 
 
 def _with_planned_moves(data: ObservedData, instance: Instance, wal_dir: str) -> ObservedData:
@@ -375,6 +394,28 @@ def _observe_fence(
         seconds=_FENCE_TIMEOUT_SECONDS,
     )
     return dataclasses.replace(observed, watcher=observe_watcher(instance.service, run)) if process else observed
+
+
+def _ask_lost_addresses(
+    record: FenceRecord | None,
+    local: ObservedEndpoint | None,
+    environment: t.Mapping[str, str],
+    on_host: t.Callable[[str], str],
+) -> tuple[ServerAtLostAddress, ...]:
+    """Observe the servers at the addresses of the members that a restore has left behind."""
+    if record is None or not record.members:
+        return ()
+    from .fencing.lost_addresses import ask_lost_addresses
+
+    listed = (local.members or local.last_known or ()) if local is not None else ()
+    return ask_lost_addresses(record, listed, environment, on_host, _FENCE_TIMEOUT_SECONDS)
+
+
+def _read_stored_members(data: ObservedData) -> tuple[StoredMember, ...]:
+    """Observe the members that the data lists, which a restore may leave behind."""
+    from .._backup.restore.previous_members import read_surviving_members
+
+    return read_surviving_members(data)
 
 
 def _paths_to_verify(

@@ -33,7 +33,7 @@ def update_fencing(
     # Any other file in a data directory without data would make the directory look like a damaged member.
     has_data = os.path.isdir(request.places.member)
     if has_data and read_record(request.data_dir) != record:
-        actions.append("write the former members for fencing")
+        actions.append("write the record of previous members")
         if not check_mode:
             with reporting_os_errors(request.data_dir, "written", DataError):
                 write_record(request.data_dir, record)

@@ -13,7 +13,7 @@ import typing as t
 from .._client.client import Client
 from .._client.cluster import request_from_any
 from .._client.transport import local_url
-from .._cluster.fencing_rules import override_path
+from .._cluster.fencing_rules import describe_end_of_doubt
 from .._cluster.lock import TTL_SECONDS
 from .._core.errors import ClientError, ForVoters, PermissionDenied, Problem, Refused, Unauthenticated
 from .._core.formats.log_messages import failed_to_publish, rejects_peer_certificate
@@ -113,7 +113,7 @@ class StartQueued(NotHealthy):
 
 
 class StartFenced(StartQueued):
-    """Fencing keeps the start waiting, because it cannot rule out a failover. It keeps checking after the run."""
+    """Fencing keeps the start waiting, because it cannot rule out a takeover. It keeps checking after the run."""
 
     def __init__(self, doubt: str, seconds: float) -> None:
         """Store why fencing is in doubt, and for how many seconds the run has waited."""
@@ -122,10 +122,7 @@ class StartFenced(StartQueued):
 
     def described(self, service: str, log: t.Sequence[str]) -> str:  # noqa: ARG002 - the server has not run
         """Return sentences that say why the service is fenced, and what lets it start."""
-        return (
-            f"{service} is fenced, because {self._doubt}. It starts by itself when fencing can rule out a failover. If "
-            f"you are sure that no failover has happened, run `touch {override_path(service)}` on the host."
-        )
+        return f"{service} is fenced, because {self._doubt}. {describe_end_of_doubt(service)}."
 
 
 class RejectsLeader(NotHealthy):

@@ -38,6 +38,7 @@ def server_info_options(spec: t.Mapping[str, t.Any], *, installs_client: bool) -
         "release_path": None if contained else spec.get("release"),
         "package": "etcd-server" if spec.get("install") == "package" and not contained else None,
         "last_entry": bool(spec.get("failover_to")) or asks_for_survivors(str(spec.get("restore"))),
+        "stored_members": True if spec.get("failover_to") or spec.get("restore") else None,
         "moment": moment_to_observe(str(spec.get("restore", ""))),
         "ports": [spec["client_port"], spec["peer_port"]] if spec.get("firewall") else [],
         "verify_ports": spec.get("verify_ports"),

@@ -76,4 +76,6 @@ def test_exactly_the_internal_plugins_are_marked() -> None:
 def test_new_observations_are_not_promised(today: set[str]) -> None:
     """See "Observe something new" in docs/development/architecture.md."""
     added = {line for line in today - released(RELEASES[-1]) if line.startswith("modules server_info result server ")}
+    # The module server takes the fence record as an option, so a part of the record would overwrite the whole record.
+    added = {line for line in added if " server fence record " not in line}
     assert added <= {"modules server_info result server internal: dict"}

@@ -6,14 +6,16 @@
 
 from __future__ import annotations
 
+import dataclasses
 import os
 import typing as t
 
 from ..._core.errors import InvalidInput
-from ..._core.model import RunCommand, Space
+from ..._core.model import RunCommand, Space, encode
 from ..._machine.service_user import Owner
 from .base_snapshot import stage_base_snapshot
 from .find_binaries import find_binaries
+from .previous_members import complete_record
 from .provided_files import history_path, read_history, remove_kept_snapshot
 from .request import RestoreRequest, Result
 from .staging import (
@@ -50,6 +52,10 @@ def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
     member = _describe_member(request, former_ids, branches)
     try:
         verify_quota(Space(os.path.getsize(snapshot), request.quota))
+        if request.succession is not None:
+            completed = complete_record(request.succession, snapshot, member.former_ids)
+            member = dataclasses.replace(member, record=completed.record)
+            result["lost_members" if completed.has_others else "other_members"] = list(map(encode, completed.others))
         content = stage_restored_data(programs, snapshot, member, places, owner, rehearse=request.rehearse)
         if not request.check_mode:
             stage_base_snapshot(programs, request.config_dir, places, member)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ..._core.former_members import Succession
 from ..._core.lineage import Restore, WantedCluster
 from ..._core.settings.data_directories import DataDirectories
 from ..._machine.service_user import Owner
@@ -61,6 +62,7 @@ class RestoreRequest:
     former_end: tuple[int, ...] = (0, 0)
     branches: tuple[str, ...] = ()
     former_ids_file: str = ""
+    succession: Succession | None = None
     size: int | None = None
     quota: int = 0
     rehearse: bool = False

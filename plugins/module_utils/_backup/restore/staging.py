@@ -17,9 +17,10 @@ import shutil
 import typing as t
 
 from ..._core.errors import DataError, Refused
-from ..._core.model import Space, format_size
+from ..._core.model import FenceRecord, Space, format_size
 from ..._core.settings.data_directories import DataDirectories, is_staging_path
 from ..._data_directory import datadir
+from ..._data_directory.fence_record import write_record
 from ..._data_directory.restore_note import set_last_restore_time
 from ..._machine.files import remove_path, require_free_space, sync
 from ..._machine.owner_files import create_private_directory, open_directory
@@ -48,6 +49,7 @@ class NewMember:
     former_ids: tuple[str, ...] = ()
     former_end: tuple[int, ...] = (0, 0)
     branches: tuple[str, ...] = ()
+    record: FenceRecord | None = None
 
     @property
     def options(self) -> tuple[str, ...]:
@@ -98,6 +100,8 @@ def stage_restored_data(
             os.rename(restored_wal, os.path.join(staging, os.path.relpath(places.log, data_dir)))
             sync(os.path.join(staging, "member"))
             sync(staging)
+        if member.record is not None:
+            write_record(staging, member.record)
         history = (*member.former_ids, *member.branches)
         datadir.mark_restored(staging, history, member.former_end, datadir.known_members(data_dir))
     ensure_private_directory(staged.data, owner)

@@ -10,7 +10,7 @@ The command consists of these files::
     CONFIG/away.json  the options of the instance, 0600
     /usr/local/sbin/etcd-away[-SERVICE]  a link to the script
 
-The unit of a member runs ``CONFIG/away`` at shutdown, and ``CONFIG/away --fence`` if the cluster has two data centers.
+The unit of a member runs ``CONFIG/away`` at shutdown, and ``CONFIG/away --fence`` if the cluster has fencing.
 The path is part of the unit, so changing it would restart every member.
 """
 

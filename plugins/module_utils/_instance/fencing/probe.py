@@ -60,15 +60,22 @@ def query_peers(
 
     def ask(peer: Peer) -> Answer:
         """Ask one peer for its cluster ID, and then for its quorum if that matters."""
-        answer = Answer(peer)
+        answer = identify_peer(peer, context, seconds)
         with contextlib.suppress(socket.timeout):
-            answer = call_with_timeout(seconds, functools.partial(_identify, context, seconds, answer))
             if is_suspicious(member, answer) or (asks_own_quorum and answer.cluster_id == member.cluster_id):
                 answer = call_with_timeout(seconds, functools.partial(_check_quorum, context, seconds, answer))
         return answer
 
     futures = [start_in_thread(functools.partial(ask, peer)) for peer in peers]
     return (future.result() for future in concurrent.futures.as_completed(futures))
+
+
+def identify_peer(peer: Peer, context: ssl.SSLContext, seconds: float) -> Answer:
+    """Ask one peer for its cluster ID. The time limit also applies if DNS hangs."""
+    try:
+        return call_with_timeout(seconds, functools.partial(_identify, context, seconds, Answer(peer)))
+    except socket.timeout:
+        return Answer(peer)
 
 
 def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:

@@ -1,0 +1,81 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read which members a cluster had before its restore, and where their machines are."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import typing as t
+
+from ..._client.name_lookup import look_up
+from ..._cluster.quorum import cluster_id
+from ..._core.address import is_loopback, parse_ip, url_host
+from ..._core.branches import CLUSTER_ID
+from ..._core.former_members import LostMember, Succession, combine_records, find_lost, narrow_record, without_fencing
+from ..._core.model import FenceRecord, ObservedData, StoredMember
+from ..._data_directory.bolt import READ_ERRORS
+from ..._data_directory.datadir import read_database_members
+from ..._data_directory.fence_record import PEER_URL
+from ..._machine.waiting import map_in_parallel
+
+
+class CompletedRecord(t.NamedTuple):
+    """The record for a restored member.
+
+    :ivar others: the members in the snapshot that are not in the restored cluster.
+    :ivar has_others: whether the record includes ``others``, because the restore replaces their cluster.
+    """
+
+    record: FenceRecord
+    others: t.Sequence[LostMember] = ()
+    has_others: bool = False
+
+
+def read_surviving_members(data: ObservedData) -> tuple[StoredMember, ...]:
+    """Return the members that a member's data lists. If the database is damaged, the WAL names them by their IDs."""
+    in_wal = {member_id: StoredMember(member_id, urls[0]) for member_id, urls in data.peer_urls.items() if urls}
+    return _with_ip_addresses((_read_database(data.places.database) or in_wal).values())
+
+
+def complete_record(succession: Succession, snapshot: str, former_ids: t.Sequence[str]) -> CompletedRecord:
+    """Add the previous cluster IDs to the planned record, and the snapshot's members if the plan lacks them."""
+    record = combine_records([succession.record, FenceRecord(former_ids=tuple(former_ids))])
+    if not succession.reads_snapshot:
+        return CompletedRecord(record)
+    members = _read_database(snapshot)
+    # A snapshot that was recovered from a data directory lists only its temporary server.
+    remote = _with_ip_addresses(member for member in members.values() if not is_loopback(url_host(member.url)))
+    previous = without_fencing(succession.record_members(remote))
+    others = find_lost(previous, succession.names, succession.taken)
+    if not others or not succession.replaces(previous):
+        return CompletedRecord(record, others)
+    if not former_ids:
+        # A bare snapshot lacks the cluster ID, which etcd has derived from the cluster's first members.
+        previous = dataclasses.replace(previous, former_ids=(cluster_id(members),))
+    return CompletedRecord(combine_records([narrow_record(previous, others), record]), others, has_others=True)
+
+
+def _read_database(path: str) -> dict[str, StoredMember]:
+    """Return the members in a database by their IDs, or nothing if the database cannot be read."""
+    with contextlib.suppress(OSError, KeyError, *READ_ERRORS):
+        return {
+            member_id: StoredMember(entry.get("name") or member_id, entry["peerURLs"][0])
+            for member_id, entry in read_database_members(path).items()
+            if CLUSTER_ID.fullmatch(member_id)
+        }
+    return {}
+
+
+def _with_ip_addresses(members: t.Iterable[StoredMember]) -> tuple[StoredMember, ...]:
+    return tuple(map_in_parallel(_resolve, [member for member in members if PEER_URL.fullmatch(member.url)]))
+
+
+def _resolve(member: StoredMember) -> StoredMember:
+    host = url_host(member.url)
+    if parse_ip(host) is not None:
+        return member
+    addresses = tuple(address for address in look_up(host).addresses if not is_loopback(address))
+    return dataclasses.replace(member, ip_addresses=addresses)

@@ -81,7 +81,7 @@ kvs:
       type: raw
       sample: blue
     revision:
-      description: The revision at which the key was last modified.
+      description: The revision at which the key was last modified, for O(quorum.etcd.kv#module:cas).
       type: int
       sample: 7
 count:

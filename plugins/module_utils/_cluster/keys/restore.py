@@ -21,6 +21,7 @@ from ..._core.text import key_text, shortened
 from ..._data_directory.bolt import Database
 from ..._data_directory.key_prefixes import describe_unmatched_prefix
 from ..._data_directory.revisions import KeyRevision, latest_revisions, revisions, sort_by_key
+from .transactions import batches, is_too_large
 
 # --- Read any number of keys of a cluster in order, in bounded memory ---
 
@@ -102,10 +103,6 @@ OWN_PREFIX = (
     b"/quorum.etcd/"  # the prefix of the cluster lock and the collection's other keys, which are never restored
 )
 
-# etcd's defaults allow transactions of 128 operations and 1.5 MiB.
-_MAX_TRANSACTION_WRITES, _MAX_TRANSACTION_BYTES = 128, 1 << 20
-_WRITE_OVERHEAD_BYTES = 64  # the overhead of a write in a transaction, in addition to its value and twice its key
-
 
 class Difference(t.NamedTuple):
     """A key that differs between the snapshot and the cluster.
@@ -175,24 +172,6 @@ def restoring_write(difference: Difference, value_of: t.Callable[[KeyRevision], 
     return Write(key, value, 0, 0) if present is None else Write(key, value, present.mod_revision, present.lease)
 
 
-def batches(writes: t.Iterable[Write]) -> t.Iterator[list[Write]]:
-    """Group writes into batches that each fit into one transaction.
-
-    An oversized write is a batch by itself.
-    """
-    batch: list[Write] = []
-    size = 0
-    for write in writes:
-        own = 2 * len(write.key) + len(write.value or b"") + _WRITE_OVERHEAD_BYTES
-        if batch and (len(batch) == _MAX_TRANSACTION_WRITES or size + own > _MAX_TRANSACTION_BYTES):
-            yield batch
-            batch, size = [], 0
-        batch.append(write)
-        size += own
-    if batch:
-        yield batch
-
-
 # --- Restore the keys ---
 #
 # A restore uses bounded memory and small transactions for any number of keys. Each key is written only if it has not
@@ -200,7 +179,6 @@ def batches(writes: t.Iterable[Write]) -> t.Iterator[list[Write]]:
 
 MAX_NAMED_KEYS = 100  # the maximum number of key names of each kind in the result
 _MAX_SHOWN_KEYS = 5  # the same in the summary text
-_TOO_LARGE_ERRORS = ("too many operations", "request is too large", "larger than max")
 
 
 @dataclasses.dataclass
@@ -368,7 +346,7 @@ class Restorer:
                     self.restored.add(write)
                 return
         except Rejected as error:
-            if not any(text in str(error.details.get("reason")) for text in _TOO_LARGE_ERRORS):
+            if not is_too_large(error):
                 raise
             kind = self.restored.oversized
         if len(writes) > 1:

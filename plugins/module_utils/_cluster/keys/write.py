@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write or delete a key, or delete all keys with a prefix."""
+"""Carry out the options of the module ``kv``, and build its result."""
 
 from __future__ import annotations
 
@@ -10,13 +10,14 @@ import base64
 import dataclasses
 import typing as t
 
-from ..._client.client import Client, KeyPage, KeyValue, Write
+from ..._client.client import Client, KeyPage
 from ..._client.cluster import request_from_any
-from ..._client.key_range import KeyRange, from_base64, is_stored_as, to_bytes
-from ..._core.errors import InvalidInput, Unavailable
+from ..._client.key_range import KeyRange, from_base64, to_bytes
+from ..._core.errors import InvalidInput
+from .converge import DesiredKey, KeyChange, KeyWriter
 
-MAX_WRITE_ATTEMPTS = 5
 DELETE_BATCH_SIZE = 10_000  # the most keys that one request deletes, and that the result lists
+_MAX_KEYS_IN_WARNING = 5
 
 Result = t.Dict[str, t.Any]
 
@@ -32,65 +33,77 @@ class KeyRequest:
     prefix: bool = False
     all_keys: bool = False
     show_values: bool = False
+    data: t.Mapping[str, t.Any] | None = dataclasses.field(default=None, repr=False)
+    force: bool = True
+    cas: int | None = None
 
 
 def change_keys(clients: t.Sequence[Client], request: KeyRequest, *, check_mode: bool) -> Result:
-    """Write or delete the key, or delete all keys with a prefix. Return the module's result with its ``diff``.
-
-    If another client has changed the key since it was read, the change is retried.
-    """
+    """Write or delete the requested keys, and return the module's result with its ``diff``."""
+    _check_combination(request)
     if request.prefix or request.all_keys:
         return _delete_prefix(clients, _prefix(request), check_mode=check_mode)
-    if not request.key:
-        raise InvalidInput("The key is empty.", remedy="Set key.")
-    key = request.key.encode()
-    new_value = _new_value(request)
-    first: KeyValue | None = None
-    for attempt in range(MAX_WRITE_ATTEMPTS):
-        entry = request_from_any(clients, lambda client: client.get(key))
-        if attempt == 0:
-            first = entry
-        desired = entry.value if entry is not None and _is_as_desired(request, entry.value) else new_value
-        current = None if entry is None else entry.value
-        if current == desired or check_mode or _write_if_unchanged(clients, key, desired, entry):
-            break
-    else:
-        raise Unavailable(
-            f"The key {request.key} was not written, because other clients changed it during each attempt."
-        )
-    before = None if first is None else first.value
-    result: Result = {
-        "changed": before != desired,
-        "key": request.key,
-        "existed": first is not None,
-        "diff": _diff(request, before, desired),
-    }
+    values = {request.key: request.value} if request.data is None else request.data
+    desired_keys = [_parse_desired_key(request, key, value) for key, value in values.items()]
+    changes = KeyWriter(clients, desired_keys).run(check_mode=check_mode)
+    applied = [change for change in changes if change.changed]
+    result: Result = {"changed": bool(applied), "warnings": list(_warnings(values, applied))}
+    if request.data is not None:
+        return {**result, "written": sorted(change.key.decode() for change in applied), "diff": _diff(request, applied)}
+    (change,) = changes
+    result.update(key=request.key, existed=change.observed is not None, diff=_diff(request, changes))
     if request.show_values:
-        result.update(previous=_format_value(request, before), value=_format_value(request, desired))
+        result.update(previous=_format_value(request, change.before), value=_format_value(request, change.after))
     return result
 
 
-def _new_value(request: KeyRequest) -> bytes | None:
-    """Return the option ``value`` as bytes, decoded with the option ``base64``, or ``None`` for ``state=absent``."""
+def _check_combination(request: KeyRequest) -> None:
+    """Raise ``InvalidInput`` if an option would be ignored because of the value of another option."""
+    has_cas, is_absent = request.cas is not None, request.state == "absent"
+    conflicts = {
+        "data and state=absent": request.data is not None and is_absent,
+        "force=false and state=absent": not request.force and is_absent,
+        "cas and force=false": has_cas and not request.force,
+        "cas and prefix": has_cas and request.prefix,
+        "cas and all_keys": has_cas and request.all_keys,
+    }
+    for options, is_conflict in conflicts.items():
+        if is_conflict:
+            raise InvalidInput(f"{options} cannot be combined.", remedy="Remove one of these two options.")
+
+
+def _parse_desired_key(request: KeyRequest, key: str, value: t.Any) -> DesiredKey:
+    """Validate and encode a key and its value."""
+    if not key and request.data is not None:
+        raise InvalidInput("A key in data is empty.")
+    if not key:
+        raise InvalidInput("The key is empty.", remedy="Set key.")
     if request.state == "absent":
-        return None
-    return from_base64(request.value) if request.base64 else to_bytes(request.value)
+        return DesiredKey(key.encode(), None, required_revision=request.cas)
+    try:
+        encoded = from_base64(value) if request.base64 else to_bytes(value)
+    except InvalidInput as error:
+        error.message = f"{key}: {error.message}"
+        raise
+    is_json = not request.base64 and not isinstance(value, str)
+    return DesiredKey(key.encode(), encoded, is_json=is_json, overwrite=request.force, required_revision=request.cas)
 
 
-def _is_as_desired(request: KeyRequest, stored: bytes) -> bool:
-    """Return whether the stored bytes match the option ``value``. Always false with ``base64`` or ``state=absent``."""
-    return request.state == "present" and not request.base64 and is_stored_as(stored, request.value)
+def _warnings(values: t.Mapping[str, t.Any], applied: t.Sequence[KeyChange]) -> t.Iterator[str]:
+    """Yield warnings about writes whose effect may be unintended."""
+    without_lease = [change for change in applied if change.drops_lease]
+    if without_lease:
+        yield f"These keys lose their lease, and no longer expire: {_list_keys(without_lease)}."
+    without_value = [change for change in applied if change.after is not None and values[change.key.decode()] is None]
+    if without_value:
+        yield f"These keys have no value in the task, and get the text null: {_list_keys(without_value)}."
 
 
-def _write_if_unchanged(
-    clients: t.Sequence[Client], key: bytes, desired: bytes | None, present: KeyValue | None
-) -> bool:
-    """Write the key, or delete it if ``desired`` is ``None``, unless the key has changed since ``present`` was read.
-
-    If ``present`` is ``None``, the key must still not exist. Return whether the transaction was applied.
-    """
-    revision = 0 if present is None else present.mod_revision
-    return request_from_any(clients, lambda client: client.write_if([Write(key, desired, revision)])) is not None
+def _list_keys(changes: t.Sequence[KeyChange]) -> str:
+    """Name the first keys, and count the remaining keys."""
+    names = ", ".join(change.key.decode() for change in changes[:_MAX_KEYS_IN_WARNING])
+    remaining = len(changes) - _MAX_KEYS_IN_WARNING
+    return f"{names} and {remaining} more" if remaining > 0 else names
 
 
 def _prefix(request: KeyRequest) -> str:
@@ -161,19 +174,18 @@ def _format_value(request: KeyRequest, value: bytes | None) -> str | None:
     return base64.b64encode(value).decode("ascii") if request.base64 else value.decode("utf-8", "replace")
 
 
-def _diff(request: KeyRequest, before: bytes | None, after: bytes | None) -> Result:
-    """Build the diff of one key.
+def _diff(request: KeyRequest, changes: t.Sequence[KeyChange]) -> Result:
+    """Build the diff, in which a hidden value has only its size, because a digest would allow guessing the value."""
 
-    ``before`` and ``after`` are the key's values, or ``None`` if the key does not exist at that time.
-    """
+    def show(value: bytes, note: str = "") -> str | None:
+        """Return the value, or the size and ``note`` instead of a hidden value."""
+        return _format_value(request, value) if request.show_values else f"{len(value)} bytes{note}"
 
-    def side(value: bytes | None, note: str = "") -> Result:
-        """Return ``{key: value}``, or the size and ``note`` instead of a hidden value."""
-        if value is None:
-            return {}
-        if request.show_values:
-            return {request.key: _format_value(request, value)}
-        return {request.key: f"{len(value)} bytes{note}"}
-
-    # The diff contains no digest either, because a digest would allow guessing the value.
-    return {"before": side(before), "after": side(after, "" if before in (None, after) else ", changed")}
+    return {
+        "before": {change.key.decode(): show(change.before) for change in changes if change.before is not None},
+        "after": {
+            change.key.decode(): show(change.after, "" if change.before in (None, change.after) else ", changed")
+            for change in changes
+            if change.after is not None
+        },
+    }

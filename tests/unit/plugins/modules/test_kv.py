@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client import keys
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import to_bytes
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import write
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unavailable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, Unavailable
 from ansible_collections.quorum.etcd.plugins.modules import kv, kv_info
 from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeTransport
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
@@ -297,7 +297,7 @@ class Meddling(FakeTransport):
     times = 1
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> Result:
-        if rpc == "KV/Txn" and self.times > 0:
+        if "compare" in request and self.times > 0:
             self.times -= 1
             self._cluster.client("n2").put(b"k", b"theirs")
         return super().call(rpc, request, timeout=timeout)
@@ -314,3 +314,123 @@ def test_a_write_is_retried_a_limited_number_of_times_after_conflicts(cluster: F
     with pytest.raises(Unavailable, match="other clients changed it"):
         write.change_keys([Client(transport)], dataclasses.replace(REQUEST, value="other"), check_mode=False)
     assert value_of(cluster, b"k") == b"theirs"
+
+
+def test_force_false_creates_only_missing_keys(cluster: FakeCluster, call: Call) -> None:
+    assert call(key="k", value="first", force=False, _ansible_check_mode=True)["changed"]
+    assert call(key="k", value="first", force=False)["changed"]
+    kept = call(key="k", value="second", force=False, show_values=True)
+    assert (kept["changed"], kept["value"]) == (False, "first")
+    assert call(data={"k": "second", "new": "v"}, force=False)["written"] == ["new"]
+    assert value_of(cluster, b"k") == b"first"
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+@pytest.mark.parametrize("change", [{"value": "new"}, {"value": "old"}, {"state": "absent"}])
+def test_cas_needs_the_current_revision(cluster: FakeCluster, call: Call, change: Result, check_mode: bool) -> None:
+    options = {"key": "k", "_ansible_check_mode": check_mode, **change}
+    tried(lambda: call(cas=7, **options), lambda: call(key="k", value="old", cas=0))
+    assert call(cas=0, **options)["failed"]
+    assert value_of(cluster, b"k") == b"old"
+    revision = call(kv_info, key="k")["kvs"][0]["revision"]
+    tried(lambda: call(cas=revision + 1, **options), lambda: call(cas=revision, **options))
+    values = [entry["value"] for entry in call(kv_info, key="k")["kvs"]] or [None]
+    assert values == ["old" if check_mode else change.get("value")]
+
+
+@pytest.mark.parametrize("value", ["ours", "theirs"])
+def test_the_loser_of_a_race_reports_no_change(cluster: FakeCluster, value: str) -> None:
+    def race(**condition: t.Any) -> Result:
+        client = Client(Meddling(cluster, "http://n1.example:2379"))
+        return write.change_keys([client], dataclasses.replace(REQUEST, value=value, **condition), check_mode=False)
+
+    result = race(force=False)
+    assert (result["changed"], result["existed"], result["value"]) == (False, True, "theirs")
+    with pytest.raises(Refused):
+        race(cas=cluster.client("n1").put(b"k", b"old"))
+    assert value_of(cluster, b"k") == b"theirs"
+
+
+@pytest.mark.parametrize("condition", [{}, {"force": False}, {"cas": 0}])
+def test_a_lost_response_is_not_taken_for_a_lost_race(cluster: FakeCluster, call: Call, condition: Result) -> None:
+    cluster.members["n1"].up = False
+    cluster.loses.append("KV/Txn")
+    result = call(key="k", value="v", **condition)
+    assert value_of(cluster, b"k") == b"v"
+    assert result["endpoint"] == cluster.members["n2"].url if condition else result["changed"]
+
+
+def test_data_writes_only_the_differences_and_hides_values(cluster: FakeCluster, call: Call) -> None:
+    call(data={"same": '{"b":2,"a":1}', "other": "old-secret", "unlisted": "v"})
+    before = dict(cluster.keys)
+    data = {"same": {"a": 1, "b": 2}, "other": "secret", "new": [1]}
+    diff = {"before": {"other": "10 bytes"}, "after": {"other": "6 bytes, changed", "new": "3 bytes"}}
+    for check_mode in (True, False):
+        assert cluster.keys == before
+        result = call(data=data, _ansible_diff=True, _ansible_check_mode=check_mode)
+        assert result == {"changed": True, "written": ["new", "other"], "diff": diff}
+    assert {key for key in cluster.keys if cluster.keys[key] != before.get(key)} == {b"new", b"other"}
+    assert call(data=data) == call(data={}) == {"changed": False, "written": []}
+
+
+MANY = {f"k{number}": "dg==" for number in range(300)}
+
+
+@pytest.mark.parametrize("limit", [{}, {"max_txn_ops": 7}, {"max_txn_json_bytes": 2000}])
+def test_data_stays_within_the_limits_of_the_server(cluster: FakeCluster, call: Call, limit: Result) -> None:
+    vars(cluster).update(limit)
+    assert call(data=MANY, base64=True)["written"] == sorted(MANY)
+    assert {value_of(cluster, key.encode()) for key in MANY} == {b"v"}
+
+
+@pytest.mark.parametrize("invalid", [{"": "dg=="}, {"last": "secret!"}, {"last": None}, {"last": "AAAA" * 20_000}])
+def test_invalid_data_writes_nothing(cluster: FakeCluster, call: Call, invalid: Result) -> None:
+    cluster.max_txn_json_bytes = 50_000
+    result = call(data={**MANY, **invalid}, base64=True)
+    assert result["failed"]
+    assert all(key in result["msg"] for key in invalid)
+    assert "secret" not in json.dumps(result)
+    assert cluster.keys == {}
+
+
+def test_a_conflict_does_not_split_a_transaction(cluster: FakeCluster) -> None:
+    transport = Meddling(cluster, "http://n1.example:2379")
+    request = write.KeyRequest(data={"a": "ours", "k": "ours", "z": "ours"})
+    transport.times = 100
+    with pytest.raises(Unavailable):
+        write.change_keys([Client(transport)], request, check_mode=False)
+    assert list(cluster.keys) == [b"k"]
+    transport.times = 1
+    assert write.change_keys([Client(transport)], request, check_mode=False)["written"] == ["a", "k", "z"]
+
+
+def test_an_interrupted_write_is_reported_and_can_be_completed(
+    cluster: FakeCluster, call: Call, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    write_if = Client.write_if
+
+    def fail_after_first_batch(self: Client, writes: t.Sequence[Write]) -> int | None:
+        if cluster.keys:
+            raise Unavailable("There is no leader.")
+        return write_if(self, writes)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(Client, "write_if", fail_after_first_batch)
+        assert "128 of 300" in call(data=MANY)["msg"]
+    assert len(call(data=MANY)["written"]) == 172
+
+
+@pytest.mark.parametrize(
+    ("valid", "addition"),
+    [
+        ({"data": {"k": "w"}}, {"state": "absent"}),
+        ({"key": "k", "state": "absent"}, {"force": False}),
+        ({"key": "k", "value": "w", "cas": 2}, {"force": False}),
+        ({"key": "k", "state": "absent", "prefix": True}, {"cas": 2}),
+        ({"state": "absent", "all_keys": True}, {"cas": 0}),
+    ],
+)
+def test_no_condition_is_ignored(cluster: FakeCluster, call: Call, valid: Result, addition: Result) -> None:
+    cluster.client("n1").put(b"k", b"v")
+    tried(lambda: call(**valid, **addition), lambda: call(**valid, _ansible_check_mode=True))
+    assert value_of(cluster, b"k") == b"v"

@@ -14,6 +14,7 @@
 - name: Verify the results of the examples
   ansible.builtin.assert:
     that:
-      - run_examples_results | map(attribute='changed') | list == [true, true, true, true, true]
-      - "'/app/color' in run_examples_results[3].deleted"
-      - "'/images/logo' in run_examples_results[4].deleted"
+      - run_examples_results | map(attribute='changed') | list == [true] * 8
+      - run_examples_results[3].written == ['/app/port', '/app/replicas']
+      - "'/app/color' in run_examples_results[6].deleted"
+      - "'/images/logo' in run_examples_results[7].deleted"

@@ -9,11 +9,11 @@ from unittest import mock
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import KeyValue, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import (
     Difference,
-    batches,
     differences,
     distinct_prefixes,
     restoring_write,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.transactions import batches
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import KeyRevision
 
 

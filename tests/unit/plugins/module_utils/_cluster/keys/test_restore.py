@@ -10,7 +10,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import restore as _restore
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import transactions
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import (
     Keys,
     Restored,
@@ -122,7 +122,7 @@ def test_keys_that_other_clients_change_meanwhile_are_skipped(
 def test_an_interrupted_restore_is_run_again(
     cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(_restore, "_MAX_TRANSACTION_WRITES", 3)
+    monkeypatch.setattr(transactions, "_MAX_TRANSACTION_WRITES", 3)
     write_if, batches = Client.write_if, [1, 2]
 
     def interrupted(self: Client, writes: t.Sequence[Write], **options: t.Any) -> int | None:

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.write import KeyRequest, change_keys
@@ -43,3 +45,21 @@ def test_few_keys_are_deleted_with_one_request() -> None:
     cluster.client("n1").put(b"k", b"v")
     change_keys([cluster.client("n1")], KeyRequest("k", state="absent", prefix=True), check_mode=False)
     assert cluster.asked.count(("n1", "KV/DeleteRange")) == 1
+
+
+@pytest.mark.parametrize(
+    ("key_request", "warned_keys"),
+    [
+        (KeyRequest("/leased", "new"), ["/leased"]),
+        (KeyRequest("/leased", "v"), []),
+        (KeyRequest("/leased", state="absent"), []),
+        (KeyRequest(data={"/leased": "new", "/none": None, "/text": "null"}), ["/leased", "/none"]),
+    ],
+)
+def test_a_lost_lease_and_a_missing_value_cause_warnings(key_request: KeyRequest, warned_keys: list[str]) -> None:
+    cluster = FakeCluster()
+    cluster.client("n1").put(b"/leased", b"v")
+    cluster.leased[b"/leased"] = 7
+    warnings = change_keys([cluster.client("n1")], key_request, check_mode=False)["warnings"]
+    assert re.findall(r"/\w+", " ".join(warnings)) == warned_keys
+    assert (b"/leased" in cluster.leased) == (not warned_keys)

@@ -27,6 +27,7 @@ attributes:
     support: full
     details:
       - Does not wait. Assumes that a learner will start and catch up.
+      - Warns if etcd may reject a new member because a voter is not healthy.
       - Does not know what earlier tasks would have changed, so the promotion of a learner that has not been added
         fails. The examples show how to skip the promotion in that case.
   diff_mode:
@@ -36,7 +37,13 @@ attributes:
 options:
   name:
     description:
-      - The name with which the member will start. Only used for RV(initial_cluster).
+      - The name of the member. Without O(id) and O(peer_urls), the name selects the member to promote or remove, and
+        must be unique. This use requires version 1.5.0 of the collection.
+      - A member has no name until it has started. A promotion waits for the name, but a removal needs O(id) or
+        O(peer_urls) in that case.
+      - If a replacement will get the same name, remove the previous member by its O(id). A repeated removal by name
+        would remove the replacement.
+      - A removal fails if O(name), O(id) and O(peer_urls) match different members.
       - Set the name if you start a new member with RV(initial_cluster), because etcd exits unless it finds its own name
         there.
     type: str
@@ -50,13 +57,15 @@ options:
     elements: str
   id:
     description:
-      - The hexadecimal ID of an existing member, as C(etcdctl) prints it. One of O(id) and O(peer_urls) is required.
+      - The hexadecimal ID of an existing member, as C(etcdctl) prints it.
+      - One of O(name), O(id) and O(peer_urls) is required. Adding a member requires O(peer_urls).
     type: str
   state:
     description:
       - V(learner) adds the member as a learner, which does not vote, unless the member already exists.
       - V(voter) promotes an existing learner once its server is healthy and has caught up. etcd before 3.5.20 cannot
         promote learners safely, so if any member runs such a version, a new member is added directly as a voter.
+        A cluster with a single voter then has no quorum until the new member starts, regardless of O(allow_downtime).
       - V(absent) removes the member, if the remaining healthy voters form a quorum. If the member is the leader,
         leadership is transferred first.
     type: str
@@ -107,7 +116,7 @@ EXAMPLES = r"""
     endpoints: http://192.0.2.11:2379
     name: infra4
     peer_urls: http://192.0.2.14:2380
-    state: learner
+    state: learner  # before etcd 3.5.20, use voter, because these versions cannot promote learners safely
   register: joining
 
 - name: Write the settings for the first start of the new member
@@ -129,16 +138,16 @@ EXAMPLES = r"""
 - name: Promote the member once it is running and has caught up
   quorum.etcd.member:
     endpoints: http://192.0.2.11:2379
-    peer_urls: http://192.0.2.14:2380
+    name: infra4
     state: voter
-  when: joining.member.id != ""  # in check mode, a new member has no ID and cannot be promoted
+  when: joining.member.started or not ansible_check_mode  # check mode has not added or started the member
 
 - name: Remove a failed member
   quorum.etcd.member:
     endpoints:
       - http://192.0.2.11:2379
       - http://192.0.2.12:2379
-    id: "8e9e05c52164694d"
+    name: infra3
     state: absent
 
 - name: Move a member to another address
@@ -246,7 +255,7 @@ def argument_spec() -> ArgumentSpec:
         "run": {"type": "str"},
         "wait_timeout": {"type": "float", "default": 60.0},
     }
-    return ArgumentSpec(own, connection_spec(), required_one_of=[["peer_urls", "id"]])
+    return ArgumentSpec(own, connection_spec())
 
 
 def _member_fields(member: Member) -> dict[str, t.Any]:

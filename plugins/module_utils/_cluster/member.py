@@ -33,9 +33,11 @@ from .._core.model import Member
 from .._machine.waiting import Waiting
 from .health import ClusterHealth, MemberHealth, assess_health
 from .lock import LOCK_HELD_REMEDY, Lock
+from .member_identifiers import name_warnings, refuse_ambiguous_removal
 from .member_step import (
     DesiredMember,
     MemberChange,
+    awaits_second_voter,
     decide,
     explain_temporary_rejection,
     find_desired_member,
@@ -149,6 +151,7 @@ class _Reconciler:
             return error
         if self._before is None:
             self._before = members
+        self._identify(members)
         step = decide(self._desired, now, confirmed=self._is_confirmed(now))
         if step.kind == "done":
             return self._result(now, self._before, members)
@@ -178,6 +181,14 @@ class _Reconciler:
         self._failures = 0
         return None
 
+    def _identify(self, members: t.Sequence[Member]) -> None:
+        """Check the identifiers, and resolve a name to an ID, so that no later member with that name is changed."""
+        if not self._requested:
+            refuse_ambiguous_removal(self._desired, members)
+        member = find_desired_member(self._desired, members)
+        if member is not None and self._desired.has_only_name:
+            self._desired = dataclasses.replace(self._desired, id=member.id)
+
     def _acquire_lock(self, lock: Lock, now: ClusterHealth) -> QuorumError | None:
         """Try to acquire the cluster lock through the healthy voters.
 
@@ -196,13 +207,13 @@ class _Reconciler:
         return Refused(f"Another run is updating the cluster: {holder}.", code=code, remedy=LOCK_HELD_REMEDY)
 
     def _observe(self) -> tuple[ClusterHealth, tuple[Member, ...]]:
-        """Return the cluster's health and its linearizable member list.
+        """Return the cluster's health and its current member list.
 
         :raises _NoMemberList: no member can return the list at present.
         """
         observed_cluster = self._cluster.observe(timeout=CHECK_TIMEOUT_SECONDS)
         members = observed_cluster.members
-        if members is None or not observed_cluster.linearizable:
+        if members is None or not (observed_cluster.linearizable or awaits_second_voter(self._desired, members)):
             members = self._read_members(observed_cluster)
         clusters = {
             endpoint.status.cluster_id
@@ -276,7 +287,7 @@ class _Reconciler:
             after=after,
             member=member,
             changed=self._requested and _identity(find_desired_member(self._desired, before)) != _identity(member),
-            warnings=tuple(_warnings(self._desired, now, member)),
+            warnings=(*name_warnings(self._desired, before), *_warnings(self._desired, now, member)),
         )
 
 
@@ -321,7 +332,12 @@ def _predict(
             after = tuple(member if other.id == listed.id else other for other in members)
         else:
             after = tuple(other for other in members if other.id != listed.id)
-    return MemberResult(members, after, member, changed=True, warnings=tuple(_warnings(desired, now, member)))
+    warnings = [*name_warnings(desired, members), *_warnings(desired, now, member)]
+    unhealthy = [row.label for row in now.rows if not row.healthy and not row.is_learner]
+    if step.kind == "add" and unhealthy:
+        # etcd decides by its own connections, its version and strict-reconfig-check, so a refusal could be false.
+        warnings.append(f"etcd may reject the new member while these voters are not healthy: {', '.join(unhealthy)}.")
+    return MemberResult(members, after, member, changed=True, warnings=tuple(warnings))
 
 
 def _warnings(desired: DesiredMember, now: ClusterHealth, member: Member | None) -> t.Iterator[str]:

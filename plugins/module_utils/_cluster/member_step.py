@@ -26,7 +26,8 @@ class DesiredMember:
     """The desired state of one member: ``learner``, ``voter`` or ``absent``.
 
     If ``id`` is set, it identifies the member, and ``peer_urls`` are its new peer URLs. Otherwise the member is
-    identified by its exact peer URLs. With ``unless_healthy``, the member is not removed while its server is healthy.
+    identified by its exact peer URLs or, without any, by its ``name``. With ``unless_healthy``, the member is not
+    removed while its server is healthy.
     """
 
     state: str
@@ -34,11 +35,17 @@ class DesiredMember:
     id: str = ""
     allow_downtime: bool = False
     unless_healthy: bool = False
+    name: str = ""
+
+    @property
+    def has_only_name(self) -> bool:
+        """Whether nothing but the name identifies the member."""
+        return not self.id and not self.peer_urls
 
     @property
     def label(self) -> str:
-        """The member's ID for messages, or its comma-separated peer URLs if no ID is set."""
-        return self.id or ", ".join(self.peer_urls)
+        """What identifies the member, for messages."""
+        return self.id or ", ".join(self.peer_urls) or self.name
 
 
 @dataclasses.dataclass(frozen=True)
@@ -66,14 +73,19 @@ DONE = MemberChange("done")
 def parse_desired_member(params: t.Mapping[str, t.Any]) -> DesiredMember:
     """Build the desired state from the options of the ``member`` module.
 
-    :raises InvalidInput: the ID is not valid, a URL does not begin with ``http://`` or ``https://``, or neither an ID
-        nor a URL is set.
+    :raises InvalidInput: the ID is not valid, a URL does not begin with ``http://`` or ``https://``, or nothing
+        identifies the member.
     """
     urls = tuple(
         dict.fromkeys(url.strip().rstrip("/") for url in params["peer_urls"] or () if url)
     )  # templates may yield empty strings
-    if not params["id"] and not urls:
-        raise InvalidInput("The member is not specified.", remedy="Set peer_urls or id.")
+    # An ID that a template has left empty must not select the member that has taken over the name.
+    has_only_name = params.get("name") and params["id"] is None and params["peer_urls"] is None
+    if not params["id"] and not urls and (not has_only_name or params["state"] == "learner"):
+        raise InvalidInput(
+            "The member is not specified.",
+            remedy="Set peer_urls or id. To promote or remove a member by its name, omit both options.",
+        )
     for url in urls:
         if not url.startswith(("http://", "https://")):
             raise InvalidInput(f"{url!r} is not a valid peer URL.", remedy="Use http://HOST:PORT or https://HOST:PORT.")
@@ -86,10 +98,12 @@ Entry = t.TypeVar("Entry", Member, MemberHealth)
 
 
 def find_desired_member(desired: DesiredMember, rows: t.Sequence[Entry]) -> Entry | None:
-    """Return the member with the desired ID or, if no ID is set, with exactly the desired peer URLs, or ``None``.
+    """Return the member that ``desired`` identifies, or ``None``.
 
-    :raises Refused: no ID is set and no member matches exactly, but a member has some of the peer URLs.
+    :raises Refused: the identifying peer URLs match only partly, or the identifying name is not unique.
     """
+    if desired.has_only_name:
+        return _find_by_name(desired.name, rows)
     if desired.id:
         return next((row for row in rows if row.id == desired.id), None)
     wanted = set(desired.peer_urls)
@@ -103,6 +117,15 @@ def find_desired_member(desired: DesiredMember, rows: t.Sequence[Entry]) -> Entr
                 remedy=f"To change this member, set id to {row.id}.",
             )
     return None
+
+
+def _find_by_name(name: str, rows: t.Sequence[Entry]) -> Entry | None:
+    """Return the only member with a name, or ``None`` if no member has the name."""
+    named = [row for row in rows if row.name == name]
+    if len(named) > 1:
+        choices = " or ".join(f"{row.id} ({', '.join(row.peer_urls)})" for row in named)
+        raise Refused(f"{len(named)} members have the name {name}.", remedy=f"To choose a member, set id to {choices}.")
+    return named[0] if named else None
 
 
 def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = False) -> MemberChange:
@@ -122,7 +145,7 @@ def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = Fals
             )
         return DONE if member is None else _decide_removal(now, member)
     if member is None:
-        return _decide_addition(desired, now)
+        return _wait_for_name(desired, now) if desired.has_only_name else _decide_addition(desired, now)
     if desired.peer_urls and set(desired.peer_urls) != set(member.peer_urls):
         return _decide_update(desired, now, member)
     if desired.state == "voter":
@@ -140,6 +163,26 @@ def too_old_to_promote(rows: t.Sequence[MemberHealth]) -> tuple[MemberHealth, ..
     """Return the members whose version is known and forgets the promotion of a learner."""
     versions = ((row, Version.parse_or_none(row.version)) for row in rows)
     return tuple(row for row, version in versions if version is not None and not keeps_promotions(version))
+
+
+def awaits_second_voter(desired: DesiredMember, members: t.Sequence[Member]) -> bool:
+    """Return whether the desired member is the second of two voters, and has never started.
+
+    Such a cluster has no quorum, so its member list cannot change until the member starts.
+    """
+    voters = [member for member in members if not member.is_learner]
+    unstarted_urls = [set(voter.peer_urls) for voter in voters if not voter.started]
+    is_addition = desired.state == "voter" and not desired.id
+    return is_addition and len(voters) == 2 and unstarted_urls == [set(desired.peer_urls)]
+
+
+def _wait_for_name(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
+    """Return ``wait`` if a member may still publish the desired name, and otherwise raise ``Refused``."""
+    reason = f"The cluster has no member with the name {desired.name}. {_members_text(now)}"
+    remedy = "Correct the member's name. A new member must first be added with peer_urls, and started."
+    if all(row.name for row in now.rows):
+        raise Refused(reason, remedy=remedy)
+    return MemberChange("wait", reason=reason, remedy=remedy)
 
 
 def _decide_addition(desired: DesiredMember, now: ClusterHealth) -> MemberChange:

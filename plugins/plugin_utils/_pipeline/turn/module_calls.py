@@ -343,7 +343,9 @@ def _generate_calls_before_start(plan: HostPlan, step: Step, *, check_mode: bool
 
 def _make_member_call(plan: HostPlan, **options: t.Any) -> Call:
     """Return a call of the module ``member`` with the plan's common options and these options."""
-    return Call("member", {**plan.member, **options})
+    # The plan has this host's name, whereas an ID may belong to another host's member, or to a member that is renamed.
+    common = {option: value for option, value in plan.member.items() if option != "name" or "id" not in options}
+    return Call("member", {**common, **options})
 
 
 def _server_options(

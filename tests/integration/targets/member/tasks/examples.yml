@@ -30,7 +30,6 @@
       http://192.0.2.14:2380: "{{ cluster.unused_urls[1] }}"
       http://192.0.2.23:2380: "{{ cluster.unused_urls[2] }}"
       /etc/default/etcd: "{{ setup_etcd_server.directory }}/infra4.env"
-      8e9e05c52164694d: "{{ ids.infra3 }}"
       91bc3c398fb3c146: "{{ ids.infra2 }}"
     run_examples_preparations:
       Promote the member once it is running and has caught up: "{{ own_tasks }}/start_new_member.yml"

@@ -739,3 +739,84 @@ def test_server_of_another_cluster_at_the_address_of_a_dead_member_does_not_prev
         return (other if "n3" in endpoint else cluster).connect(endpoint)
 
     assert run(cluster, DesiredMember("absent", id="a3"), to=connect).changed
+
+
+def test_promote_and_remove_by_name() -> None:
+    cluster = FakeCluster()
+    voter, absent = DesiredMember("voter", name="n4"), DesiredMember("absent", name="n4")
+
+    def add_and_promote() -> None:
+        run(cluster, DesiredMember("learner", NEW, name="n4"))
+        (warning,) = run(cluster, absent).warnings
+        assert NEW[0] in warning, "a member that has not started cannot be found by its name"
+        assert run(cluster, voter, lambda: cluster.start("n4")).changed
+
+    tried(lambda: run(cluster, voter), lambda: run(cluster, DesiredMember("voter", name="n3")), add_and_promote)
+    assert not cluster.members["n4"].is_learner
+    assert not run(cluster, voter).changed
+    outcomes = [run(cluster, absent, dry=dry) for dry in (True, False, False)]
+    assert [(outcome.changed, outcome.warnings) for outcome in outcomes] == [(True, ()), (True, ()), (False, ())]
+    assert list(cluster.members) == ["n1", "n2", "n3"]
+
+
+def test_a_removal_by_name_spares_a_replacement_that_joins_meanwhile() -> None:
+    cluster = FakeCluster()
+    run(cluster, DesiredMember("absent", name="n3"), lambda: cluster.members.update(n3=FakeMember(0xB3, "n3")))
+    assert cluster.members["n3"].id == 0xB3
+
+
+def test_a_shared_name_selects_no_member() -> None:
+    cluster = FakeCluster()
+    cluster.members["twin"] = FakeMember(0xB3, "n3", is_learner=True, peer_urls=NEW)
+    tried(
+        lambda: run(cluster, DesiredMember("absent", name="n3")),
+        lambda: run(cluster, DesiredMember("absent", id="b3", name="n3"), dry=True),
+        mentions=["a3", "b3"],
+    )
+    assert changes(cluster) == []
+
+
+@pytest.mark.parametrize(
+    "desired",
+    [
+        DesiredMember("absent", id="a2", name="n3"),
+        DesiredMember("absent", SECOND, name="n3"),
+        DesiredMember("absent", SECOND, id="a3"),
+        DesiredMember("absent", ("https://n3.example:2380",), name="n3"),
+        DesiredMember("absent", ("http://n3.example",), name="n3"),
+    ],
+)
+def test_a_removal_with_contradicting_identifiers_is_refused(desired: DesiredMember) -> None:
+    cluster = FakeCluster()
+    tried(lambda: run(cluster, desired), lambda: run(FakeCluster(), DesiredMember("absent", name="n3")))
+    assert changes(cluster) == []
+
+
+@pytest.mark.parametrize(
+    ("desired", "changed"),
+    [
+        (DesiredMember("absent", SECOND, id="ff", name="n2"), False),  # replaced at the same address
+        (DesiredMember("absent", NEW, name="n2"), False),  # replaced at another address
+        (DesiredMember("absent", ("http://[",), name="n2"), False),
+        (DesiredMember("absent", id="a2", name="inventory-name"), True),
+        (DesiredMember("voter", SECOND, name="n3"), False),
+    ],
+)
+def test_an_unexpected_name_that_can_be_right_causes_a_warning(desired: DesiredMember, changed: bool) -> None:
+    outcome = run(FakeCluster(), desired)
+    assert (outcome.changed, ["n2" in warning for warning in outcome.warnings]) == (changed, [True])
+
+
+def test_check_mode_warns_about_an_addition_while_a_voter_is_down() -> None:
+    (warning,) = run(cluster_with(down="n3"), DesiredMember("learner", NEW), dry=True).warnings
+    assert "n3" in warning
+
+
+def test_the_addition_of_a_second_voter_can_be_repeated_without_a_quorum() -> None:
+    cluster = cluster_with("3.4.23", size=1)
+    added, repeated = (run(cluster, DesiredMember("voter", NEW)) for _run in range(2))
+    assert (repeated.changed, repeated.after) == (False, added.after)
+    for other in (DesiredMember("absent", NEW), DesiredMember("voter", SECOND)):
+        with pytest.raises(Refused):
+            run(cluster, other, timeout=0.0)
+    assert changes(cluster) == [("n1", "MemberAdd")]

@@ -270,6 +270,7 @@ def test_invalid_options() -> None:
         lambda: desired_by("voter", peer_urls=[""]),
         lambda: desired_by("voter", peer_urls=["http://h:2380"]),
         lambda: desired_by("voter", peer_urls=[""], id="a1"),
+        lambda: desired_by("voter", name="n1"),
         mentions=["peer_urls"],
     )
     tried(
@@ -278,6 +279,12 @@ def test_invalid_options() -> None:
         lambda: desired_by("voter", peer_urls=["https://h:2380"]),
         mentions=["http://HOST:PORT", "https://HOST:PORT"],
     )
+
+
+@pytest.mark.parametrize(("state", "options"), [("learner", {}), ("absent", {"id": ""}), ("absent", {"peer_urls": []})])
+def test_a_name_neither_adds_a_member_nor_replaces_an_empty_option(state: str, options: dict[str, t.Any]) -> None:
+    with pytest.raises(InvalidInput):
+        desired_by(state, name="n1", **options)
 
 
 def test_member_keeps_one_of_its_own_peer_urls() -> None:

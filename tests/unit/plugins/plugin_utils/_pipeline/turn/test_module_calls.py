@@ -122,6 +122,7 @@ def test_a_decommissioned_log_must_not_have_grown() -> None:
 def test_a_lost_member_is_only_removed_while_its_server_is_down() -> None:
     (member,) = calls_of(Step("etcd1", "remove", "x", remove="f", unless_healthy=True))
     assert member.options["unless_healthy"] is True
+    assert "name" not in member.options, "the name of this host would contradict the ID"
     assert member.options["config_dir"] == "/etc/etcd", "where the change is noted"
     assert set(member.options) <= set(member_spec()["argument_spec"])
 

@@ -18,7 +18,7 @@ from .checks.start_checks import check_start
 from .checks.storage import warn_of_unfit_storage
 from .draft import Draft
 from .messages import Message, PlanNote, PlanWarning, raise_if_refused
-from .plan import Plan, Step, Turn
+from .plan import CONVERGE, Plan, Step, Turn, classify_host
 from .upgrades.versions import VersionPath
 from .view import ClusterView
 
@@ -53,7 +53,7 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
     ]
     return Plan(
         view.options.cluster,
-        draft.kind,
+        CONVERGE if turns and draft.kind == "nothing" else draft.kind,
         (*draft.cleanup, *turns),
         notes=tuple(message.text for message in messages if isinstance(message, PlanNote)),
         warnings=tuple(message.text for message in messages if isinstance(message, PlanWarning)),
@@ -65,10 +65,16 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
 
 
 def _make_turns_to_free_proxy_ports(view: ClusterView) -> list[Turn]:
-    """Return a list with the turn that removes unused servers from proxy hosts, or an empty list."""
-    hosts = [host for host in view.unused if host in view.proxies]
-    steps = tuple(Step(host, "remove", _UNUSED_SERVER_REASON, decommission=True, unused=True) for host in hosts)
-    return [Turn(steps, "proxies need the ports of unused servers")] if steps else []
+    """Return a list with the turn that decommissions unused and removed servers on proxy hosts, or an empty list."""
+    steps = []
+    for host in view.proxies:
+        if host in view.unused:
+            steps.append(Step(host, "remove", _UNUSED_SERVER_REASON, decommission=True, unused=True))
+        elif classify_host(view.observed[host]) != "blank":
+            reason = "is no longer a member, and the cluster has reached its etcd_discovery_size"
+            last_index = None if view.observed[host].data.initialised else 0
+            steps.append(Step(host, "remove", reason, decommission=True, last_index=last_index))
+    return [Turn(tuple(steps), "proxies need the ports of unused servers")] if steps else []
 
 
 def _with_preparations(view: ClusterView, step: Step, version_paths: t.Mapping[str, VersionPath]) -> Step:

@@ -542,7 +542,8 @@ def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
     :param reasons: why each host needs new certificates, by host.
     """
     last = {step.host: step for turn in cluster_plan.turns for step in turn.steps}
-    leaving = {host for host, step in last.items() if step.action == "remove" and step.decommission and not step.unused}
+    leaving = {host for host, step in last.items() if step.action == "remove" and step.decommission}
+    leaving -= set(cluster_plan.proxies)
     steps = tuple(Step(host, CERTIFY, reason) for host, reason in reasons.items() if host not in leaving)
     if not steps:
         return cluster_plan

@@ -252,13 +252,13 @@ Variables:
       You asked to remove a member, but the inventory keeps that member under a new `etcd_name`.
     same-name:
       reason: >-
-        member {subject} ({member_id}) is in etcd_remove_members, but it runs on {host}, which stays in the cluster as
-        {name}{heirs}
+        member {subject} ({member_id}) is in etcd_remove_members, but it belongs to {host}, which stays in the cluster
+        as {name}{heirs}
       remedy: To remove the member, name {name} in etcd_remove_members.
     renamed:
       reason: >-
-        member {subject} ({member_id}) is in etcd_remove_members, but it runs on {host}, which stays in the cluster as
-        {name}{heirs}
+        member {subject} ({member_id}) is in etcd_remove_members, but it belongs to {host}, which stays in the cluster
+        as {name}{heirs}
       remedy: >-
         To remove the member, set etcd_name of {host} back to {former}, or take the host out of the inventory. If you
         only want to rename members, leave etcd_remove_members empty.
@@ -285,16 +285,16 @@ Hosts:
     destroy:
       reason: "{absent}, and its member would be left behind"
       remedy: >-
-        To destroy the whole cluster, make all hosts available and run without --limit. If a host no longer exists,
-        remove it from the inventory. To remove only some members, use etcd_remove_members.
+        To destroy the whole cluster, make all hosts available and run again without --limit. If a host no longer
+        exists, remove it from the inventory. To remove only some members, use etcd_remove_members.
     start:
       reason: "{subject} {why}, but {need}"
       remedy: >-
-        Make the host available, and run without --limit and without a serial smaller than the cluster. If the host is
-        not needed, remove it from the inventory.
+        Make the host available, and run again without --limit and without a serial smaller than the cluster. If the
+        host is not needed, remove it from the inventory.
     quorum:
       reason: "{subject} {why}"
-      remedy: Make the missing hosts available, and run without --limit or serial.
+      remedy: Make the missing hosts available, and run again without --limit or serial.
     nearly-empty:
       reason: >-
         {subject} ({name}) has no writes in its WAL, and another member cannot be observed: starting the cluster now
@@ -546,8 +546,9 @@ Data:
 
   data-of-another-member:
     page: |
-      A host's data belongs to another member or cluster. Before you replace the member, check whether the message says
-      that this data is newer than the running cluster, as it can be
+      A host's data belongs to [a removed member](../guides/membership.md#if-a-removed-machine-comes-back) or to another
+      cluster. Before you replace the member, check whether the message says that this data is newer than the running
+      cluster, as it can be
       [after a failover](../guides/datacenters.md#if-the-second-data-center-is-lost-too).
     listed:
       reason: >-
@@ -562,6 +563,18 @@ Data:
       remedy: >-
         To keep the newer cluster, start its other members: fencing then stops the members of the older cluster. To keep
         the older cluster, add {option}: the writes that exist only in the newer cluster are moved aside with its data.
+    removed:
+      reason: "{subject} was removed from this cluster, but still has the data of its member {member_id} in {path}"
+      remedy: >-
+        The inventory may be outdated. To clean up the host, run with {cleanup}, and then delete it from the inventory.
+        To use it again, run with {option}: it joins as a new member{or_proxy}. Both options move its data aside.
+    replaced:
+      reason: >-
+        {subject} has the data of member {member_id} in {path}, which was removed from this cluster. Member {listed} at
+        {urls} has taken its place
+      remedy: >-
+        The inventory may be outdated: if that member runs on another machine, update the inventory. If its data is on
+        another disk, mount that disk. Otherwise, replace the member: {option}. The existing data is moved aside.
     unlisted:
       reason: >-
         {subject} is not a member of this cluster, but has data of member {member_id} of cluster {cluster_id} in {path}

@@ -27,11 +27,13 @@ from ...module_utils._core.model import (
 from ...module_utils._core.text import format_extra_vars_option
 from ...module_utils._core.version import Version
 from .._desired.releases.etcd_releases import RECOMMENDED_RELEASES
+from .hosts.matching import find_named_members, read_roster
 from .plan import BACKUP, AbsentHost, Plan, PlanOptions, Turn
 from .planner import plan
 from .refusals import PlanRefused, make_refusal, refusal_headline
 from .step_options import BackupDestination, BackupOptions
 from .upgrades.versions import VERSION_FLOORS
+from .view import ClusterView
 
 _NUMBER_WORDS = {2: "two", 3: "three", 4: "four", 5: "five"}
 
@@ -122,18 +124,19 @@ def _check_missing_members(
     This run cannot upgrade such a member. It would keep the cluster version from advancing, and the second step would
     fail.
     """
-    why = {missing.name: f"its host {missing.host} {missing.why}" for missing in absent}
-    away = {host for host, seen in observed.items() if seen.process is None and seen.service.away}
-    why.update({desired.name: "its machine is about to reboot" for desired in desired_hosts if desired.host in away})
-    present = [desired for desired in desired_hosts if desired.host not in away]
-    at_hand = {observed[desired.host].data.member_id for desired in present}
-    urls = {url for desired in present for url in desired.peer_urls}
-    for member in listed_members(observed.values()):
-        leaves = member.id in options.remove or member.name in options.remove
-        if member.id not in at_hand and not leaves and urls.isdisjoint(member.peer_urls):
-            option = format_extra_vars_option("etcd_remove_members", [member.label])
-            reason = why.get(member.name, "it is not in the inventory")
-            yield make_refusal("member-not-upgraded", member.label, reason=reason, option=option)
+    members = listed_members(observed.values())
+    leaving = find_named_members(members, options.remove)
+    for entry in read_roster(ClusterView(tuple(desired_hosts), observed, tuple(absent), options), members).entries:
+        if entry.member is None or entry.member in leaving:
+            continue
+        if entry.observed is None:
+            reason = f"its host {entry.host} {entry.absence}" if entry.host else "it is not in the inventory"
+        elif entry.observed.process is None and entry.observed.service.away:
+            reason = "its machine is about to reboot"
+        else:
+            continue
+        option = format_extra_vars_option("etcd_remove_members", [entry.member.label])
+        yield make_refusal("member-not-upgraded", entry.member.label, reason=reason, option=option)
 
 
 def _changes_servers(turn: Turn) -> bool:

@@ -16,9 +16,11 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.identity import Identity
 from ....module_utils._core.lineage import History, Trace
 from ....module_utils._core.model import Desired, Member, ObservedData
+from ....module_utils._core.text import format_extra_vars_option
 from ..draft import make_step
 from ..hosts.data_directory import describe_missing_data, move_aside_hint
-from ..hosts.matching import replace_option
+from ..hosts.matching import read_roster, replace_option
+from ..hosts.roster import Relation
 from ..messages import Message, PlanNote
 from ..plan import Step, classify_host
 from ..refusals import make_refusal
@@ -81,6 +83,8 @@ def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | No
         code = "data-of-another-member/newer"
     elif not data.initialised:
         code = "member-was-removed"
+    elif read_roster(view).get_entry(desired.host).relation is Relation.REMOVED:
+        code = "data-of-another-member/replaced" if member else "data-of-another-member/removed"
     else:
         code = "data-of-another-member/listed" if member else "data-of-another-member/unlisted"
     return make_refusal(
@@ -93,6 +97,9 @@ def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | No
         listed=member.id if member else "",
         obstacles=explain_why_not_replaced(desired, lost),
         option=replace_option(view, desired),
+        cleanup=format_extra_vars_option("etcd_remove_members", [*view.options.remove, desired.name]),
+        or_proxy=", or runs a proxy if the cluster has reached its etcd_discovery_size" if view.options.size else "",
+        urls=", ".join(member.peer_urls) if member else "",
     )
 
 

@@ -11,7 +11,7 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedData
 from ..hosts.data_directory import describe_doubtful_data, describe_loss
-from ..hosts.matching import replace_option
+from ..hosts.matching import read_roster, replace_option
 from ..plan import classify_host
 from ..refusals import make_refusal
 from ..view import ClusterView
@@ -82,10 +82,14 @@ def _describe_unhealthy(
 ) -> t.Iterator[str]:
     """Yield a phrase for each voter that is not known to be healthy."""
     hosts = {member.id: host for host, member in listed.items()}
-    absent = {missing.name: f"{missing.host} {missing.why}" for missing in view.absent}
+    absent = {
+        entry.member.id: f"{entry.host} {entry.absence}"
+        for entry in read_roster(view).entries
+        if entry.absence and entry.member
+    }
     for voter in voters:
         if voter.id not in hosts:
-            yield absent.get(voter.name, f"the health of {voter.label} is unknown")
+            yield absent.get(voter.id, f"the health of {voter.label} is unknown")
         elif not view.is_healthy(hosts[voter.id]):
             yield f"{voter.label} is not healthy"
 

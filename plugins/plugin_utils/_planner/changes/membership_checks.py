@@ -13,6 +13,7 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.certificate_names import TLS
 from ....module_utils._core.text import format_extra_vars_option
+from ..hosts.matching import read_roster
 from ..messages import Message, PlanWarning
 from ..plan import classify_host
 from ..refusals import make_refusal
@@ -81,7 +82,7 @@ def check_foreign_cluster(
     voters = [member for member in members if not member.is_learner]
     others = [member for member in _find_unknown_members(view, listed) if not member.is_learner]
     # Any absent host may have a member, whatever its name is.
-    absent = [missing for missing in view.absent if missing.name not in [member.name for member in members]]
+    absent = [entry for entry in read_roster(view).entries if entry.absence and entry.member is None]
     if joining and managed and 2 * (len(others) - len(absent)) > len(voters):
         yield make_refusal(
             "cluster-of-others",
@@ -118,9 +119,9 @@ def mark_joins_if_unknown_members(
 
 def _find_unknown_members(view: ClusterView, listed: t.Mapping[str, Member]) -> list[Member]:
     """Return the listed members that belong to no host of the inventory and are not named in etcd_remove_members."""
-    known = {member.id for member in listed.values()}
-    named = {*view.options.remove, *(missing.name for missing in view.absent)}
-    return [member for member in view.known_members if member.id not in known and not named & {member.id, member.name}]
+    # The view lacks the hosts that leave, but ``listed`` has their members.
+    unknown = [member for member in read_roster(view).members_without_host if member not in listed.values()]
+    return [member for member in unknown if {member.id, member.name}.isdisjoint(view.options.remove)]
 
 
 def _has_managed_ca(desired: Desired) -> bool:

@@ -11,7 +11,7 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.text import format_extra_vars_option
-from ..hosts.matching import find_removed_members
+from ..hosts.matching import find_removed_members, read_roster
 from ..messages import Message, PlanNote, PlanWarning
 from ..plan import Step, classify_host
 from ..refusals import make_refusal
@@ -97,8 +97,8 @@ def _plan_removal_from_other_host(view: ClusterView, member: Member, candidates:
     """Return the removal of a member whose host is not available."""
     helper = min(candidates, key=lambda desired: not view.is_healthy(desired.host))
     reason = f"its host is not available, so {helper.host} sends the request"
-    absent_hosts = {missing.name: missing.host for missing in view.absent}
-    label = absent_hosts.get(member.name, member.label)
+    entry = read_roster(view).find_member_entry(member.id)
+    label = entry.host if entry is not None and entry.absence else member.label
     step = Step(helper.host, "remove", reason, remove=member.id, removed_label=label)
     if not member.started or member.id in view.silent_member_ids():
         return PendingChanges(early_removals=(step,))
@@ -112,11 +112,10 @@ def _check_names_of_hosts(
 
     The run would otherwise succeed, and the user might go on to delete the machine of a voter.
     """
-    members = {member.name: member for member in view.known_members if member.name}
-    by_host = {
-        **{missing.host: members[missing.name] for missing in view.absent if missing.name in members},
-        **listed,
+    on_absent_hosts = {
+        entry.host: entry.member for entry in read_roster(view).entries if entry.absence and entry.member
     }
+    by_host = {**on_absent_hosts, **listed}
     desired_names = {desired.host: desired.name for desired in view.desired}
     meant = {name: by_host[name] for name in unmatched if name in by_host and name not in view.options.elsewhere}
     own_names = {host: desired_names.get(host, member.name) for host, member in meant.items()}

@@ -13,6 +13,7 @@ from ....module_utils._core.model import Desired, Member, ObservedHost
 from ..broken_links import find_broken_links, list_cut_off_peers
 from ..draft import make_step
 from ..hosts.adoption import list_adoption_changes
+from ..hosts.roster import IS_UNREACHABLE
 from ..messages import Message, PlanWarning
 from ..plan import Step, classify_host
 from ..refusals import make_refusal
@@ -91,7 +92,7 @@ def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, 
 def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_id: str) -> t.Iterator[Message]:
     """Warn if the quorum during the restart of a member depends on members whose hosts are unreachable."""
     members = tuple(forecast.members.values())
-    unreachable = [missing.name for missing in view.absent if missing.why == "is unreachable"]
+    unreachable = [missing.name for missing in view.absent if missing.why == IS_UNREACHABLE]
     surely_up = {member.id for member in members if member.id in forecast.up and member.name not in unreachable}
     if not evaluate_quorum_gate(
         members, surely_up, member_id, self_healthy=True, allow_downtime=view.options.allow_downtime

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Match the hosts of the inventory to the members that etcd lists, and recognize copies of a member's data."""
+"""Read the roster for a plan, resolve the names of members, and recognize copies of a member's data."""
 
 from __future__ import annotations
 
@@ -15,33 +15,24 @@ from ....module_utils._core.text import format_extra_vars_option
 from ..plan import find_current_name
 from ..refusals import make_refusal
 from ..view import ClusterView
+from .member_list import ListSource, MemberList
+from .roster import InventoryHost, Relation, Roster, build_roster, find_host_with_original_data
+
+
+def read_roster(view: ClusterView, members: t.Sequence[Member] | None = None) -> Roster:
+    """Return the roster of the view's desired and absent hosts.
+
+    :param members: by default, the view's member list.
+    """
+    listed = view.known_members if members is None else tuple(members)
+    source = ListSource.QUORUM if listed == view.members else ListSource.SERVER
+    member_list = MemberList(listed, source, view.cluster_id)
+    return build_roster(_list_hosts(view), member_list, remove=view.options.remove, replace=view.options.replace)
 
 
 def match_members(view: ClusterView, members: t.Sequence[Member]) -> dict[str, Member]:
-    """Return the member of each host that matches one, by host.
-
-    A member that has never started may have no name, so it is also matched by the host's last peer URLs. One member can
-    match two hosts: with a copied disk, if the original is unknown.
-    """
-    matched: dict[str, Member] = {}
-    rules: tuple[t.Callable[[Desired, Member], bool], ...] = (
-        lambda desired, member: (
-            view.observed[desired.host].data.member_id == member.id
-            and _find_host_with_original_data(view, member) in ("", desired.host)
-        ),
-        lambda desired, member: set(member.peer_urls) == set(desired.peer_urls),
-        lambda desired, member: member.name == desired.name,
-        lambda desired, member: (
-            not member.started and set(member.peer_urls) == set(view.configured_peer_urls(desired.host))
-        ),
-    )
-    for number, matches in enumerate(rules):
-        taken = {member.id for member in matched.values()}
-        for desired in view.desired:
-            candidates = [member for member in members if desired.host not in matched and matches(desired, member)]
-            if candidates and (number == 0 or candidates[0].id not in taken):
-                matched[desired.host] = candidates[0]
-    return matched
+    """Return the members of the desired hosts in the roster, by host."""
+    return read_roster(view, members).members_of_observed_hosts
 
 
 def find_removed_members(
@@ -94,9 +85,11 @@ def find_current_names(view: ClusterView, members: t.Sequence[Member]) -> dict[s
     copies = {host for host, member in matched.items() if ids.count(member.id) > 1}
     unmatched = [desired.host for desired in view.desired if desired.host not in matched]
     copies |= {host for host in unmatched if _has_copy(view, host, members)}
+    # The name in the files of a removed member may have passed to its successor.
+    leaving = _find_hosts_to_clean_up(view)
     return {
         desired.host: desired.name
-        if desired.host in copies
+        if desired.host in copies | leaving
         else find_current_name(desired, view.observed[desired.host], matched.get(desired.host))
         for desired in view.desired
     }
@@ -116,20 +109,36 @@ def replace_option(view: ClusterView, desired: Desired) -> str:
     return format_extra_vars_option("etcd_replace_members", list(names))
 
 
+def _list_hosts(view: ClusterView) -> list[InventoryHost]:
+    observed = [
+        InventoryHost(
+            desired.host,
+            desired.name,
+            view.observed[desired.host],
+            peer_urls=desired.peer_urls,
+            future_name=view.future_names.get(desired.host, ""),
+        )
+        for desired in view.desired
+    ]
+    return [*observed, *(InventoryHost(missing.host, missing.name, absence=missing.why) for missing in view.absent)]
+
+
+def _find_hosts_to_clean_up(view: ClusterView) -> set[str]:
+    """Return the hosts in etcd_remove_members whose members are certainly removed already."""
+    roster = build_roster(_list_hosts(view), remove=view.options.remove, replace=view.options.replace)
+    if not roster.member_list.is_current:
+        return set()
+    named = [entry for entry in roster.entries if entry.name in view.options.remove and entry.member is None]
+    return {entry.host for entry in named if entry.relation in (Relation.REMOVED, Relation.BLANK)}
+
+
 def _find_hosts_with_member_data(view: ClusterView, member: Member) -> list[Desired]:
     """Return the desired members whose hosts have data with this member's ID."""
     return [desired for desired in view.desired if view.observed[desired.host].data.member_id == member.id]
 
 
 def _find_host_with_original_data(view: ClusterView, member: Member) -> str:
-    """Return the host that has the original of a member's data, or an empty string if that is unknown."""
-    holders = _find_hosts_with_member_data(view, member)
-    names = {holder.host: view.future_names.get(holder.host, holder.name) for holder in holders}
-    unnamed = [host for host, name in names.items() if name not in view.options.replace]
-    homes = [holder.host for holder in holders if set(holder.peer_urls) == set(member.peer_urls)]
-    if len(holders) > 1:
-        homes += [host for host in names if view.is_healthy(host)] or (unnamed if len(unnamed) == 1 else [])
-    return next(iter(homes), "")
+    return find_host_with_original_data(_list_hosts(view), member, view.options.replace)
 
 
 def _has_copy(view: ClusterView, host: str, members: t.Iterable[Member]) -> bool:

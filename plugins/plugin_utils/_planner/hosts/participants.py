@@ -19,7 +19,8 @@ from ..view import ClusterView
 from .cluster_identity import find_split_clusters
 from .data_directory import move_aside_hint
 from .decommissioned import as_decommissioned
-from .matching import find_current_names, find_removed_members, match_members
+from .matching import find_current_names, find_removed_members, read_roster
+from .roster import Relation
 
 
 def postpone_renames(
@@ -94,27 +95,34 @@ def _without_unused_servers(view: ClusterView) -> ClusterView:
 
 
 def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
-    """Return a view in which the blank hosts beyond the cluster's size are proxies, and a note that lists them."""
+    """Return a view in which the hosts beyond the cluster's size are proxies, and a note that lists them."""
     if not view.options.size:
         return view, []
     members = view.known_members
-    matched = match_members(view, members)
+    roster = read_roster(view)
+    matched = roster.members_of_observed_hosts
     unmatched = [desired for desired in view.desired if desired.host not in matched]
     blank = [desired for desired in unmatched if classify_host(view.observed[desired.host]) == "blank"]
     # Without a quorum, no member is removed.
     leaving = view.options.remove if view.members is not None else ()
     leaving_hosts = [desired for desired in view.desired if desired.name in leaving]
     staying_count = len(members) - len(find_removed_members(view, leaving_hosts, matched))
-    # Hosts of a formed cluster that are not listed join again.
-    rejoining = [desired for desired in unmatched if desired not in blank and desired not in leaving_hosts]
+    unlisted = [desired for desired in unmatched if desired not in blank and desired not in leaving_hosts]
+    # A removed member that is named to join again has the first claim to a vacancy. Hosts with other data always join.
+    returned = [
+        desired
+        for desired in unlisted
+        if view.members is not None
+        and desired.name in view.options.replace
+        and desired.host not in view.split_off
+        and roster.get_entry(desired.host).relation in (Relation.REMOVED, Relation.BLANK)
+    ]
+    rejoining = [desired for desired in unlisted if desired not in returned]
     vacancies = max(view.options.size - staying_count - len(rejoining), 0)
     # A host in etcd_remove_members fills no vacancy, and gets no new proxy.
-    candidates = [desired for desired in blank if desired.name not in view.options.remove]
-    proxies = tuple(
-        desired.host
-        for desired in blank
-        if desired in candidates[vacancies:] or (desired not in candidates and view.observed[desired.host].files.proxy)
-    )
+    candidates = [*returned, *(desired for desired in blank if desired.name not in view.options.remove)]
+    kept = [desired for desired in blank if desired not in candidates and view.observed[desired.host].files.proxy]
+    proxies = tuple(desired.host for desired in unmatched if desired in (*candidates[vacancies:], *kept))
     view = view.with_desired(desired for desired in view.desired if desired.host not in proxies)
     notes: list[Message] = [PlanNote(f"proxies on {', '.join(proxies)}")] if proxies else []
     return dataclasses.replace(view, proxies=proxies), notes

@@ -19,6 +19,8 @@ from ....module_utils._cluster.quorum import evaluate_quorum_gate, listed_member
 from ....module_utils._core.model import Member, ObservedHost
 from ..broken_links import BrokenLink, find_broken_links, list_cut_off_peers
 from ..hosts.cluster_identity import refuse_several_clusters
+from ..hosts.member_list import ListSource, MemberList
+from ..hosts.roster import InventoryHost, build_roster
 from ..refusals import PlanRefused, Refusals
 
 ALL = "all"
@@ -302,12 +304,12 @@ def _refuse_unsafe_reboots(
         if machines and len(formed) > 1 and all(place.is_down for place in formed) and not group.allow_downtime:
             refusals.add("no-healthy-member/reboot", group.title)
         return
-    # A member whose data is missing is matched by its name.
-    names = {member.name: member.id for member in members}
-    ids = {place.host: place.observed.data.member_id or names.get(place.name, "") for place in own}
-    down = {ids[place.host] for place in own if place.is_down}
+    hosts = [InventoryHost(place.host, place.name, place.observed) for place in own]
+    roster = build_roster(hosts, MemberList(tuple(members), ListSource.SERVER))
+    ids = {host: member.id for host, member in roster.members_of_observed_hosts.items()}
+    down = {ids[place.host] for place in own if place.host in ids and place.is_down}
     for machine in machines:
-        here = [place for place in machine.places if ids.get(place.host) in {one.id for one in members}]
+        here = [place for place in machine.places if place.host in ids]
         for place in here:
             identifier = ids[place.host]
             away = down | {ids[other.host] for other in here}

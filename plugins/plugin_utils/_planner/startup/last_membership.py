@@ -10,7 +10,8 @@ import typing as t
 
 from ....module_utils._cluster.quorum import cluster_id, member_id, parse_initial_cluster
 from ....module_utils._core.model import Desired, Member, ObservedData
-from ..hosts.matching import match_members
+from ..hosts.matching import read_roster
+from ..hosts.member_list import find_last_known_members, list_members_in_wal
 from ..messages import Message, PlanWarning
 from ..plan import classify_host
 from ..view import ClusterView
@@ -26,12 +27,7 @@ def last_term_and_index(data: ObservedData) -> tuple[int, int]:
 
 def find_last_member_list(view: ClusterView) -> tuple[Member, ...] | None:
     """Return the last known member list of the running server with the highest applied index, or ``None``."""
-    lists = [
-        (local.status.raft_applied_index, local.last_known)
-        for local in (view.observed[desired.host].local for desired in view.desired)
-        if local is not None and local.last_known is not None and local.status is not None
-    ]
-    return max(lists, key=lambda pair: pair[0])[1] if lists else None
+    return find_last_known_members(view.observed[desired.host] for desired in view.desired)
 
 
 def list_members_in_data(view: ClusterView, with_data: t.Sequence[Desired]) -> list[Member]:
@@ -53,11 +49,9 @@ def find_members_outside_inventory(view: ClusterView) -> list[Member]:
     if members is None and view.absent:
         return []  # Only a name can match a member to an absent host.
     if members is None:
-        members = tuple(Member(own_id, "", urls) for own_id, urls in _read_peer_urls_from_wal(view).items())
-    known_ids = {member.id for member in match_members(view, members).values()}
-    known_ids |= {observed.data.member_id for observed in view.observed.values()}  # includes the standby members
-    absent_names = {missing.name for missing in view.absent}
-    outside = [member for member in members if member.id not in known_ids and member.name not in absent_names]
+        members = list_members_in_wal(view.observed.values())
+    known_ids = {observed.data.member_id for observed in view.observed.values()}  # includes the standby members
+    outside = [member for member in read_roster(view, members).members_without_host if member.id not in known_ids]
     return sorted(outside, key=lambda member: member.label)
 
 
@@ -134,4 +128,4 @@ def _may_be_member(view: ClusterView, desired: Desired) -> bool:
 
 def _read_peer_urls_from_wal(view: ClusterView) -> dict[str, tuple[str, ...]]:
     """Return the peer URLs by member ID from the newest WAL. The result is empty if no WAL was read."""
-    return max((host.data for host in view.observed.values()), key=last_term_and_index).peer_urls
+    return {member.id: member.peer_urls for member in list_members_in_wal(view.observed.values())}

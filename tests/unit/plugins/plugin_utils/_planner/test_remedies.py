@@ -884,7 +884,16 @@ CASES: dict[str, Case] = {
         },
     ),
     "data-of-another-member/listed": Case(
-        lambda: Scene().down(2).change(2, "data", member_id="abc"), {"`-e etcd_replace_members=etcd2`": again}
+        lambda: Scene().down(2).change(2, "data", member_id="abc", cluster_id="f"),
+        {"`-e etcd_replace_members=etcd2`": again},
+    ),
+    "data-of-another-member/removed": Case(
+        lambda: Scene(4).down(4).unlist(4),
+        {"`-e etcd_remove_members=etcd4`": again, "`-e etcd_replace_members=etcd4`": again},
+    ),
+    "data-of-another-member/replaced": Case(
+        lambda: Scene().down(2).change(2, "data", member_id="abc"),
+        {"update the inventory, or mount that disk": reset, "`-e etcd_replace_members=etcd2`": again},
     ),
     "data-of-another-member/newer": Case(
         lambda: Scene().down(2).change(2, "data", member_id="abc", cluster_id="f", former_ids=(OWN_ID,), last_term=5),

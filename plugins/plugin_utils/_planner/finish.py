@@ -70,7 +70,8 @@ def _make_turns_to_free_proxy_ports(view: ClusterView) -> list[Turn]:
     for host in view.proxies:
         if host in view.unused:
             steps.append(Step(host, "remove", _UNUSED_SERVER_REASON, decommission=True, unused=True))
-        elif classify_host(view.observed[host]) != "blank":
+        # A restore decommissions such hosts itself, after it has read its source.
+        elif view.options.operation == CONVERGE and classify_host(view.observed[host]) != "blank":
             reason = "is no longer a member, and the cluster has reached its etcd_discovery_size"
             last_index = None if view.observed[host].data.initialised else 0
             steps.append(Step(host, "remove", reason, decommission=True, last_index=last_index))

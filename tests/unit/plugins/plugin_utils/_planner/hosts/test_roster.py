@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.roster 
     Relation,
     build_roster,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import with_certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source, with_certificates
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
     actions,
@@ -105,3 +105,9 @@ def test_an_interrupted_cleanup_does_not_add_a_member_beyond_the_size() -> None:
 def test_a_machine_with_the_data_from_before_a_restore_joins() -> None:
     scene = with_returned_machine().change(4, "data", cluster_id="f")
     assert actions(scene.plan(size=3, replace=("etcd4",))) == [{"etcd4": "join"}]
+
+
+def test_a_restore_reads_its_source_before_it_decommissions_a_host_beyond_the_size() -> None:
+    source = Source("data", "the data of etcd4", host="etcd4", place="/var/lib/etcd")
+    made = Scene(4).down(1, 2, 3, 4).plan(size=3, operation=RESTORE, source=source, allow_data_loss=True)
+    assert actions(made)[0] == {"etcd4": "provide"}

@@ -309,6 +309,13 @@ RETURN:
             description: The data center of a standby member. Empty for other members.
             type: str
             sample: ams
+          is_member:
+            description:
+              - Whether the entry counts as a member, unlike a proxy, a new host, or the host of a removed member.
+              - If no host knows the members, all hosts except for proxies count.
+            type: bool
+            sample: true
+            version_added: 1.5.0
           problem:
             description: What is wrong with the member, or why it was not observed.
             type: str

@@ -20,17 +20,26 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.finding import ObservedPerformance
 from ...module_utils._core.model import ObservedHost, ValidationError, decode
+from ...module_utils._core.text import shortened
 from ...module_utils._machine.files import read_text
 from .._desired.errors import make_fatal_error
 from .._desired.machines import name_machines
 from .._desired.parse import parse_member_spec
 from .._desired.variables import MemberSpec
+from .._planner.hosts.roster import (
+    HAS_FAILED_EARLIER,
+    HAS_FAILED_OBSERVATION,
+    IS_EXCLUDED,
+    IS_IN_OTHER_BATCH,
+    IS_UNREACHABLE,
+)
 from .injected_facts import read_trusted_variables
 
 OBSERVED = "__etcd_observed"  # the role's registered result: the observation, with the host's spec
 
 VariablesOf = t.Callable[[str], t.Mapping[str, t.Any]]  # returns the variables of a host
 
+_MAX_CAUSE_CHARACTERS = 200
 # Matches a file that has variables of this collection, or that is encrypted and may have such variables.
 _VARIABLES = re.compile(r"\b(etcd|dnsmasq)_\w|\A\$ANSIBLE_VAULT")
 
@@ -54,7 +63,7 @@ class PlayHost:
     Either ``spec`` and ``observed`` are both set, or ``absent`` has the reason, as words that follow the host's name.
 
     :param spec: the evaluated variables, keyed by the fields of ``MemberSpec``.
-    :param failed: whether the host was reached, but failed in an earlier task.
+    :param failed: whether the host was reached, but its observation or an earlier task has failed.
     :param version: the version of the host's member.
     :param address: the host's default address.
     :param follows: whether the host's variables depend on the version of its cluster.
@@ -118,14 +127,23 @@ def play_hosts(
         if known.host in acting and has_spec:
             return _observed_host(known, record)
         if known.host not in everyone or known.host in acting:
-            return PlayHost(known, absent="was excluded from this run")
+            return PlayHost(known, absent=IS_EXCLUDED)
         if known.host in active:
-            return PlayHost(known, absent="is in another batch of this run")
-        if record.result.get("unreachable"):
-            return PlayHost(known, absent="is unreachable")
-        return PlayHost(known, absent="failed in an earlier task", failed=True)
+            return PlayHost(known, absent=IS_IN_OTHER_BATCH)
+        absence = describe_failed_observation(record.result) or HAS_FAILED_EARLIER
+        return PlayHost(known, absent=absence, failed=absence != IS_UNREACHABLE)
 
     return tuple(map(play_host, _identify(records, variables, variables_of)))
+
+
+def describe_failed_observation(result: t.Mapping[str, t.Any]) -> str:
+    """Return why the registered observation of a host has failed, or an empty string if it has not failed."""
+    if result.get("unreachable"):
+        return IS_UNREACHABLE
+    if not result.get("failed"):
+        return ""
+    words = str(result.get("msg") or "see its error").removesuffix(str(result.get("remedy") or "")).split()
+    return f"{HAS_FAILED_OBSERVATION} ({shortened(' '.join(words).rstrip('.'), _MAX_CAUSE_CHARACTERS)})"
 
 
 def known_hosts(

@@ -10,6 +10,7 @@ import dataclasses
 import enum
 import typing as t
 
+from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.model import Member, ObservedHost
 from ..._desired.variables import observed_cluster_id
 
@@ -35,6 +36,11 @@ class MemberList:
         """Whether a quorum has confirmed the list, which proves that any other member was removed."""
         return self.source is ListSource.QUORUM
 
+    @property
+    def named_members(self) -> tuple[Member, ...]:
+        """The members if a server has listed them with their names and roles, and otherwise no members."""
+        return () if self.source is ListSource.WAL else self.members
+
 
 def find_member_list(observed: t.Sequence[ObservedHost]) -> MemberList:
     """Return the member list of the hosts' cluster. If several clusters have a quorum, the first host decides."""
@@ -44,7 +50,7 @@ def find_member_list(observed: t.Sequence[ObservedHost]) -> MemberList:
             return MemberList(host.local.members, ListSource.QUORUM, observed_cluster_id(host))
     cluster_id = _choose_cluster_id(hosts)
     own = [host for host in hosts if observed_cluster_id(host) in ("", cluster_id)]
-    members = find_last_known_members(own)
+    members = find_last_known_members(own) or listed_members(own)  # a server may withhold its status
     if members:
         return MemberList(members, ListSource.SERVER, cluster_id)
     return MemberList(list_members_in_wal(own), ListSource.WAL, cluster_id)

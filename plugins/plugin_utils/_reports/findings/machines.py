@@ -64,7 +64,7 @@ def diagnose_machines(
 def _describe_lost_host(row: Row, peers: t.Sequence[Peer], observed: t.Mapping[str, ObservedHost]) -> str:
     """Return what the loss of a host means. A host without SSH may still run its member."""
     if not any(host.local is not None and host.local.members for host in observed.values()):
-        return "no other host confirms that the cluster has a quorum"
+        return "no other host confirms that the cluster has a quorum, without which no member can be replaced"
     lost = next((peer for peer in peers if peer.host == row.host), None)
     if lost is None and all(peer.host for peer in peers):
         return "it has no member, so the quorum is not affected, but clients may have lost a proxy there"

@@ -19,6 +19,7 @@ from ..._controller_state.tls.directory import Directory
 from ..._controller_state.tls.inspection import CaState, has_managed_certificates, inspect_cas
 from ..._desired.variables import MemberLocation, MemberSpec
 from ..._pipeline.site_hosts import DISCOVERY_GROUP
+from ..play_roster import read_roster_variables
 from .machines import collect_machines
 from .status import ClusterStatus, ControllerFacts, cluster_status
 
@@ -76,6 +77,7 @@ def build_status(
             _inspect_cluster_cas(name, members, cas) if cas is not None else None,
             is_discovery_service=all(host.known.host in discovery_hosts for host in members),
             machines=collect_machines(members, variables, for_status=for_status),
+            roster_variables=read_roster_variables(members),
         ),
     )
 

@@ -16,6 +16,7 @@ from ....module_utils._machine.systemd.jobs import describe_awaited_units
 from ..._controller_state.tls.own import first_expiry
 from ..._desired.variables import observed_cluster_id
 from ..._planner.hosts.data_directory import describe_missing_mounts
+from ..._planner.hosts.roster import Relation, Roster, RosterEntry
 
 _WAL_SEGMENT_BYTES = 64 * 2**20  # the space that etcd needs for a new WAL file
 HIDDEN = "cannot be observed without --become"
@@ -41,6 +42,7 @@ class Row:
     :ivar denied: the server requires authentication.
     :ivar valid_until: when the first of the server's certificates expires, in seconds since the epoch.
     :ivar stands_by: the data center of a standby member, and otherwise empty.
+    :ivar is_member: the row counts as a member. Without any member list, all hosts except for proxies count.
     """
 
     name: str
@@ -59,30 +61,20 @@ class Row:
     denied: bool = False
     valid_until: float | None = None
     stands_by: str = ""
+    is_member: bool = True
 
 
-def find_member(observed: ObservedHost | None, name: str, members: t.Sequence[Member]) -> Member | None:
-    """Find a host's entry in the member list by member ID, or by name if the ID is unknown, or return ``None``.
-
-    :param observed: the observed host, or ``None`` if the host is absent.
-    """
-    identity = observed.data.member_id if observed is not None else ""
-    if not identity and observed is not None and observed.local is not None and observed.local.status is not None:
-        identity = observed.local.status.member_id
-    if identity:
-        return next((member for member in members if member.id == identity), None)
-    return next((member for member in members if member.name == name), None)
-
-
-def unobserved_row(member: Member | None, name: str, host: str, problem: str) -> Row:
-    """Build an unhealthy row for a host or a listed member that was not observed, with ``problem`` as the reason.
-
-    :param host: the inventory host, or an empty string for a member that has no host.
-    """
+def unobserved_row(entry: RosterEntry, roster: Roster) -> Row:
+    """Build an unhealthy row for an absent host, or for a member without a host."""
+    member = entry.member
     if member is None:
-        return Row(name, host, "unobserved", healthy=False, problem=problem)
+        return Row(
+            entry.name, entry.host, "unobserved", healthy=False, problem=entry.absence, is_member=entry.counts_as_member
+        )
+    may_be_on_absent_host = any(other.relation is Relation.ABSENT and not other.member for other in roster.entries)
+    problem = entry.absence or ("on none of the observed hosts" if may_be_on_absent_host else "not in the inventory")
     role = "learner (unobserved)" if member.is_learner else "unobserved"
-    return Row(member.label, host, role, healthy=False, id=member.id, problem=problem)
+    return Row(member.label, entry.host, role, healthy=False, id=member.id, problem=problem)
 
 
 def why_unobservable(observed: ObservedHost) -> str:
@@ -111,36 +103,34 @@ def is_empty(observed: ObservedHost) -> bool:
     return observed.process is None and observed.local is None and data.state == "absent" and not is_unknown
 
 
-def observed_row(
-    host: str, name: str, observed: ObservedHost, member: Member | None, view: ServersView, cluster: str
-) -> Row:
-    """Build the status row of an observed host, with its role, health, alarms, start time and certificate expiry.
-
-    :param member: the host's entry in the member list, if it has one.
-    :param cluster: the ID of the cluster, to recognize a host that has another cluster's data, or an empty string if
-        the ID is unknown.
-    """
-    local = observed.local
+def observed_row(entry: RosterEntry, observed: ObservedHost, roster: Roster, view: ServersView) -> Row:
+    """Build the status row of an observed host, with its role, health, alarms, start time and certificate expiry."""
+    local, member_list = observed.local, roster.member_list
     status = local.status if local is not None else None
-    is_other = bool(cluster) and observed_cluster_id(observed) not in ("", cluster)
-    identity = status.member_id if status else "" if is_other else observed.data.member_id
-    server = member_health(member or Member(identity, name, peer_urls=()), local, view)
+    member = entry.member if member_list.named_members else None
+    identity = status.member_id if status else "" if entry.relation is Relation.FOREIGN else observed.data.member_id
+    server = member_health(member or Member(identity, entry.name, peer_urls=()), local, view)
     role = server.role if status or (member and not member.started) else _role_of_host(observed, member)
+    if role == "down" and entry.may_run_elsewhere:
+        role = "unknown"
+    is_other_server = member is not None and entry.relation is not Relation.SAME
+    problems = [_describe_problem(observed, member), _describe_other_data(entry, observed, member_list.cluster_id)]
     expiry = first_expiry(observed)
     settings = observed.environment or {}
     return dataclass_from_mapping(
         Row,
         vars(server),
-        name=server.label,
-        host=host,
+        name=server.name or entry.name,
+        host=entry.host,
         role=role,
-        healthy=server.healthy and not _runs_without_data(observed),
+        healthy=server.healthy and not is_other_server and not _runs_without_data(observed),
         alarms=tuple(sorted(server.alarms)),
         since=observed.process.started if observed.process else None,
-        problem="" if role == "proxy" else _describe_problem(observed, member, is_other=is_other),
+        problem="" if role == "proxy" else ", and ".join(filter(None, problems)),
         denied=local is not None and local.denied,
         valid_until=expiry.timestamp() if expiry is not None else None,
         stands_by=settings.get(STANDS_BY, ""),
+        is_member=entry.counts_as_member or not (member_list.members or role == "proxy"),
     )
 
 
@@ -150,11 +140,21 @@ def _runs_without_data(observed: ObservedHost) -> bool:
     return observed.process is not None and not observed.data.initialised and (observed.data.held or is_healthy)
 
 
-def _describe_problem(observed: ObservedHost, member: Member | None, *, is_other: bool) -> str:
-    """Return what is wrong with a host's server, or an empty string.
+def _describe_other_data(entry: RosterEntry, observed: ObservedHost, cluster_id: str) -> str:
+    """Return whose data a host has in place of a member's data, or an empty string."""
+    if entry.relation is Relation.REMOVED:
+        owner = f"a member that was removed from this cluster ({observed.data.member_id})"
+    elif entry.relation is not Relation.FOREIGN:
+        return ""
+    elif observed_cluster_id(observed) == cluster_id:
+        owner = f"the member of another host ({observed.data.member_id})"
+    else:
+        owner = f"another cluster ({observed_cluster_id(observed)})"
+    return f"its data belongs to {owner}: run quorum.etcd.site"
 
-    :param is_other: whether the host has the data of another cluster.
-    """
+
+def _describe_problem(observed: ObservedHost, member: Member | None) -> str:
+    """Return what is wrong with a host's server, or an empty string."""
     local, data = observed.local, observed.data
     if _runs_without_data(observed):
         if data.held:
@@ -171,8 +171,6 @@ def _describe_problem(observed: ObservedHost, member: Member | None, *, is_other
     is_unstarted = member is not None and not member.started and not observed.service.queued
     causes = [why_unobservable(observed) or ("" if is_unstarted else _why_down(observed))]
     causes += _describe_disk_problems(data)
-    if is_other:
-        causes.append(f"its data belongs to another cluster ({observed_cluster_id(observed)}): run quorum.etcd.site")
     return ", and ".join(filter(None, causes))
 
 

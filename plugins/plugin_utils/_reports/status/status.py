@@ -11,7 +11,7 @@ import math
 import typing as t
 
 from ....module_utils._cluster.health import combine_endpoints
-from ....module_utils._cluster.quorum import listed_members, quorum
+from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.duration import HOUR_SECONDS
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import ObservedPerformance
@@ -30,6 +30,8 @@ from ..._pipeline.cluster_history import (
 )
 from ..._planner.clients.connected import NameAddresses, name_no_addresses
 from ..._planner.datacenters.lost_members import describe_lost, describe_problems, find_lost_members
+from ..._planner.hosts.member_list import find_member_list
+from ..._planner.hosts.roster import InventoryHost, Roster, RosterEntry, build_roster
 from ..._planner.hosts.split import label_clusters
 from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from ..findings.access import diagnose_access
@@ -42,8 +44,9 @@ from ..findings.hosts import diagnose_hosts
 from ..findings.links import FailedConnection, Peer, diagnose_links, explain_isolation, find_failed_connections
 from ..findings.machines import Machines, diagnose_machines
 from ..findings.releases import diagnose_releases
+from ..play_roster import RosterVariables
 from .clients import summarize_clients
-from .rows import Row, find_member, is_empty, observed_row, unobserved_row, why_unobservable
+from .rows import Row, is_empty, observed_row, unobserved_row, why_unobservable
 
 _MAX_SHOWN_CHANGES = 3
 
@@ -86,6 +89,7 @@ class ControllerFacts:
     cas: CaState | None = None
     is_discovery_service: bool = False
     machines: Machines = dataclasses.field(default_factory=Machines)
+    roster_variables: RosterVariables = dataclasses.field(default_factory=RosterVariables)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -301,11 +305,17 @@ def _assign_remaining_hosts(
     :param found: the ID and the inventory hosts of each cluster.
     :param names: the member name of each observed or absent host, by inventory name.
     """
-    listed = [{member.name for member in listed_members(observed[host] for host in hosts)} for _id, hosts in found]
     placed = [(cluster, set(hosts)) for cluster, hosts in found]
     left = set(names).difference(*(hosts for _cluster, hosts in found))
+    rosters = [
+        build_roster(
+            [InventoryHost(host, names[host], observed.get(host)) for host in names if host in hosts | left],
+            find_member_list([observed[host] for host in observed if host in hosts]),
+        )
+        for _cluster, hosts in found
+    ]
     for host in tuple(left):
-        listing = [number for number, members in enumerate(listed) if names[host] in members]
+        listing = [number for number, roster in enumerate(rosters) if roster.get_entry(host).member is not None]
         if len(listing) == 1:
             placed[listing[0]][1].add(host)
             left.remove(host)
@@ -327,20 +337,20 @@ def _single_cluster_status(
     :param names: the member name of each observed or absent host, by inventory name.
     """
     answers = [host.local for host in observed.values() if host.local is not None]
-    listed = listed_members(observed.values(), with_quorum=True)
-    members = listed or listed_members(observed.values())
+    roster = controller.roster_variables.build_roster(
+        InventoryHost(host, names[host], observed.get(host), absent.get(host, "")) for host in [*observed, *absent]
+    )
+    members = roster.member_list.named_members
     statuses = [local.status for local in answers if local.status is not None]
     view = combine_endpoints(answers)
     if view.leader_index is None:
         view = view._replace(leader_index=max((status.raft_index for status in statuses), default=0))
-    cluster = next((status.cluster_id for status in statuses), "")
-    rows, listed_ids = [], set()
-    for host in [*observed, *absent]:
-        member = find_member(observed.get(host), names[host], members)
-        if member is not None:
-            listed_ids.add(member.id)
+    cluster = (roster.member_list.cluster_id or statuses[0].cluster_id) if statuses else ""
+    rows = []
+    for entry in roster.entries:
+        host = entry.host
         if host in observed:
-            row = observed_row(host, names[host], observed[host], member, view, cluster)
+            row = observed_row(entry, observed[host], roster, view)
             applied = performance[host].after.series.get(APPLIED) if host in performance else None
             # With authentication on, a learner's applied index is only available from its metrics.
             if row.lag is None and applied:
@@ -353,10 +363,7 @@ def _single_cluster_status(
                 row = dataclasses.replace(row, problem=problem)
             rows.append(row)
         else:
-            rows.append(unobserved_row(member, names[host], host, absent[host]))
-    rows += [
-        unobserved_row(member, "", "", "not in the inventory") for member in members if member.id not in listed_ids
-    ]
+            rows.append(unobserved_row(entry, roster))
     backups = {host: each.backup for host, each in observed.items() if each.backup is not None}
     own = _find_own_backups(observed, names.values())
     peers = _list_peers(rows, observed, members)
@@ -382,7 +389,7 @@ def _single_cluster_status(
     return ClusterStatus(
         name=name,
         id=cluster,
-        quorum=True if listed else _quorum_without_member_list(observed, absent),
+        quorum=True if roster.member_list.is_current else _quorum_without_member_list(roster),
         rows=tuple(rows),
         alarms=tuple(sorted({alarm.kind for alarm in view.alarms})),
         backup=_newest_backup(own, max((each.clock for each in observed.values()), default=0.0) or math.inf),
@@ -469,25 +476,21 @@ def _diagnose_members(
         yield NotChecked(", ".join(unobserved), "only observed hosts can be checked")
 
 
-def _may_serve(observed: ObservedHost) -> bool:
-    """Return whether the observation leaves it possible that the server is healthy."""
+def _may_serve(entry: RosterEntry) -> bool:
+    """Return whether the observations leave it possible that a member is healthy."""
+    observed = entry.observed
+    if observed is None or entry.may_run_elsewhere:
+        return True
     local = observed.local
     if local is None:
         return bool(why_unobservable(observed))
     return local.healthy or not local.has_answered
 
 
-def _quorum_without_member_list(observed: t.Mapping[str, ObservedHost], absent: t.Collection[str]) -> bool | None:
+def _quorum_without_member_list(roster: Roster) -> bool | None:
     """Return the quorum status if no member returned a linearizable member list: ``None`` (unknown) or ``False``."""
-    voters = [host for host in observed.values() if _is_voter(host)]
-    if any(host.local is not None and host.local.healthy for host in voters):
+    members = [entry for entry in roster.entries if entry.counts_as_member]
+    voters = [entry for entry in members if not entry.is_learner]
+    if any(entry.observed and entry.observed.local and entry.observed.local.healthy for entry in voters):
         return None
-    serving = sum(_may_serve(host) for host in voters) + len(absent)
-    return None if serving and serving >= quorum(len(voters) + len(absent)) else False
-
-
-def _is_voter(observed: ObservedHost) -> bool:
-    """Return whether a host's member is a voter."""
-    if observed.local is not None and observed.local.status is not None:
-        return not observed.local.status.is_learner
-    return observed.process is not None or observed.data.initialised
+    return None if sum(map(_may_serve, voters)) >= quorum(len(voters)) else False

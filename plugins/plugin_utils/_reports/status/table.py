@@ -9,10 +9,12 @@ from __future__ import annotations
 import datetime as dt
 import typing as t
 
+from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.defragmentation import is_worth_defragmenting
 from ....module_utils._core.duration import duration_text, time_text
 from ....module_utils._core.model import format_size
 from ....module_utils._core.text import format_table
+from ..._planner.hosts.roster import IS_UNREACHABLE
 from .rows import HIDDEN, Row
 from .status import ClusterChange, ClusterStatus
 
@@ -49,6 +51,12 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
     text = [title, *(f"  {kind}: {_REMEDIES[kind]}" for kind in status.alarms if kind in _REMEDIES)]
     if status.has_no_data:
         text.append("  run quorum.etcd.restore to get lost data back, or quorum.etcd.site for a new cluster")
+    missing = ", ".join(_find_missing_majority(status))
+    if missing:
+        text.append(
+            f"  the quorum depends on {missing}: bring the machines back. If they are permanently lost, keep them "
+            "switched off, delete them from the inventory, and run quorum.etcd.restore -e etcd_restore=survivors"
+        )
     text += [f"  {finding}" for finding in status.findings]
     text += [f"  not checked: {subject}" for subject in status.not_checked]
     if status.accepted_findings:
@@ -82,20 +90,21 @@ def _title(status: ClusterStatus) -> str:
     """Format the headline of a cluster: its name, ID, alarms, healthy members, quorum and standby members."""
     elsewhere = status.unidentified if status.id else ()  # these hosts may be in another cluster
     waiting = [row for row in status.rows if row.stands_by or row.role == "learner (unobserved)"]
-    voting = [row for row in status.rows if row not in waiting]
+    voting = [row for row in status.rows if row.is_member and row not in waiting]
     serving = sum(row.healthy and row.host not in elsewhere for row in voting)
-    # Without a member list, assume that every host except for proxies has a member.
-    members = sum(bool(row.id) if status.quorum else row.role != "proxy" for row in voting)
-    # Members that do not answer may be healthy, too.
-    is_sure = not elsewhere and not any(row.role == "unknown" and not row.healthy for row in status.rows)
+    # Members that do not answer, or that were not observed, may be healthy too.
+    doubtful_roles = ("unknown",) if status.quorum is False else ("unknown", "unobserved")
+    is_sure = not elsewhere and not any(row.role in doubtful_roles and not row.healthy for row in voting)
     healthy = "healthy" if is_sure else "known to be healthy"
     title = (
         f"cluster {status.name}"
         + (f" ({status.id})" if status.id else "")
         + (f": WRITES ARE REJECTED ({', '.join(status.alarms)})" if status.alarms else "")
-        + f": {serving} of {members} {healthy}"
+        + f": {serving} of {len(voting)} {healthy}"
     )
-    if status.quorum is None:
+    if status.quorum is None and _find_missing_majority(status):
+        title += ", no quorum on the reachable hosts"
+    elif status.quorum is None:
         title += f", quorum unknown: {_why_quorum_unknown(status.rows)}"
     elif status.has_no_data:
         title += ", no host has data"
@@ -106,6 +115,18 @@ def _title(status: ClusterStatus) -> str:
     if status.unidentified:
         title += f". Not known whether in {'this' if status.id else 'one'} cluster: {', '.join(status.unidentified)}"
     return title
+
+
+def _find_missing_majority(status: ClusterStatus) -> list[str]:
+    """Return the voters that neither Ansible nor a running survivor reaches, if no quorum is possible without them."""
+    members = [row for row in status.rows if row.is_member]
+    # A cluster with standby members needs a failover instead of a restore.
+    if status.quorum or any(row.healthy or row.denied or row.stands_by for row in members):
+        return []
+    voters = [row for row in members if not row.role.startswith("learner")]
+    missing = [row.host or row.name for row in voters if row.problem == IS_UNREACHABLE or not row.host]
+    has_running_survivor = any(row.since is not None and row.problem != HIDDEN for row in voters)
+    return missing if has_running_survivor and len(voters) - len(missing) < quorum(len(voters)) else []
 
 
 def _standby_summary(rows: t.Sequence[Row]) -> str:

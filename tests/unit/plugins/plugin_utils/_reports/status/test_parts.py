@@ -57,7 +57,7 @@ def test_members_that_missed_a_restore_are_shown_as_another_cluster() -> None:
         ("etcd3", "follower", False),
         ("etcd1", "unobserved", True),
     ]
-    assert "cluster etcd (old): 2 of 3 healthy\n" in format_status(status)
+    assert "cluster etcd (old): 2 of 3 known to be healthy\n" in format_status(status)
 
 
 def test_clusters_of_one_name_are_shown_separately() -> None:

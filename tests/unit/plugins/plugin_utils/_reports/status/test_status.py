@@ -152,7 +152,7 @@ def test_a_member_is_identified_by_its_data() -> None:
     ("observed", "role", "problem"),
     [
         (stopped(3), "down", DOWN),
-        (stopped(9), "down", DOWN),
+        (stopped(9), "unknown", DOWN),
         (host(3, learner=True), "learner", ""),
     ],
 )
@@ -178,9 +178,9 @@ def test_a_member_that_never_started_has_a_row() -> None:
     assert [(row.name, row.role, row.problem) for row in found.rows] == [
         ("etcd1", "leader", ""),
         ("etcd9", "unobserved", "is unreachable"),
-        ("etcd2", "unobserved", "not in the inventory"),
-        ("etcd3", "unobserved", "not in the inventory"),
-        ("9a", "unobserved", "not in the inventory"),
+        ("etcd2", "unobserved", "on none of the observed hosts"),
+        ("etcd3", "unobserved", "on none of the observed hosts"),
+        ("9a", "unobserved", "on none of the observed hosts"),
     ]
 
 
@@ -193,7 +193,7 @@ def test_a_host_with_a_proxy_is_not_counted() -> None:
     proxy = dataclasses.replace(stopped(0, data="absent"), files=ObservedFiles(proxy=True))
     found = status_of({"etcd1": host(1), "new": proxy})
     assert (found.rows[1].role, found.rows[1].problem) == ("proxy", "")
-    assert ": 1 of 3 healthy" in format_status(found)
+    assert ": 1 of 3 " in format_status(found)
 
 
 def test_a_lost_quorum_is_reported() -> None:
@@ -313,7 +313,7 @@ def test_servers_that_time_out_may_have_a_quorum() -> None:
 def test_members_without_a_host_count_without_a_quorum_too() -> None:
     """The machines of the others are gone, and the last one only knows the list as it was."""
     status = status_of({"etcd1": answering(1, problem=NO_LEADER, versions=VERSIONS, last_known=MEMBERS)})
-    assert status.quorum is False
+    assert status.quorum is None
     assert "0 of 3" in headline(status)
     assert [(row.name, row.role) for row in status.rows[1:]] == [("etcd2", "unobserved"), ("etcd3", "unobserved")]
     assert all("inventory" in row.problem for row in status.rows[1:])
@@ -361,6 +361,22 @@ def test_an_unmounted_disk_is_named_where_the_server_is_down() -> None:
     data = dataclasses.replace(down.data, state="empty", member_id="", missing_mounts=("/var/lib/etcd",))
     (row,) = status_of({"etcd1": dataclasses.replace(down, data=data)}).rows
     assert mentions(row.problem, DOWN, "mounted", "/var/lib/etcd")
+
+
+@pytest.mark.parametrize(("absence", "is_lost"), [("is unreachable", True), ("", True), ("was excluded", False)])
+def test_the_survivor_of_a_lost_majority_points_to_the_restore(absence: str, is_lost: bool) -> None:
+    survivor = answering(1, problem=NO_LEADER, versions=VERSIONS, last_known=MEMBERS)
+    status = status_of({"etcd1": survivor}, dict.fromkeys(["etcd2", "etcd3"] if absence else [], absence))
+    assert status.quorum is None
+    assert ("no quorum" in headline(status), "etcd_restore=survivors" in format_status(status)) == (is_lost, is_lost)
+
+
+def test_a_removed_member_is_reported_but_not_counted() -> None:
+    returned = dataclasses.replace(host(4), process=None, local=None)
+    status = status_of({"etcd1": host(1), "etcd2": host(2), "etcd3": host(3), "etcd4": returned})
+    assert [row.is_member for row in status.rows] == [True, True, True, False]
+    assert "3 of 3" in headline(status)
+    assert mentions(status.rows[3].problem, "removed", "4a")
 
 
 def test_an_unknown_quorum_has_a_reason() -> None:

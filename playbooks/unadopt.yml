@@ -15,6 +15,7 @@
         tasks_from: unadopt
         rolespec_validate: false
       vars:
+        __etcd_hosts: "{{ groups[etcd_inventory_group | default('etcd', true)] }}"
         __etcd_only_checks: true
         __etcd_selected_group: "{{ etcd_inventory_group | default('') }}"
 
@@ -29,3 +30,5 @@
         name: quorum.etcd.etcd
         tasks_from: unadopt
         rolespec_validate: false
+      vars:
+        __etcd_hosts: "{{ groups[etcd_inventory_group | default('etcd', true)] }}"

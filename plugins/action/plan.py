@@ -101,6 +101,7 @@ class ActionModule(Action):
             self._task.diff,
             self._task.throttle,
             lambda host, plan: render_proxy_unit(self._loader, variables_of(host), plan),
+            variables_of=variables_of,
         )
 
 

@@ -11,7 +11,7 @@ from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.hosts import play_hosts
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter, require_linear_strategy
-from ..plugin_utils._pipeline.reboot_hosts import RebootRequest, host_step_result, plan_host_reboots
+from ..plugin_utils._pipeline.reboot_hosts import RebootRequest, host_step_result, plan_host_reboots, read_selection
 
 
 class ActionModule(Action):
@@ -33,7 +33,8 @@ class ActionModule(Action):
         require_linear_strategy(self._task)
         variables_of = make_variables_getter(self._task, self._templar, variables["hostvars"])
         hosts = play_hosts(arguments["hosts"], variables, variables_of)
-        planned = plan_host_reboots(hosts, dataclass_from_mapping(RebootRequest, arguments), variables["hostvars"])
+        request = dataclass_from_mapping(RebootRequest, arguments, selected=read_selection(hosts, variables_of))
+        planned = plan_host_reboots(hosts, request, variables["hostvars"], variables_of)
         show(planned.text)
         refused = {
             host: {"msg": str(refusal), "refusals": refusal.details["refusals"]}

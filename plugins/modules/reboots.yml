@@ -9,6 +9,7 @@ DOCUMENTATION:
   description:
     - Finds the machines that need a reboot, and orders them so that each cluster has only one machine down at a time.
       Prints the plan.
+    - The variable C(etcd_reboot) of each host can select other machines instead.
     - This module is part of the entry point C(reboot) of the role P(quorum.etcd.etcd#role), and is not meant to be used
       without it.
   extends_documentation_fragment:
@@ -32,11 +33,6 @@ DOCUMENTATION:
       default: []
     without_members:
       description: The O(dns_hosts) that belong to no cluster.
-      type: list
-      elements: str
-      default: []
-    selected:
-      description: The names of the hosts or members to reboot, or V(all). Defaults to the machines that need a reboot.
       type: list
       elements: str
       default: []

@@ -114,7 +114,6 @@ GROUP = "etcd"
 _DEFAULT_CLUSTER_NAME = "etcd"
 _OTHER_GROUPS = ("all", "ungrouped", GROUP, "dns", "etcd_discovery")
 _PLACEHOLDER = re.compile(r"{[\w.]+}")
-_MIN_VOTERS_WITHOUT_DOWNTIME = 3  # the smallest cluster that keeps its quorum while a voter restarts
 
 
 @dataclasses.dataclass(frozen=True)
@@ -159,6 +158,7 @@ class ClusterGroup:
     """An inventory group for one cluster, with its host variables, group variables and comments (``remarks``).
 
     :ivar missing: what the user must supply before the first run, and where to find it.
+    :ivar needs_downtime: whether restarts of the members need ``etcd_allow_downtime``.
     """
 
     name: str
@@ -166,6 +166,7 @@ class ClusterGroup:
     variables: Variables
     remarks: tuple[str, ...] = ()
     missing: tuple[str, ...] = ()
+    needs_downtime: bool = False
 
 
 def build_cluster_groups(
@@ -292,12 +293,11 @@ def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables,
     user = "" if has_stored_login else user
     login: Variables = {"etcd_auth_user": user} if user not in ("", "root") else {}
     voters = [server for server in hosts if not server.member.is_learner]
-    downtime: Variables = {"etcd_allow_downtime": True} if len(voters) < _MIN_VOTERS_WITHOUT_DOWNTIME else {}
     by_host = {
         host: {**own_connection[host], **own[host], **(own_settings[host] if any(own_settings[host].values()) else {})}
         for host in needed
     }
-    variables = {**connection, **first, **login, **shared, **downtime, **shared_settings, **first}
+    variables = {**connection, **first, **login, **shared, **shared_settings, **first}
     # Variable files for all hosts override the inventory's group variables, but not its host variables.
     forced = {variable: value for variable, value in variables.items() if variable in overridden}
     return ClusterGroup(
@@ -306,6 +306,7 @@ def _build_group(name: str, hosts: t.Sequence[ObservedServer], first: Variables,
         {variable: value for variable, value in variables.items() if variable not in forced and value != {}},
         tuple(_remarks(hosts, user)),
         (*_describe_missing_secrets(hosts, name), *_describe_missing_cas(hosts, variables)),
+        needs_downtime=len(voters) == 2,  # A single member restarts without consent.
     )
 
 

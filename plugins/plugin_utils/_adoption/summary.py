@@ -34,7 +34,24 @@ def format_summary(
     ]
     lines += [f"  left out: {host}, which {reason}" for host, reason in left_out.items() if reason]
     lines += [f"  supply: {escape_unprintable(missing)}" for group in groups for missing in group.missing]
-    return "\n".join([*lines, f"  next: ansible-playbook -i {shlex.quote(path)} quorum.etcd.site --check"])
+    lines += [
+        f"  note: {group.name} has two voters, so writes stop while a member restarts"
+        for group in groups
+        if group.needs_downtime
+    ]
+    lines += [f"  next: {command}" for command in _list_next_commands(groups, path)]
+    return "\n".join(lines)
+
+
+def _list_next_commands(groups: t.Sequence[ClusterGroup], path: str) -> list[str]:
+    """Return the commands that check the adoption, and allow downtime only for the clusters that need it."""
+    command = f"ansible-playbook -i {shlex.quote(path)} quorum.etcd.site --check"
+    commands = {
+        group.name: command + (" -e etcd_allow_downtime=true" if group.needs_downtime else "") for group in groups
+    }
+    if len(set(commands.values())) > 1:
+        return [f"{command} --limit {shlex.quote(name)}" for name, command in commands.items()]
+    return [next(iter(commands.values()), command)]
 
 
 def _undescribed_services(clusters: t.Iterable[t.Iterable[ObservedServer]]) -> list[str]:

@@ -257,6 +257,9 @@ etcd_peer_port:
   remedy: Use a different port.
 
 etcd_reboot:
+  disputed:
+    problem: "etcd_reboot: only the variables of other hosts select {hosts}. Nothing was changed."
+    remedy: "Give all hosts the same value, for example with -e etcd_reboot={selected}."
   unknown:
     problem: "etcd_reboot: there is no {names} in this run. Nothing was changed."
     remedy: "Use {all}, or some of {hosts}."

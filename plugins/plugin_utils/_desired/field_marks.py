@@ -20,11 +20,15 @@ class Scope(enum.Enum):
 
 
 class Consent(enum.Enum):
-    """Marks a cluster-wide field that permits or directs a harmful action, and names that action."""
+    """Marks a cluster-wide field with which the user agrees to a harmful action.
 
+    A run that may take the named action is refused if the hosts disagree about the field.
+    """
+
+    PERMISSION = enum.auto()
+    """The field asks for no action, but lifts a refusal, and only if it is true for all hosts."""
+    CHANGE_PASSWORD = enum.auto()
     DESTROY = enum.auto()
-    DOWNTIME = enum.auto()
-    RECONFIGURE = enum.auto()
     RESTORE = enum.auto()
     RESTORE_KEYS = enum.auto()
     READ_REPOSITORY = enum.auto()

@@ -97,9 +97,7 @@ class MemberSpec:
     engine_install: t.Annotated[bool, Variable("etcd_container_engine_install")] = False
     packages: t.Annotated[t.Mapping[str, t.Any], Items("packages")] = dataclasses.field(default_factory=dict)
     architecture: str = ""
-    replace: t.Annotated[
-        tuple[str, ...], Scope.EQUAL, Consent.RECONFIGURE, Variable("etcd_replace_members"), Items("member names")
-    ] = ()
+    replace: t.Annotated[tuple[str, ...], Scope.EQUAL, Variable("etcd_replace_members"), Items("member names")] = ()
     version: t.Annotated[str, Needed.STATUS, Option.SERVER_INFO]
     name: t.Annotated[str, Needed.STATUS]
     settings: t.Annotated[t.Mapping[str, t.Any], Needed.OBSERVATION, Items("etcd's settings")] = dataclasses.field(
@@ -167,35 +165,34 @@ class MemberSpec:
     backup_restic: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
     backup_fetch_dir: t.Annotated[str, Scope.CLUSTER] = ""
     restore: t.Annotated[str, Scope.EQUAL, Consent.RESTORE, Needed.OBSERVATION] = ""
-    restore_as: t.Annotated[str, Scope.EQUAL, Consent.RESTORE] = ""
+    restore_as: t.Annotated[str, Scope.EQUAL] = ""
     restore_skip_entries: t.Annotated[tuple[str, ...], Scope.CLUSTER, Consent.READ_REPOSITORY] = ()
     switchover_to: t.Annotated[str, Scope.EQUAL] = ""
     failover_to: t.Annotated[str, Scope.EQUAL, Consent.RESTORE, Needed.OBSERVATION, Needed.USERS] = ""
     restore_keys: t.Annotated[tuple[str, ...] | None, Scope.EQUAL, Consent.RESTORE] = None
     restore_keys_overwrite: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = True
     restore_keys_delete: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = False
-    allow_data_loss: t.Annotated[bool, Scope.EQUAL, Consent.RESTORE] = False
+    allow_data_loss: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
     destroy: t.Annotated[tuple[str, ...], Scope.EQUAL, Consent.DESTROY, Items("clusters")] = ()
     destroy_data: t.Annotated[bool, Scope.EQUAL, Consent.DESTROY] = False
     gate_timeout: t.Annotated[int, Option.SERVER] = 60
     start_timeout: t.Annotated[int, Option.SERVER] = 120
     shutdown_wait: int = 0
-    allow_downtime: t.Annotated[bool, Scope.EQUAL, Consent.DOWNTIME, Option.SERVER] = False
+    allow_downtime: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION, Option.SERVER] = False
     skip_start_checks: t.Annotated[tuple[str, ...], Scope.EQUAL] = ()
-    allow_downgrade: t.Annotated[bool, Scope.EQUAL, Consent.RECONFIGURE] = False
+    allow_downgrade: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
     remove: t.Annotated[
         tuple[str, ...],
         Scope.EQUAL,
-        Consent.RECONFIGURE,
         Needed.USERS,
         Variable("etcd_remove_members"),
         Items("member names"),
     ] = ()
-    replace_lost: t.Annotated[bool, Scope.EQUAL, Consent.RECONFIGURE] = False
+    replace_lost: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
     auth: t.Annotated[bool | None, Scope.EQUAL, Needed.USERS] = None
     auth_user: t.Annotated[str, Scope.EQUAL, Needed.OBSERVATION] = ""
     auth_password: t.Annotated[str, Scope.CLUSTER, Needed.USERS] = ""
-    auth_new_password: t.Annotated[str, Scope.CLUSTER, Consent.RECONFIGURE, Needed.USERS] = ""
+    auth_new_password: t.Annotated[str, Scope.CLUSTER, Consent.CHANGE_PASSWORD, Needed.USERS] = ""
     users: t.Annotated[t.Mapping[str, t.Any], Scope.EQUAL, Needed.USERS, Items("users")] = dataclasses.field(
         default_factory=dict
     )

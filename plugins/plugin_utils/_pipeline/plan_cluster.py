@@ -25,7 +25,8 @@ from ...module_utils._core.settings.exposure import list_open_client_urls
 from ...module_utils._core.settings.server_settings import ServerSettings
 from ...module_utils._core.version import Version
 from .._ansible.compat import command_line_option
-from .._ansible.hosts import PlayHost, find_ignored_variable_files, read_member_name
+from .._ansible.host_consents import HostConsents
+from .._ansible.hosts import PlayHost, VariablesOf, find_ignored_variable_files, read_member_name
 from .._controller_state.ownership import claim_snapshot_directory
 from .._controller_state.tls.directory import Directory
 from .._controller_state.tls.secure import Secured, with_connections
@@ -70,6 +71,7 @@ from .dns.changes import DNS_PLAN, decode_changes
 from .dns.notes import may_change_nameservers, note_kept_nameservers
 from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
 from .inputs.backup_directory import with_own_backup_directory
+from .inputs.consents import refuse_disputed_consents, without_objected_permissions
 from .inputs.plan_options import plan_options
 from .plan_data import encode_host_plan
 from .plan_users import note_unread_users, with_planned_users
@@ -106,6 +108,7 @@ class Run(t.NamedTuple):
     :ivar throttle: the task's ``throttle`` keyword.
     :ivar clusters_with_new_client: the clusters on whose hosts this run has installed the gRPC client library.
     :ivar release_answers: what the hosts have found out about their sources of etcd in this run.
+    :ivar variables_of: returns the variables of any host, including the play's variables.
     """
 
     operation: str
@@ -122,6 +125,7 @@ class Run(t.NamedTuple):
     render_proxy_unit: RenderUnit = lambda _host, _plan: None
     clusters_with_new_client: tuple[str, ...] = ()
     release_answers: Answers = types.MappingProxyType({})
+    variables_of: VariablesOf | None = None
 
 
 class ClusterPlan(t.NamedTuple):
@@ -173,6 +177,9 @@ def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Ver
     )
     if not cluster.specs:
         raise_if_invalid(cluster, cluster.errors)
+    consents = HostConsents(run.variables["hostvars"], run.variables_of)
+    refuse_disputed_consents(cluster, consents)
+    cluster = without_objected_permissions(cluster, consents)
     if cluster.operation == DESTROY:
         refuse_unknown_clusters(cluster, run.hosts)
     inventories = {os.path.basename(host.inventory_file) for host in run.hosts if host.known.host in cluster.observed}
@@ -184,6 +191,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Ver
         remember_ids(cluster)
     if fails_over or cluster.operation == RESTORE:
         cluster = _with_restore_source(cluster, run, fails_over=fails_over)
+        refuse_disputed_consents(cluster, consents)  # Some consents only apply to certain sources.
         if not fails_over and cluster_values(cluster.specs).restore_keys is not None:
             return _plan_operation(cluster, run)
     if cluster.operation == SWITCHOVER:
@@ -246,7 +254,9 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     specs = with_connections(cluster.specs, next_change(cluster.specs, cluster.observed), {})
     members = collect_members(cluster, map(desired_member, specs))
     running = [with_observed_settings(desired, cluster.observed[host]) for host, desired in members.desired.items()]
-    cluster_plan = plan(running, cluster.observed, cluster.absent, plan_options(cluster, ()))
+    # These operations change no membership, so a mistake in the names of members must not block them.
+    options = dataclasses.replace(plan_options(cluster, ()), remove=(), replace=())
+    cluster_plan = plan(running, cluster.observed, cluster.absent, options)
     if cluster.operation == BACKUP and not run.check_mode:
         claim_snapshot_directory(cluster_values(specs).backup_fetch_dir, cluster.owner)
     notes = [*cluster_plan.warnings, *list_client_notes(cluster, cluster_plan, running, run.variables)]
@@ -492,7 +502,7 @@ def with_observed_settings(desired: Desired, observed: ObservedHost) -> Desired:
 def refuse_unknown_clusters(cluster: Cluster, hosts: t.Iterable[PlayHost]) -> None:
     """Raise ``InvalidInput`` if etcd_destroy names a cluster that is not in this run, perhaps through a typo."""
     cluster_names = {host.known.cluster for host in hosts}
-    unknown = sorted(set(cluster_values(cluster.specs).destroy) - cluster_names)
+    unknown = sorted({name for spec in cluster.specs for name in spec.destroy} - cluster_names)
     if unknown:
         problem = f"there is no cluster {', '.join(unknown)}."
         raise_if_invalid(

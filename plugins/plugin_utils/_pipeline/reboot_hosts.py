@@ -14,15 +14,17 @@ from ...module_utils._core.model import ObservedHost
 from ...module_utils._deployment.host_tool.launcher import drain_command_name
 from ...module_utils._machine.reboot import INITIAL_PID_NAMESPACE, boot_id, pid_namespace
 from .._ansible.compat import raw_variables
-from .._ansible.hosts import PlayHost
+from .._ansible.host_consents import HostConsents
+from .._ansible.hosts import PlayHost, VariablesOf
 from .._desired.errors import make_fatal_error
+from .._desired.parse import to_list
 from .._planner.maintenance.reboots import ALL, Group, Place, Reboots, plan_reboots
 from .gather_clusters import read_spec
 
 
 @dataclasses.dataclass(frozen=True)
 class RebootRequest:
-    """The options of the action ``reboots`` that decide the plan.
+    """What the user and the options of the action ``reboots`` ask of the plan.
 
     :ivar selected: names of hosts or members, or ``all``. If empty, the machines that need a reboot are selected.
     :ivar registries: the hosts that run a discovery service.
@@ -36,7 +38,30 @@ class RebootRequest:
     with_tasks: bool = False
 
 
-def plan_host_reboots(hosts: t.Sequence[PlayHost], request: RebootRequest, hostvars: t.Any) -> Reboots:
+def read_selection(hosts: t.Sequence[PlayHost], variables_of: VariablesOf) -> tuple[str, ...]:
+    """Return the names in ``etcd_reboot`` of all observed hosts.
+
+    :raises InvalidInput: a host is only selected by the variables of other hosts.
+    """
+    selections = {
+        host.known: [str(name) for name in to_list(variables_of(host.known.host).get("etcd_reboot"))]
+        for host in hosts
+        if host.observed is not None
+    }
+    selected = tuple(dict.fromkeys(name for names in selections.values() for name in names))
+    disputed = []
+    for known, own_selection in selections.items():
+        names = {ALL, known.host, known.name}
+        if names.intersection(selected) and not names.intersection(own_selection):
+            disputed.append(known.host)
+    if disputed:
+        raise make_fatal_error("etcd_reboot/disputed", hosts=", ".join(disputed), selected=",".join(selected))
+    return selected
+
+
+def plan_host_reboots(
+    hosts: t.Sequence[PlayHost], request: RebootRequest, hostvars: t.Any, variables_of: VariablesOf | None = None
+) -> Reboots:
     """Plan the reboots of the selected hosts, so that their clusters and the DNS servers stay available.
 
     A host whose reboot would end this Ansible process gets a command for a manual reboot.
@@ -45,9 +70,7 @@ def plan_host_reboots(hosts: t.Sequence[PlayHost], request: RebootRequest, hostv
     """
     registries, dns_hosts = set(request.registries), set(request.dns_hosts)
     places, notes = [], []
-    allowing = {
-        _cluster_title(host, registries) for host in hosts for spec in [read_spec(host)] if spec and spec.allow_downtime
-    }
+    allowing = set(_list_clusters_allowing_downtime(hosts, request, HostConsents(hostvars, variables_of)))
     for host in hosts:
         known, observed = host.known, host.observed
         if observed is None:
@@ -75,6 +98,21 @@ def plan_host_reboots(hosts: t.Sequence[PlayHost], request: RebootRequest, hostv
     if skipped_codes:
         notes.append(f"  note: {describe_skipped_checks(skipped_codes)}")
     return Reboots(reboots.steps, "\n".join([reboots.text, *notes]).strip("\n"), reboots.refused, reboots.turns)
+
+
+def _list_clusters_allowing_downtime(
+    hosts: t.Sequence[PlayHost], request: RebootRequest, consents: HostConsents
+) -> t.Iterator[str]:
+    """Yield the title of each cluster whose hosts all allow downtime."""
+    clusters: dict[str, list[PlayHost]] = {}
+    for host in hosts:
+        if host.known.host not in request.without_members:
+            clusters.setdefault(_cluster_title(host, request.registries), []).append(host)
+    for title, members in clusters.items():
+        present = [host.known.host for host in members if not host.absent]
+        absent = [host.known.host for host in members if host.absent]
+        if consents.is_given("allow_downtime", present, absent):
+            yield title
 
 
 def _is_controller(observed: ObservedHost, variables: t.Mapping[str, t.Any]) -> bool:

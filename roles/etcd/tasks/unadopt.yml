@@ -9,6 +9,7 @@
     - name: Check the names of the variables
       quorum.etcd.validate:
         names_only: true
+        consenting_hosts: "{{ __etcd_hosts }}"
       register: __etcd_task
 
     - name: Return the server to its previous unit
@@ -22,7 +23,7 @@
         procfile_dir: "{{ etcd_procfile_dir | default(omit, true) }}"
         owner: "{{ etcd_user }}"
         group: "{{ etcd_group }}"
-        allow_downtime: "{{ etcd_allow_downtime }}"
+        allow_downtime: "{{ __etcd_task.allow_downtime }}"
         verify_ports: "{{ etcd_verify_ports }}"
         gate_timeout: "{{ etcd_gate_timeout }}"
         start_timeout: "{{ etcd_start_timeout }}"

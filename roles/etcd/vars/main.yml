@@ -65,7 +65,9 @@ __etcd_release_paths:
 __etcd_settings: "{{ etcd_settings | quorum.etcd.typed('dict') }}"
 __etcd_data_dir: "{{ __etcd_settings['data-dir'] | default(etcd_data_dir, true) }}"
 # A limit selects the hosts to stop; without one all clusters of the inventory would stop.
-__etcd_stop_unconfirmed: "{{ not (etcd_stop | bool or ansible_check_mode or ansible_limit is defined) }}"
+__etcd_stop_unconfirmed: >-
+  {{ not (ansible_check_mode or ansible_limit is defined or ansible_play_batch | map('extract', hostvars)
+  | map(attribute='__etcd_stop_confirmed', default=true) is all) }}
 __etcd_stopping: >-
   {% for cluster in __etcd_status.clusters %}{{ ', ' if not loop.first }}cluster {{ cluster.name }} ({{ cluster.rows
   | map(attribute='host') | select | join(', ') }}){% endfor %}

@@ -246,7 +246,10 @@ def test_a_raised_quota_lets_the_cluster_write_again(cluster: Cluster) -> None:
 @soak
 def test_all_clusters_are_stopped_only_once_that_is_confirmed(cluster: Cluster) -> None:
     leader, before = cluster.leader, cluster.servers()
+    first_host = cluster.inventory["etcd"]["hosts"]["etcd1"]
+    first_host["etcd_stop"] = True  # One host does not confirm for the others.
     refused = cluster.play("quorum.etcd.stop", fails=True)
+    del first_host["etcd_stop"]
     assert not refused.changes
     assert "etcd1, etcd2, etcd3" in refused.messages
     assert "-e etcd_stop=true" in refused.messages

@@ -92,6 +92,7 @@ class Reboot:
     :ivar stays: whether the machine does not reboot, and only runs the user's tasks.
     :ivar excused_peers: the IDs of the members whose connections with this member their own reboots may repair.
     :ivar repairs_connections: whether the reboot may repair connections that fail now.
+    :ivar allow_downtime: whether all hosts of the member's cluster allow downtime.
     """
 
     turn: int
@@ -104,6 +105,7 @@ class Reboot:
     stays: bool = False
     excused_peers: tuple[str, ...] = ()
     repairs_connections: bool = False
+    allow_downtime: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -359,6 +361,7 @@ def _make_reboot_step(
         stays=bool(machine.by_hand),
         excused_peers=tuple(sorted(peer for peer in excess if peer in later and excess[peer] >= 0)),
         repairs_connections=bool(excess) and max(excess.values()) <= 0,
+        allow_downtime=any(group.allow_downtime for group in place.groups),
     )
 
 

@@ -10,7 +10,7 @@
       config_dir: "{{ __etcd_observed.spec.config_dir }}"
       data_dir: "{{ __etcd_observed.spec.data_dir }}"
       owner: "{{ __etcd_observed.spec.user | default(omit, true) }}"
-      allow_downtime: "{{ __etcd_observed.spec.allow_downtime }}"
+      allow_downtime: "{{ __etcd_reboot.step.allow_downtime }}"
       skip_start_checks: "{{ __etcd_observed.spec.skip_start_checks }}"
       gate_timeout: "{{ __etcd_observed.spec.gate_timeout }}"
       start_timeout: "{{ __etcd_observed.spec.start_timeout }}"

@@ -8,7 +8,6 @@
     registries: "{{ __etcd_discovery_hosts }}"
     dns_hosts: "{{ __etcd_dns_hosts }}"
     without_members: "{{ __etcd_dns_hosts | difference(__etcd_inventory_hosts + __etcd_discovery_hosts) }}"
-    selected: "{{ etcd_reboot | quorum.etcd.typed('list') }}"
     with_tasks: "{{ etcd_reboot_tasks | default('', true) | length > 0 }}"
   register: __etcd_reboots
   run_once: true

@@ -8,6 +8,11 @@
   register: __etcd_status
   run_once: true
 
+# The following tasks run once, and would otherwise see only the first host's etcd_stop.
+- name: Read the confirmation of each host
+  ansible.builtin.set_fact:
+    __etcd_stop_confirmed: "{{ etcd_stop | bool }}"
+
 - name: Ask for confirmation to stop all clusters
   ansible.builtin.pause:
     prompt: >-

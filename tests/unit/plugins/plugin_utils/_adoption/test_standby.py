@@ -14,12 +14,18 @@ import yaml
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
-from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ObservedServer
+from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import (
+    ClusterGroup,
+    ObservedServer,
+    build_cluster_groups,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.summary import format_summary
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._adoption.inventories import (
     change,
+    clusters_of,
     content,
     plain,
     refused,
@@ -70,8 +76,19 @@ def test_the_inventory_has_both_data_centers(with_users: bool) -> None:
     assert not group["vars"]
 
 
-def test_only_voters_count_for_downtime() -> None:
-    assert content(two_sides(2))["vars"] == {"etcd_allow_downtime": True}
+@pytest.mark.parametrize("voters", [1, 2, 3])
+def test_two_voters_get_an_option_for_downtime_instead_of_a_variable(voters: int) -> None:
+    servers = two_sides(voters)
+    assert "etcd_allow_downtime" not in str(content(servers))
+    summary = format_summary(build_cluster_groups(clusters_of(servers), {}), [], "hosts.yml", {}, outcome="written")
+    assert summary.endswith("--check -e etcd_allow_downtime=true" if voters == 2 else "--check")
+
+
+def test_the_option_for_downtime_is_limited_to_the_cluster_that_needs_it() -> None:
+    groups = [ClusterGroup("small", {}, {}, needs_downtime=True), ClusterGroup("large", {}, {})]
+    *_earlier, small, large = format_summary(groups, [], "hosts.yml", {}, outcome="written").splitlines()
+    assert small.endswith("--check -e etcd_allow_downtime=true --limit small")
+    assert large.endswith("--check --limit large")
 
 
 def test_a_standby_member_has_the_settings_of_the_voters_after_a_switchover() -> None:

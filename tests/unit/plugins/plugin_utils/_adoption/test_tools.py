@@ -203,7 +203,6 @@ INVENTORIES = {
     etcd_listen_address: 127.0.0.1
     etcd_install: package
     etcd_data_dir: /var/lib/etcd/default
-    etcd_allow_downtime: true
 """,
     "by hand": """\
     etcd1:

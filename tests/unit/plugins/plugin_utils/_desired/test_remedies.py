@@ -337,6 +337,11 @@ def rebooting(selected: str) -> list[object]:
     )
 
 
+def selecting_reboots(**selections: str) -> list[object]:
+    known = [PlayHost(KnownHost(name, "etcd", name, name), observed=machines.observed()) for name in selections]
+    return raised(lambda: reboot_hosts.read_selection(known, lambda name: {"etcd_reboot": selections[name]}))
+
+
 def upgrading(*, problem: str = "", upgrade: t.Sequence[str] = ("3.5", "3.6.16")) -> list[object]:
     """Return the errors from taking the snapshot before an upgrade step."""
     known = turns.variables(Step("etcd1", "backup", "x", options=BackupOptions()))
@@ -667,6 +672,7 @@ CASES: dict[str, Case] = {
     ),
     "etcd_name": Case(host, {"name": "a,b"}, {"Use letters, digits, dots and dashes": {"name": "a-b.1"}}),
     "etcd_peer_port": Case(host, {"peer_port": 2379}, {"Use a different port": {"peer_port": 2380}}),
+    "etcd_reboot/disputed": Case(selecting_reboots, {"a": "all", "b": ""}, {"-e `etcd_reboot=all`": {"b": "all"}}),
     "etcd_reboot/unknown": Case(
         rebooting,
         {"selected": "c"},

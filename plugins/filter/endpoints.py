@@ -13,6 +13,9 @@ description:
     filter connects to no host.
   - If C(quorum.etcd.site) or the role P(quorum.etcd.etcd#role) has managed a host earlier in the same run, the result
     has the URLs of that plan.
+  - For a host of the inventory plugin P(quorum.etcd.members#inventory), the result has the URLs in
+    C(etcd_member_client_urls), unless you set C(etcd_address) or C(advertise-client-urls). A member that has never
+    started has no such URLs, and is left out.
   - For any other host, such as a host that is unreachable or excluded by C(--limit), the inventory must determine the
     URLs. Set C(etcd_tls) and C(etcd_address), or C(advertise-client-urls) in C(etcd_settings). With a bootstrap by DNS,
     a member with a short name needs no C(etcd_address). The variables of other plays are not available to the filter.

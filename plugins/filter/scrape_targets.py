@@ -17,7 +17,9 @@ description:
   - The filter reads C(etcd_cluster_name), C(etcd_name), C(etcd_address), C(etcd_listen_address),
     C(etcd_client_port), C(etcd_tls) and C(etcd_settings). Without C(etcd_address), it uses C(ansible_host),
     C(ansible_ssh_host) or the inventory name.
-  - If C(etcd_tls) is not set, and the same run has not managed the member, the filter assumes TLS, which is the default
+  - For a host of the inventory plugin P(quorum.etcd.members#inventory), the filter uses a URL in
+    C(etcd_member_client_urls), unless you set C(etcd_address), or URLs in C(etcd_settings).
+  - For other hosts without C(etcd_tls) that the same run has not managed, the filter assumes TLS, which is the default
     for new clusters. Set C(etcd_tls) to V(false) for a cluster that was created without TLS.
 positional: hostvars
 options:

@@ -99,7 +99,9 @@ def _describe_injected_facts(host: str, variables: t.Mapping[str, t.Any], hostva
 
 
 def _is_role_variable(name: str) -> bool:
-    """Return whether a name is a documented or a private variable of one of the collection's roles."""
+    """Return whether a name is a documented or a private variable of the collection's roles or filters."""
+    if name == "etcd_member_client_urls":  # the filters send applications to these URLs
+        return True
     if not name.startswith(_PUBLIC_PREFIXES):
         return name.startswith(_PRIVATE_PREFIXES)
     return name in list_role_variables(name.partition("_")[0])

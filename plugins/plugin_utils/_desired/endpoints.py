@@ -29,6 +29,7 @@ def list_endpoints(hosts: t.Sequence[tuple[str, Variables]], cluster: str = "", 
     """
     serving = [ServingHost.from_variables(host, variables) for host, variables in dict(hosts).items()]
     members = without_proxies([host for host in _select_cluster(serving, cluster) if not _is_removed(host)])
+    members = [member for member in members if member.listed_client_urls != []]
     if not members:
         raise InvalidInput("There are no members.", remedy="Pass the hosts of a cluster, such as groups['etcd'].")
     urls_by_host = {member.host: _list_client_urls(member) for member in members}
@@ -67,6 +68,8 @@ def _list_client_urls(member: ServingHost) -> list[str]:
         )
     if advertised:
         return advertised
+    if member.listed_client_urls:
+        return member.listed_client_urls
     address = _read_address(member)
     if not member.schemes:
         raise InvalidInput(

@@ -9,7 +9,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from ...module_utils._core.address import bracketed, is_loopback, parse_url
+from ...module_utils._core.address import bracketed, is_loopback, parse_url, unreachable_reason
 from ...module_utils._core.errors import InvalidInput
 from .host_addresses import Variables, connection_address
 from .parse import to_mapping
@@ -29,9 +29,7 @@ def build_target_groups(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[s
     serving = [ServingHost.from_variables(host, variables) for host, variables in hosts]
     names = collections.Counter((host.cluster, host.member_name) for host in serving)
     for member in without_proxies(serving):
-        address = str(member.variables.get("etcd_address") or connection_address(member.host, member.variables))
-        configured = member.parse("etcd_settings", _find_configured_scheme_and_port)
-        scheme, port = configured or (_client_scheme(member, address), member.client_port)
+        scheme, address, port = _choose_target(member)
         # Members of different clusters can have the same cluster name and member name, for example in two inventories.
         instance = member.member_name if names[member.cluster, member.member_name] == 1 else member.host
         labels = {"cluster": member.cluster, "instance": instance, "__scheme__": scheme}
@@ -44,6 +42,18 @@ def build_target_groups(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[s
                 )
         groups.append({"targets": [f"{bracketed(address)}:{port}"], "labels": labels})
     return groups
+
+
+def _choose_target(member: ServingHost) -> tuple[str, str, int]:
+    """Return the scheme, the address and the port at which to scrape a member."""
+    address = str(member.variables.get("etcd_address") or connection_address(member.host, member.variables))
+    configured = member.parse("etcd_settings", _find_configured_scheme_and_port)
+    listed = [url for url in map(parse_url, member.listed_client_urls or ()) if url.scheme in ("http", "https")]
+    if listed and not configured:
+        url = min(listed, key=lambda url: (bool(unreachable_reason(url.host)), url.scheme != "http"))
+        return url.scheme, address if unreachable_reason(url.host) else url.host, url.port or member.client_port
+    scheme, port = configured or (_client_scheme(member, address), member.client_port)
+    return scheme, address, port
 
 
 def _find_configured_scheme_and_port(etcd_settings: t.Any) -> tuple[str, int] | None:

@@ -14,6 +14,7 @@ import collections
 import dataclasses
 import typing as t
 
+from ...module_utils._core.address import parse_url
 from ...module_utils._core.errors import InvalidInput
 from .host_addresses import Variables
 from .parse import tls_mode, to_mapping
@@ -92,6 +93,16 @@ class ServingHost:
             return {url.strip().partition(":")[0] for url in self.planned.client_urls}
         return SCHEMES.get(self.parse("etcd_tls", tls_mode), ())
 
+    @property
+    def listed_client_urls(self) -> list[str] | None:
+        """The client URLs that the inventory plugin ``members`` has found, or ``None`` if other sources decide.
+
+        The list is empty if the member has never started.
+        """
+        if self.planned or self.variables.get("etcd_member_client_urls") is None or self.variables.get("etcd_address"):
+            return None
+        return self.parse("etcd_member_client_urls", _to_urls)
+
     def parse(self, variable: str, parser: t.Callable[[t.Any], T]) -> T:
         """Parse one of the host's variables, or ``None`` if the variable is not set.
 
@@ -126,6 +137,17 @@ def _discovery_size(host: ServingHost) -> int:
     if str(host.variables.get("etcd_bootstrap")) != "discovery":
         return 0
     return host.parse("etcd_discovery_size", lambda value: int(str(value or 0)))
+
+
+def _to_urls(value: t.Any) -> list[str]:
+    """Convert a variable's value to a list of URLs.
+
+    :raises ValueError: an item is not a URL.
+    """
+    urls = [url.strip() for url in str_list(value)]
+    if not all(parse_url(url).scheme for url in urls):
+        raise ValueError("not a URL")
+    return urls
 
 
 def _to_port(value: t.Any) -> int:

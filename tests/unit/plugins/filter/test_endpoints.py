@@ -182,3 +182,36 @@ def test_urls_are_not_templated() -> None:
     urls = endpoints(["n1"], {"n1": {"__etcd_plans": {"endpoints": {"n1": planned}}}})
     rendered = Templar(DataLoader(), {**OMIT, "urls": urls}).template(trust_as_template("{{ urls | list }}"))
     assert rendered == ["http://{{7*7}}:1"]
+
+
+@pytest.mark.parametrize(
+    ("listed", "variables", "endpoint", "target"),
+    [
+        (["http://localhost:1", "http://n1:3379"], {}, "http://n1:3379", "http://n1:3379"),
+        (["https://[2001:db8::1]:3379"], {}, "https://[2001:db8::1]:3379", "https://[2001:db8::1]:3379"),
+        (["http://localhost:3379"], {}, "http://localhost:3379", "http://peer:3379"),
+        (["http://n1:3379"], KNOWN, "https://192.0.2.1:2379", "https://192.0.2.1:2379"),
+        (
+            ["https://n1:3379"],
+            {"etcd_settings": {"listen-metrics-urls": "http://0.0.0.0:2381"}},
+            "https://n1:3379",
+            "http://peer:2381",
+        ),
+    ],
+)
+def test_the_filters_use_the_urls_of_the_inventory_plugin(
+    listed: list[str], variables: Variables, endpoint: str, target: str
+) -> None:
+    hostvars: dict[str, Variables] = {
+        "n1": {"ansible_host": "peer", "etcd_member_client_urls": listed, **variables},
+        "unstarted": {"etcd_member_client_urls": []},
+    }
+    assert endpoints(list(hostvars), hostvars) == [endpoint]
+    (group,) = scrape_targets(["n1"], hostvars)
+    assert f"{group['labels']['__scheme__']}://{group['targets'][0]}" == target
+
+
+def test_a_host_cannot_choose_its_client_urls_with_a_fact() -> None:
+    facts = {"etcd_member_client_urls": ["http://192.0.2.9:2379"]}
+    with pytest.raises(AnsibleError, match="etcd_member_client_urls"):
+        endpoints(["n1"], {"n1": {**facts, "ansible_facts": facts}})

@@ -36,7 +36,7 @@ the run ends for its cluster. Earlier steps are kept, and the run's summary list
 
 The codes do not change between releases, so scripts can rely on them. The result of the failed Ansible task contains
 the list `refusals`. Each entry has the keys `code`, `subject` (the affected host, member or cluster), `reason` and
-`remedy`.
+`remedy`. If a whole cluster is refused, all of its hosts have the codes and subjects, and its first host has the texts.
 
 The collection's playbooks need Ansible's default strategy, `linear`. With the strategy `free` or `host_pinned`, the
 playbook refuses to run, or Ansible reports that a task "bypasses the host loop". Remove `strategy` from `ansible.cfg`

@@ -16,6 +16,7 @@ from ...module_utils._machine.bugs import describe_bug
 from .._ansible.compat import mark_unsafe, raw_variables
 from .._ansible.hosts import OBSERVED, PlayHost
 from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, move_out_of_inventory
+from .._ansible.short_failures import refer_to_first_host
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.errors import make_fatal_error
 from .._desired.releases.etcd_releases import DEFAULT_VERSION
@@ -219,9 +220,8 @@ def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exceptio
     part = to_failed_result(error)
     if not isinstance(error, QuorumError):
         part["msg"] = f"{refusal_headline(cluster, again=again)}: {part['msg']}"
-    reference = f"cluster {cluster}: {'failed' if 'traceback' in part else 'refused'}, see {first}"
-    shared = {key: value for key, value in part.items() if key not in ("exception", "traceback")}
-    return {first: part, **{host: {**shared, "msg": reference, "left": True} for host in others}}
+    message = f"cluster {cluster}: {'failed' if 'traceback' in part else 'refused'}"
+    return {first: part, **{host: refer_to_first_host(part, first, message) for host in others}}
 
 
 def to_failed_result(error: Exception) -> dict[str, t.Any]:

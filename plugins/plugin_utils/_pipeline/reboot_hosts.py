@@ -16,6 +16,7 @@ from ...module_utils._machine.reboot import INITIAL_PID_NAMESPACE, boot_id, pid_
 from .._ansible.compat import raw_variables
 from .._ansible.host_consents import HostConsents
 from .._ansible.hosts import PlayHost, VariablesOf
+from .._ansible.short_failures import refer_to_first_host
 from .._desired.errors import make_fatal_error
 from .._desired.parse import to_list
 from .._planner.maintenance.reboots import ALL, Group, Place, Reboots, plan_reboots
@@ -159,7 +160,9 @@ def host_step_result(planned: t.Mapping[str, t.Any], turn: int, variables: t.Map
     host = str(variables["inventory_hostname"])
     step = planned["steps"].get(host) or {}
     if not turn and host in planned["refused"]:
-        return {"failed": True, **planned["refused"][host]}
+        refusal = planned["refused"][host]
+        first = next(other for other, same in planned["refused"].items() if same == refusal)
+        return {"failed": True, **(refusal if host == first else refer_to_first_host(refusal, first, "refused"))}
     if step.get("turn") != turn:
         return {"changed": False, "step": {}}
     missing = [other for other in step["after"] if other not in variables["ansible_play_hosts"]]

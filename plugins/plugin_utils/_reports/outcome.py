@@ -50,11 +50,7 @@ def summarize_run(
     :param has_lost_host: whether a host became unreachable after its observation, which also stops other hosts.
     """
     results = {host: failures.get(host, {}) for host in sorted(stats.failures)}
-    refusals = {
-        (refusal["code"], refusal["subject"], refusal.get("reason")): refusal
-        for result in results.values()
-        for refusal in result.get("refusals") or ()
-    }
+    refusals = _list_refusals(results.values())
     errors = {host: str(result.get("msg", "")) for host, result in results.items() if not result.get("refusals")}
     if refusals and not has_lost_host and all(results[host].get("left") for host in errors):
         errors = {}  # these hosts have only stopped because another host has refused
@@ -75,6 +71,17 @@ def summarize_run(
         "failed": sorted(results),
         "unreachable": sorted(stats.dark),
         "changes": [change for position, change in enumerate(changes) if change not in changes[:position]],
-        "refusals": list(refusals.values()),
+        "refusals": refusals,
         "errors": errors,
     }
+
+
+def _list_refusals(results: t.Collection[t.Mapping[str, t.Any]]) -> list[t.Mapping[str, t.Any]]:
+    """Return the distinct refusals. Only the first host of a refused cluster has their texts."""
+    complete = [refusal for result in results if not result.get("left") for refusal in result.get("refusals") or ()]
+    known = {(refusal["code"], refusal["subject"]) for refusal in complete}
+    everything = [refusal for result in results for refusal in result.get("refusals") or ()]
+    refusals = [*complete, *(refusal for refusal in everything if (refusal["code"], refusal["subject"]) not in known)]
+    return list(
+        {(refusal["code"], refusal["subject"], refusal.get("reason")): refusal for refusal in refusals}.values()
+    )

@@ -118,3 +118,9 @@ def test_a_run_replaces_the_file_of_the_last_one(tmp_path: Path) -> None:
         "outcome": "failed", "changed": [], "failed": ["b"], "unreachable": [], "refusals": [],
         "errors": {"b": "no space left"}, "mixed": {}, "changes": [], "findings": [], "not_checked": [],
     }  # fmt: skip
+
+
+def test_a_refusal_is_listed_once_although_other_hosts_refer_to_it() -> None:
+    reference = {**FOLLOWED, "refusals": [{**REFUSAL, "reason": "see b", "remedy": ""}]}
+    outcome = summarize_run(stats(a="failures", b="failures"), {"a": reference, "b": REFUSED})
+    assert (outcome["refusals"], outcome["errors"]) == ([REFUSAL], {})

@@ -846,6 +846,7 @@ class Run:
         self.failed: set[str] = set()
         self.kind = ""
         self.source: Data | None = None
+        self.observed: dict[str, ObservedHost] = {}
 
     def plan(self) -> Plan:
         """Observe the reachable hosts, make a plan, and check the plan against the guarantees.
@@ -859,11 +860,11 @@ class Run:
             for host, desired in self.desired_hosts.items()
             if desired not in reachable
         ]
-        observed = {desired.host: world.observe(world.host(desired.host)) for desired in reachable}
-        made = plan(reachable, observed, absent, self.options)
+        self.observed = {desired.host: world.observe(world.host(desired.host)) for desired in reachable}
+        made = plan(reachable, self.observed, absent, self.options)
         for host, name in made.names.items():
             self.desired_hosts[host] = with_name(self.desired_hosts[host], name)
-        self._verify(made, observed)
+        self._verify(made, self.observed)
         return made
 
     def _verify(self, made: Plan, observed: t.Mapping[str, ObservedHost]) -> None:

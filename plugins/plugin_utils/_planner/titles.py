@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .plan import BACKUP, CERTIFY, DEFRAGMENT, DESTROY, RESTORE, RESTORE_KEYS, SWITCHOVER, USAGE, Step
+from .step_options import ProvideOptions
 
 _MAX_NAMED_HOSTS = 5
 _PHRASES = {
@@ -45,6 +46,8 @@ def step_phrase(step: Step) -> str:
         return "change the peer URL of {}"
     if step.action == "sync_files" and step.promote:
         return "promote {}"
+    if isinstance(step.options, ProvideOptions) and step.options.kind == "data":
+        return "read the surviving data on {}"
     return _PHRASES[step.action]
 
 

@@ -13,6 +13,7 @@ import typing as t
 from ..._core.errors import InvalidInput
 from ..._core.model import RunCommand, Space, encode
 from ..._machine.service_user import Owner
+from ..snapshot.database import measure_database
 from .base_snapshot import stage_base_snapshot
 from .find_binaries import find_binaries
 from .previous_members import complete_record
@@ -51,7 +52,7 @@ def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
         return result
     member = _describe_member(request, former_ids, branches)
     try:
-        verify_quota(Space(os.path.getsize(snapshot), request.quota))
+        verify_quota(Space(measure_database(snapshot), request.quota))
         if request.succession is not None:
             completed = complete_record(request.succession, snapshot, member.former_ids)
             member = dataclasses.replace(member, record=completed.record)

@@ -26,6 +26,13 @@ def open_database(path: str) -> t.Iterator[Database]:
         yield database
 
 
+def measure_database(path: str) -> int:
+    """Return the bytes that count for etcd's quota, which exclude the preallocated end of a database file."""
+    with contextlib.suppress(*READ_ERRORS), contextlib.closing(Database(path)) as database:
+        return min(database.size, os.path.getsize(path))
+    return os.path.getsize(path)  # the restore reports the damage
+
+
 def verify_structure(path: str, shown_name: str) -> int:
     """Read all pages and keys of a database that has no checksum, and return the database's size in bytes.
 

@@ -77,7 +77,7 @@ def _with_next_round(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> t.Iterato
     specs = {spec.host: spec for spec in cluster.specs}
     for host in hosts:
         spec, observed = specs[host.desired.host], cluster.observed[host.desired.host]
-        if has_next_round and not host.proxy and not (cluster.fails_over and spec.stands_by):
+        if has_next_round and spec.host in host.members and not (cluster.fails_over and spec.stands_by):
             restic = host.restic or must_install_restic(spec, observed, (), schedules=True)
             yield dataclasses.replace(host, schedule=plan_schedule(spec, observed, ()), restic=restic)
         else:

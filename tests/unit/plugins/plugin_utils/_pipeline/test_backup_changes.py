@@ -270,6 +270,15 @@ def test_a_restore_announces_what_its_next_round_does_to_the_schedule(host: Host
     assert "backups-end!" in codes(list_changes(PlannedCluster(cluster, plan, hosts)))
 
 
+def test_a_restore_announces_no_schedule_for_a_proxy_that_stays_unchanged() -> None:
+    world = World(1, random.Random(1))
+    observed = {"etcd1": world.observe(world.hosts[0])}
+    cluster = Cluster("etcd", (spec(1, backup_every="1h"),), observed, (), (), operation="restore")
+    plan = Plan("etcd", "restore", proxies=("etcd1",))
+    proxy = dataclasses.replace(only_host_plan(plan, cluster), proxy=False, again=("etcd2",))
+    assert codes(list_changes(PlannedCluster(cluster, plan, [proxy]))) == ["further-changes"]
+
+
 def test_a_removed_member_gets_no_schedule(tmp_path: Path) -> None:
     host = Host(tmp_path)
     host.has_restic = False

@@ -18,6 +18,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.database import measure_database
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import LOCK, lock_backup_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     DamagedBackup,
@@ -229,6 +230,15 @@ def test_a_packed_snapshot_is_private(tmp_path: Path) -> None:
     write_data_dir(tmp_path, FakeStore(), [])
     pack_snapshot(str(tmp_path), str(tmp_path / "etcd.db"))
     assert stat.S_IMODE((tmp_path / "etcd.db").stat().st_mode) == 0o600
+
+
+def test_the_preallocated_end_of_a_packed_database_does_not_count_for_the_quota(tmp_path: Path) -> None:
+    write_data_dir(tmp_path, FakeStore(), [])
+    database = tmp_path / "member/snap/db"
+    size = database.stat().st_size
+    os.truncate(database, size + 2**20)
+    pack_snapshot(str(tmp_path), str(tmp_path / "etcd.db"))
+    assert measure_database(str(tmp_path / "etcd.db")) == size
 
 
 def test_a_snapshot_is_verified_in_blocks_and_may_shrink_meanwhile(

@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.roster 
     build_roster,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source, with_certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.titles import step_phrase
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
     actions,
@@ -111,3 +112,4 @@ def test_a_restore_reads_its_source_before_it_decommissions_a_host_beyond_the_si
     source = Source("data", "the data of etcd4", host="etcd4", place="/var/lib/etcd")
     made = Scene(4).down(1, 2, 3, 4).plan(size=3, operation=RESTORE, source=source, allow_data_loss=True)
     assert actions(made)[0] == {"etcd4": "provide"}
+    assert "backup" not in step_phrase(steps_of(made)[0])

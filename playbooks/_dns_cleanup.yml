@@ -2,10 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Removes the records, nameservers and resolver settings that the members no longer use after they have changed.
+# Updates the SRV records after the members have changed. Unless the run is a restore or a failover, it also removes the
+# names, nameservers and resolver settings that the members no longer use.
 - name: Clean up DNS for etcd
   hosts: "{{ query('quorum.etcd.site', 'members_if_dns') + query('quorum.etcd.site', 'dns_hosts') }}"
   gather_facts: false
+  ignore_unreachable: "{{ __site_operation | default('converge') == 'failover' }}"
   tasks:
     - name: Clean up DNS
       block:
@@ -21,5 +23,6 @@
       always:
         - name: Summarize the run
           quorum.etcd.summary:
+            operation: "{{ __site_operation | default('converge') }}"
             dns: cleanup
           run_once: true

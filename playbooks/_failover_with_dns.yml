@@ -10,4 +10,9 @@
 - name: Fail over to the standby data center
   ansible.builtin.import_playbook: _failover.yml
   vars:
-    __etcd_dns_summary: after-setup
+    __etcd_dns_summary: before-cleanup
+
+- name: Point the SRV records at the restored members
+  ansible.builtin.import_playbook: _dns_cleanup.yml
+  vars:
+    __site_operation: failover

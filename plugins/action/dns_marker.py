@@ -31,6 +31,7 @@ class ActionModule(Action):
                 marker.parent.mkdir(parents=True, exist_ok=True)
                 if not marker.exists():
                     marker.touch()
+            _remove_markers_of_deleted_hosts(marker, variables)
         except OSError as error:
             warning = (
                 f"{marker.parent} cannot be changed ({error.strerror}), so later runs do not know which hosts have DNS "
@@ -38,3 +39,13 @@ class ActionModule(Action):
             )
             return {"changed": False, "warnings": [warning]}
         return {"changed": False}
+
+
+def _remove_markers_of_deleted_hosts(marker: Path, variables: Result) -> None:
+    """Remove the files next to ``marker`` whose hosts are no longer in the inventory."""
+    # Runs that share only their first inventory source have the same directory, but different hosts.
+    if len(variables["ansible_inventory_sources"]) > 1:
+        return
+    current = {Path(marker_path(variables, str(host))) for host in variables["groups"]["all"]}
+    for path in set(marker.parent.glob(f"*{marker.suffix}")) - current:
+        path.unlink(missing_ok=True)

@@ -6,17 +6,20 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 from ..module_utils._core.model import encode
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import raw_variables
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter
 from ..plugin_utils._pipeline.dns.changes import DNS_PLAN, decode_changes, format_dns_changes
-from ..plugin_utils._pipeline.dns.plan import RECORDS, plan_dns
+from ..plugin_utils._pipeline.dns.plan import CLEANUP, RECORDS, REVIEW, collect_previous_addresses, plan_dns
 from ..plugin_utils._pipeline.dns.view import read_view
 from ..plugin_utils._planner.plan import CONVERGE
 from ..plugin_utils._planner.planned_changes import PlannedChange, encode_changes
 from ..plugin_utils._planner.titles import name_hosts
+from ..plugin_utils._reports.summary.dns import list_replacing_peer_urls
 
 
 class ActionModule(Action):
@@ -35,11 +38,14 @@ class ActionModule(Action):
             is_recovery=context["operation"] != CONVERGE,
             check_mode=self._task.check_mode,
         )
+        if view.is_recovery and arguments["stage"] in (REVIEW, CLEANUP):
+            view = dataclasses.replace(view, restored_peer_urls=list_replacing_peer_urls(variables))
         plan = plan_dns(arguments["stage"], view)
         result = {
             "changed": False,
             "operation": context["operation"],
             "dns_hosts": list(view.dns_hosts),
+            "previous_addresses": collect_previous_addresses(view),
             "changes": encode_changes("", self._report_changes(previous, variables)),
         }
         if plan.blocking_hosts:

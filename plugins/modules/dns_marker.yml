@@ -10,6 +10,7 @@ DOCUMENTATION:
     - Creates or removes a file in C(.etcd/dns) next to the inventory. With that file, the lookup
       P(quorum.etcd.dns_hosts#lookup) still returns the host after the last cluster that needs DNS records has left the
       inventory, so that a run can remove the records.
+    - Also removes the files of hosts that are no longer in the inventory, if the run has a single inventory source.
     - This module is part of the playbook C(quorum.etcd.site), and is not meant to be used without it.
   extends_documentation_fragment:
     - quorum.etcd._attributes

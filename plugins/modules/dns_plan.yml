@@ -112,6 +112,12 @@ RETURN:
     type: list
     elements: str
     sample: []
+  previous_addresses:
+    description: The values of RV(quorum.etcd.dnsmasq#module:previous_addresses) from all DNS hosts.
+    returned: success
+    type: dict
+    version_added: 1.5.0
+    sample: {etcd1.example.com: [192.0.2.11]}
   changes:
     description: The changes of all earlier stages, as in RV(quorum.etcd.dns_changes#module:changes).
     returned: success

@@ -235,6 +235,18 @@ retained_names:
   elements: dict
   version_added: 1.4.0
   sample: [{name: etcd1.example.com, addresses: [192.0.2.11], service: _etcd-server._tcp.example.com, peer_port: 2380}]
+previous_addresses:
+  description: In a restore or a failover, the previous IP addresses of each name that now leads to another machine.
+  returned: success
+  type: dict
+  version_added: 1.5.0
+  sample: {etcd1.example.com: [192.0.2.11]}
+outdated_srv:
+  description: Whether a restore or a failover has kept SRV records that differ from its members.
+  returned: success
+  type: bool
+  version_added: 1.5.0
+  sample: false
 protected_names:
   description: The names that a restore or a failover would have taken from another cluster.
   returned: if that is the cause of the failure
@@ -319,6 +331,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         "deferred": outcome.is_deferred,
         "retained_addresses": list(outcome.retained_addresses),
         "retained_names": list(map(encode, outcome.retained_names)),
+        "previous_addresses": outcome.previous_addresses or {},
+        "outdated_srv": outcome.has_outdated_srv,
         "firewall": active and dataclasses.asdict(active),
         "diff": [diff_entry(change.path, change.before, change.after) for change in changed],
     }

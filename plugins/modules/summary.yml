@@ -24,9 +24,9 @@ DOCUMENTATION:
       description:
         - The position of the task in a playbook with plays for DNS. Such a run prints one summary, in its last play.
         - V(setup) is in the plays that set up DNS, and V(cleanup) is in the play that cleans up.
-        - V(before-cleanup) and V(after-setup) are in the play for the clusters, with and without a later cleanup.
+        - V(before-cleanup) is in the play for the clusters.
       type: str
-      choices: [setup, after-setup, before-cleanup, cleanup]
+      choices: [setup, before-cleanup, cleanup]
       version_added: 1.4.0
   author:
     - The quorum.etcd authors (@quorum-etcd)

@@ -61,23 +61,32 @@ def _describe_records(files: t.Sequence[ContentChange], hosts_file: str) -> list
     after = parse_served_names("\n".join(file.after for file in configs), "\n".join(file.after for file in hosts))
     phrases = []
     for name in sorted({*before, *after}):
-        old, new = _format_records(before.get(name)), _format_records(after.get(name))
+        old, new = _list_records(before.get(name)), _list_records(after.get(name))
         if not old:
-            phrases += [f"adds {name} ({new})"] if new else []
+            phrases += [f"adds {name} ({', '.join(new)})"] if new else []
         elif not new:
-            phrases.append(f"removes {name} ({old})")
-        elif old != new:
-            phrases.append(f"{name} now has {new} (was {old})")
+            phrases.append(f"removes {name} ({', '.join(old)})")
+        elif set(old) != set(new):
+            phrases.append(f"{name} {_describe_difference(old, new)}")
     return phrases or [
         f"other records or settings change in {file.path}" for file in files if file.before != file.after
     ]
 
 
-def _format_records(served: ServedName | None) -> str:
+def _describe_difference(old: t.Sequence[str], new: t.Sequence[str]) -> str:
+    """Describe the records that a name gets and loses, without the records that stay."""
+    added = ", ".join(record for record in new if record not in old)
+    removed = ", ".join(record for record in old if record not in new)
+    if added and removed:
+        return f"now has {added} (was {removed})"
+    return f"gets {added}" if added else f"loses {removed}"
+
+
+def _list_records(served: ServedName | None) -> list[str]:
     if served is None:
-        return ""
+        return []
     targets = [f"SRV {target.service.partition('.')[0]} {target.port}" for target in served.targets if target.is_served]
-    return ", ".join([*served.addresses, *targets])
+    return [*served.addresses, *targets]
 
 
 def _describe_service(change: ContentChange) -> t.Iterator[tuple[str, str, str]]:

@@ -20,13 +20,21 @@ from .content_changes import RESOLVER, SERVICE, ContentChange
 from .guards.answer_guard import AnswerGuard, Answers, resolve_all
 from .guards.listener_guard import check_port, choose_retained_addresses
 from .guards.record_guard import Served, check_service_removal, choose_retained
-from .guards.recovery_guard import add_recovered_names, choose_recovered_names
+from .guards.recovery_guard import add_recovered_names, choose_recovered_names, parse_previous_addresses
 from .guards.resolver_guard import ResolverGuard, ResolverRequest
+from .guards.restored_targets import publish_restored_members
 from .guards.retention import clusters_of
 from .names.hosts_file import read_block, write_block
 from .names.local_usage import read_usage
-from .names.served_names import ServedName, export_retained, parse_served_names, render_hosts_lines, render_retained
-from .names.usage import RetainedName
+from .names.served_names import (
+    ServedName,
+    export_retained,
+    parse_served_names,
+    render_hosts_lines,
+    render_retained,
+    withdraw_peers,
+)
+from .names.usage import Membership, RetainedName
 from .queries.resolver import HAS_DNSPYTHON, Resolver
 from .resolver.host_resolver import host_resolver
 from .resolver.resolv_conf import Changed
@@ -47,6 +55,8 @@ class HostOutcome(t.NamedTuple):
     :param services: the existing dnsmasq services that have or had the records. Empty for the dedicated service.
     :param is_deferred: whether the host keeps something that is no longer desired, because members may still need it.
     :param retained_addresses: the addresses at which dnsmasq only listens because members may still ask it there.
+    :param previous_addresses: the addresses that names had before a recovery pointed these names at other machines.
+    :param has_outdated_srv: whether a recovery has kept SRV records that differ from its members.
     """
 
     changes: list[ContentChange]
@@ -54,6 +64,8 @@ class HostOutcome(t.NamedTuple):
     is_deferred: bool = False
     retained_addresses: tuple[str, ...] = ()
     retained_names: tuple[RetainedName, ...] = ()
+    previous_addresses: t.Mapping[str, t.Sequence[str]] | None = None
+    has_outdated_srv: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -105,7 +117,8 @@ class Host:
             if served.config:
                 return self._extend(served, request, recovered)
         retained = choose_retained(served, desired, request.hosts, self._usage)
-        request = _with_retained(request, retained)
+        membership = self._usage.intent.membership
+        request = _with_retained(_without_unlisted(request, membership), retained, membership)
         retained_addresses = self._guard_listeners(served)
         request = dataclasses.replace(request, config=request.config + render_retained_addresses(retained_addresses))
         outcome = self._apply(served, request)
@@ -126,17 +139,21 @@ class Host:
         )
 
     def _extend(self, served: Served, request: DnsRequest, recovered: t.Sequence[ServedName]) -> HostOutcome:
-        """Add the names of a recovery to the present configuration, whatever else the request would change."""
+        """Add the records of a recovery to the present configuration, whatever else the request would change."""
         extended = add_recovered_names(served, recovered)
+        desired = request.config if served.is_dedicated else request.records
+        published = publish_restored_members(extended, desired, request.hosts, self._usage)
         is_member = any(host.name == self._usage.host for host in self._usage.hosts)
         request = dataclasses.replace(
             request,
-            config=extended.config if served.is_dedicated else request.config,
-            records=request.records if served.is_dedicated else extended.config,
+            config=published.config if served.is_dedicated else request.config,
+            records=request.records if served.is_dedicated else published.config,
             hosts=extended.hosts.rstrip("\n"),
             resolv_conf=request.resolv_conf if is_member else None,
         )
-        return self._apply(served, request, has_upstream=served.is_dedicated)
+        return self._apply(served, request, has_upstream=served.is_dedicated)._replace(
+            previous_addresses=parse_previous_addresses(published.config), has_outdated_srv=published.is_outdated
+        )
 
     def _ask_running_dnsmasq(self, names: t.Sequence[str]) -> Answers:
         """Return the addresses of the names that this host's DNS service resolves now."""
@@ -342,14 +359,24 @@ class Host:
         return ContentChange(path, done.before or "", done.after or "", bool(actions), SERVICE, actions)
 
 
-def _with_retained(request: DnsRequest, retained: t.Sequence[ServedName]) -> DnsRequest:
+def _without_unlisted(request: DnsRequest, membership: Membership) -> DnsRequest:
+    """Return a request without the SRV records of the hosts that are not members."""
+    return dataclasses.replace(
+        request,
+        records=withdraw_peers(request.records, membership.unlisted_peers),
+        config=withdraw_peers(request.config, membership.unlisted_peers),
+    )
+
+
+def _with_retained(request: DnsRequest, retained: t.Sequence[ServedName], membership: Membership) -> DnsRequest:
     """Return a request that also serves the retained names."""
     if not retained:
         return request
 
     def extend(config: str) -> str:
         """Append the retained records to a configuration."""
-        return config + render_retained(retained, clusters_of(parse_served_names(config).values()))
+        desired_clusters = clusters_of(parse_served_names(config).values())
+        return config + render_retained(retained, desired_clusters, membership.extra_names)
 
     hosts = "\n".join([*request.hosts.splitlines(), *render_hosts_lines(retained)])
     return dataclasses.replace(request, records=extend(request.records), config=extend(request.config), hosts=hosts)

@@ -75,6 +75,14 @@ def cuts_member_off(change: AddressChange, replies: t.Mapping[str, Reply], usage
         # A machine that refuses the connection may be the member's unobserved host, or the replacement of that host.
         return replies[address] is Reply.ACCEPTED or (replies[address] is Reply.REFUSED and not owners)
 
+    def answers_on_other_machine(address: str) -> bool:
+        """Return whether a server answers at an address that none of the observed hosts has."""
+        return replies[address] is Reply.ACCEPTED and not is_loopback(address) and not _is_on_any(hosts, address)
+
+    is_unconfirmed = change.name in usage.intent.membership.unconfirmed_names
+    if is_unconfirmed and any(map(answers_on_other_machine, change.before)):
+        # A machine that was replaced still advertises the name.
+        return not any(map(answers_on_other_machine, change.after))
     is_reached = any(replies[address] is Reply.ACCEPTED and may_lead_to_member(address) for address in change.before)
     return is_reached and not any(map(may_lead_to_member, change.after))
 

@@ -52,8 +52,9 @@ class AnswerGuard:
                 "The DNS records were not changed, because these members answer at their present addresses, but not "
                 f"at the new addresses: {', '.join(map(str, harmful))}.",
                 code="dns-address-wrong",
-                remedy="Correct etcd_dns_addresses, or ansible_host if that list is empty. If only this host cannot "
-                "reach the new addresses, set etcd_verify_ports to false.",
+                remedy="The inventory may be outdated. Correct etcd_dns_addresses, or ansible_host if that list is "
+                "empty. To move a member to another machine, stop its server first. If only this host cannot reach "
+                "the new addresses, set etcd_verify_ports to false.",
             )
 
     def remember_answers(self, resolvers: t.Sequence[Resolver]) -> t.Callable[[], None]:

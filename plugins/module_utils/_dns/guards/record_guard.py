@@ -55,7 +55,8 @@ def choose_retained(served: Served, config: str, hosts: str, usage: Usage) -> li
     locate = functools.lru_cache(maxsize=None)(_locate)
     retention = classify_dropped(find_dropped(before, config, hosts), before.values(), after, usage, locate)
     retained = [*retention.used, *retention.uncertain]
-    if may_prove_ownership_later(before.values(), after, usage):
+    takes_srv_records = any(member.clusters & clusters_of(after) for member in retention.foreign)
+    if may_prove_ownership_later(before.values(), after, usage) and not takes_srv_records:
         retained += retention.foreign
     else:
         _refuse_removing_foreign(retention.foreign, clusters_of(after), served.path)
@@ -73,7 +74,8 @@ def _refuse_removing_foreign(members: t.Sequence[ServedName], desired_clusters: 
         raise Refused(
             f"The records of members that are running would be removed from this host: {', '.join(running)}.",
             code="dns-record-in-use",
-            remedy=f"{_OTHER_INVENTORY} Otherwise, stop these members first.",
+            remedy=f"This inventory may be outdated, and lack these members. {_OTHER_INVENTORY} "
+            "Otherwise, stop these members first.",
         )
     silent = [
         f"{probe.member.name} ({probe.problem})"

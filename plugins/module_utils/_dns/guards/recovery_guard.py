@@ -10,17 +10,21 @@ The recovery may be a drill whose inventory knows nothing of the clusters that d
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 from ..._core.address import is_loopback
 from ..._core.errors import Refused
 from ..._machine.waiting import map_in_parallel
-from ..names.served_names import ServedName, parse_served_names, render_hosts_lines, render_retained
+from ..names.served_names import ServedName, append_lines, parse_served_names, render_hosts_lines, render_retained
 from ..names.usage import Usage
 from .address_changes import Reply
 from .answer_guard import Answers, probe_ports
 from .record_guard import Served
 from .retention import clusters_of
+
+# A recovery that is repeated must still know on which machine the previous member may be running.
+_PREVIOUS_ADDRESS = "# Before a recovery, {name} had the address {address}"
 
 
 def choose_recovered_names(
@@ -77,10 +81,24 @@ def add_recovered_names(served: Served, recovered: t.Sequence[ServedName]) -> Se
     added = [dataclasses.replace(member, targets=()) if member.name in before else member for member in recovered]
     config = "".join(f"{line}\n" for line in served.config.splitlines() if line not in outdated)
     hosts = [line for line in served.hosts.splitlines() if line not in outdated]
+    notes = [
+        _PREVIOUS_ADDRESS.format(name=member.name, address=address)
+        for member in previous
+        for address in member.addresses
+    ]
     return served._replace(
-        config=config + render_retained(added, clusters_of(before.values())),
+        config=append_lines(config, notes) + render_retained(added, clusters_of(before.values())),
         hosts="\n".join([*hosts, *render_hosts_lines(added)]),
     )
+
+
+def parse_previous_addresses(config: str) -> dict[str, list[str]]:
+    """Return the addresses that names had before recoveries pointed these names at other machines."""
+    pattern = "(?m)^" + _PREVIOUS_ADDRESS.format(name=r"(\S+)", address=r"(\S+)$")
+    addresses: dict[str, list[str]] = {}
+    for name, address in dict.fromkeys(re.findall(pattern, config)):
+        addresses.setdefault(name, []).append(address)
+    return addresses
 
 
 def _has_moved(member: ServedName, present: t.Sequence[str], usage: Usage) -> bool:

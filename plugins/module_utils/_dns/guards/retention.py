@@ -45,7 +45,9 @@ def classify_dropped(
         elif served.peer_ports:
             # A host may have been deleted from the inventory, so the other members also show whose record this is.
             members = [other for other in before if other.clusters & served.clusters]
-            owners = [cluster for cluster in usage.clusters if _has_any(cluster, members, locate)]
+            if served.is_published:  # the withdrawn names may be those of a drill, or of a replaced cluster
+                members = [other for other in members if other.is_published]
+            owners = [cluster for cluster in usage.clusters if owns_any(cluster, members, locate)]
             if not owners and not _is_any_desired(members, after, locate):
                 foreign.append(served)
             elif not owners or not all(cluster.is_complete for cluster in owners):
@@ -53,7 +55,7 @@ def classify_dropped(
     return Retention(tuple(used), tuple(uncertain), tuple(foreign))
 
 
-def _has_any(cluster: ClusterUsage, members: t.Sequence[ServedName], locate: Locate) -> bool:
+def owns_any(cluster: ClusterUsage, members: t.Sequence[ServedName], locate: Locate) -> bool:
     """Return whether any of the records belongs to a member of the cluster."""
     endpoints = {(address, host.peer_port) for host in cluster.hosts for address in host.addresses}
     return any(member.name in cluster.names or endpoints & _peer_endpoints(member, locate) for member in members)

@@ -11,10 +11,10 @@ import re
 import typing as t
 
 from ..._core.address import parse_ip
-from .usage import RetainedName, normalize_name
+from .usage import RetainedName, format_peer, normalize_name
 
 _RETAINED_HEADER = "# These records stay until no member uses their names."
-# Marks an SRV record that is no longer served. Later runs still need the cluster and the peer port of its target.
+# Marks an SRV record that is not served. Later runs still need the cluster and the peer port of its target.
 _WITHDRAWN = "# withdrawn: "
 _SRV_RECORD = re.compile(rf"(?m)^({_WITHDRAWN})?srv-host=(_etcd-[^,\s]*),([^,\s]+),(\d+)")
 _HOST_RECORD = re.compile(r"(?m)^host-record=(\S+)")
@@ -55,6 +55,11 @@ class ServedName:
         return {target.cluster for target in self.targets}
 
     @property
+    def is_published(self) -> bool:
+        """Whether a served SRV record points to the name."""
+        return any(target.is_served for target in self.targets)
+
+    @property
     def peer_ports(self) -> set[int]:
         """The peer ports of the members with this name."""
         return {target.port for target in self.targets if target.is_for_peers}
@@ -89,8 +94,8 @@ def parse_served_names(config: str, hosts: str = "") -> dict[str, ServedName]:
         for name in (word for word in words if word and not word.isdigit() and parse_ip(word) is None):
             addresses.setdefault(normalize_name(name), []).extend(word for word in words if parse_ip(word))
     targets: dict[str, list[SrvTarget]] = {}
-    for withdrawn, service, name, port in _SRV_RECORD.findall(config):
-        targets.setdefault(normalize_name(name), []).append(SrvTarget(service, int(port), not withdrawn))
+    for name, target in map(_read_target, _SRV_RECORD.finditer(config)):
+        targets.setdefault(name, []).append(target)
     in_hosts_file = {normalize_name(name) for words in listed for name in words[1:]}
     return {
         name: ServedName(
@@ -111,18 +116,20 @@ def find_dropped(before: t.Mapping[str, ServedName], config: str, hosts: str) ->
     ]
 
 
-def render_retained(retained: t.Sequence[ServedName], desired_clusters: t.Container[str]) -> str:
+def render_retained(
+    retained: t.Sequence[ServedName], desired_clusters: t.Container[str], member_names: t.Container[str] = ()
+) -> str:
     """Render the configuration lines that go on serving the names.
 
-    The SRV records of ``desired_clusters`` must list exactly the desired members, so their other targets are withdrawn.
+    The SRV records of ``desired_clusters`` must list only members, so only ``member_names`` stay in these records.
     """
     if not retained:
         return ""
     lines = ["", _RETAINED_HEADER]
     for served in retained:
         for target in served.targets:
-            prefix = "" if target.is_served and target.cluster not in desired_clusters else _WITHDRAWN
-            lines.append(f"{prefix}srv-host={target.service},{served.name},{target.port}")
+            may_stay = target.cluster not in desired_clusters or served.name in member_names
+            lines.append(_render_target(served.name, target, is_served=target.is_served and may_stay))
         if served.addresses:
             lines += [f"local=/{served.name}/", f"server=/*.{served.name}/#"]
         lines += [f"host-record={served.name},{address}" for address in served.addresses]
@@ -134,3 +141,62 @@ def render_hosts_lines(retained: t.Iterable[ServedName]) -> list[str]:
     return [
         f"{address} {served.name}" for served in retained if served.is_in_hosts_file for address in served.addresses
     ]
+
+
+def list_served_targets(config: str, clusters: t.Container[str]) -> set[tuple[str, SrvTarget]]:
+    """Return the SRV records that a configuration serves for the clusters, each with the name that it points to."""
+    return {
+        (served.name, target)
+        for served in parse_served_names(config).values()
+        for target in served.targets
+        if target.is_served and target.cluster in clusters
+    }
+
+
+def withdraw_peers(config: str, peers: t.Container[str]) -> str:
+    """Withdraw both SRV records of the members with these values of ``format_peer``.
+
+    Several members may share a name, so a record for clients belongs to the preceding record for peers.
+    """
+    is_withdrawn: dict[tuple[str, str], bool] = {}
+
+    def edit(record: re.Match[str]) -> str:
+        """Return a record in its new state."""
+        name, target = _read_target(record)
+        if target.is_for_peers:
+            is_withdrawn[name, target.cluster] = format_peer(name, target.port) in peers
+        return _render_target(name, target, is_served=False) if is_withdrawn.get((name, target.cluster)) else record[0]
+
+    return _SRV_RECORD.sub(edit, config)
+
+
+def replace_targets(config: str, desired_config: str, clusters: t.Container[str]) -> str:
+    """Return a configuration that serves the same SRV records for the clusters as ``desired_config``."""
+    desired = list_served_targets(desired_config, clusters)
+
+    def edit(record: re.Match[str]) -> str:
+        """Return a record in its new state."""
+        name, target = _read_target(record)
+        is_desired = (name, target._replace(is_served=True)) in desired
+        must_change = target.cluster in clusters and is_desired != target.is_served
+        return _render_target(name, target, is_served=is_desired) if must_change else record[0]
+
+    config = _SRV_RECORD.sub(edit, config)
+    missing = sorted(desired - list_served_targets(config, clusters))
+    return append_lines(config, [_render_target(name, target, is_served=True) for name, target in missing])
+
+
+def append_lines(config: str, lines: t.Sequence[str]) -> str:
+    """Append lines to a configuration, which may lack its last newline."""
+    return "\n".join([*config.splitlines(), *lines, ""]) if lines else config
+
+
+def _read_target(record: re.Match[str]) -> tuple[str, SrvTarget]:
+    """Return the name and the SRV record in a match of ``_SRV_RECORD``."""
+    withdrawn, service, name, port = record.groups()
+    return normalize_name(name), SrvTarget(service, int(port), not withdrawn)
+
+
+def _render_target(name: str, target: SrvTarget, *, is_served: bool) -> str:
+    """Render the configuration line of an SRV record."""
+    return f"{'' if is_served else _WITHDRAWN}srv-host={target.service},{name},{target.port}"

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ..._core.address import is_host_name, is_loopback, parse_ip, url_host
+from ..._core.address import is_host_name, is_loopback, parse_ip, split_http_url, url_host
 from ..._core.settings.server_settings import ServerSettings
 
 
@@ -86,15 +86,31 @@ class RetainedName:
 
 
 @dataclasses.dataclass(frozen=True)
+class Membership:
+    """Where the clusters' own member lists differ from the inventory, which may be outdated.
+
+    :param unlisted_peers: ``NAME:PEER_PORT`` of the inventory's hosts that have been removed, or have not joined yet.
+    :param extra_names: the names of the running members that have no host in the inventory.
+    :param unconfirmed_names: the names of the members that are not proven to be on a host of the inventory.
+    """
+
+    unlisted_peers: t.Tuple[str, ...] = ()
+    extra_names: t.Tuple[str, ...] = ()
+    unconfirmed_names: t.Tuple[str, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
 class RunIntent:
     """What a playbook of the collection is going to do, as far as that concerns the names.
 
     :param leaving_names: the names of the members that are down, and that the run removes.
     :param awaited_names: the names that the run may still copy from other DNS hosts.
     :param retained_names: the names that any DNS host retains, and that all DNS hosts should serve.
-    :param is_recovery: whether the run is a restore or a failover, which never removes a record.
+    :param is_recovery: whether the run is a restore or a failover, which never removes a name.
     :param absent_names: the names of the members whose hosts the recovery leaves out.
     :param is_copy: whether the recovery makes a copy, which never takes over a name.
+    :param is_declared_replacement: whether the user has said that the recovery replaces the backup's cluster.
+    :param restored_peer_urls: the peer URLs of the verified clusters that have replaced their predecessors.
     """
 
     leaving_names: t.Tuple[str, ...] = ()
@@ -103,6 +119,9 @@ class RunIntent:
     is_recovery: bool = False
     absent_names: t.Tuple[str, ...] = ()
     is_copy: bool = False
+    is_declared_replacement: bool = False
+    restored_peer_urls: t.Tuple[str, ...] = ()
+    membership: Membership = dataclasses.field(default_factory=Membership)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -172,6 +191,17 @@ def is_record_address(address: str) -> bool:
 def names_in_urls(urls: t.Iterable[str]) -> set[str]:
     """Return the hosts of the URLs that need a DNS lookup."""
     return {normalize_name(host) for host in map(url_host, urls) if is_host_name(host) and not is_loopback(host)}
+
+
+def format_peer(host: str, port: int) -> str:
+    """Return ``HOST:PORT`` in the notation in which SRV targets are compared with peer URLs."""
+    return f"{parse_ip(host) or normalize_name(host)}:{port}"
+
+
+def peers_in_urls(urls: t.Iterable[str]) -> set[str]:
+    """Apply ``format_peer`` to the URLs that have a host and a port."""
+    parts = filter(None, map(split_http_url, urls))
+    return {format_peer(part.hostname, part.port) for part in parts if part.hostname and part.port}
 
 
 def advertised_urls(environment: t.Mapping[str, str]) -> list[str]:

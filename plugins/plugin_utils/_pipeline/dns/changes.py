@@ -50,6 +50,12 @@ def decode_changes(result: t.Mapping[str, t.Any] | None) -> list[PlannedChange]:
     return [decode(PlannedChange, entry) for entry in (result or {}).get("changes", ())]
 
 
+def read_previous_addresses(result: t.Mapping[str, t.Any] | None) -> dict[str, tuple[str, ...]]:
+    """Return the previous IP addresses of each name that a recovery has moved, from the result of ``dns_plan``."""
+    previous = (result or {}).get("previous_addresses", {})
+    return {str(name): tuple(map(str, addresses)) for name, addresses in previous.items()}
+
+
 def format_dns_changes(changes: t.Iterable[PlannedChange]) -> str:
     """Format the changes like the plan of a cluster, with one line for a change that several hosts have."""
     return "\n".join(["DNS: changes", *(f"  {change}" for change in merge_hosts(changes))])

@@ -78,7 +78,7 @@ def _find_derived_record(host: InventoryHost, variables: Variables) -> DerivedRe
 
 def _verifies_ports(variables: Variables) -> bool:
     """Return whether a host allows network probes. The role ``etcd`` reports a value that is not a boolean."""
-    value = _evaluate(variables, "etcd_verify_ports")
+    value = evaluate_variable(variables, "etcd_verify_ports")
     return value in (None, "") or bool(boolean(value, strict=False))
 
 
@@ -92,15 +92,16 @@ def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> InventoryHost:
     if not is_member and not result.get("server"):
         return InventoryHost(name)
     spec, variables = result.get("spec") or {}, hostvars[name]
-    cluster = spec.get("cluster") or _evaluate(variables, "etcd_cluster_name") or "etcd"
-    port = str(spec.get("peer_port") or _evaluate(variables, "etcd_peer_port"))
+    cluster = spec.get("cluster") or evaluate_variable(variables, "etcd_cluster_name") or "etcd"
+    port = str(spec.get("peer_port") or evaluate_variable(variables, "etcd_peer_port"))
     address, listed = _read_address(host_address, name, variables), []
     with contextlib.suppress(ValueError):
-        listed = list(map(str, to_list(spec.get("dns_addresses") or _evaluate(variables, "etcd_dns_addresses") or [])))
+        listed = list(
+            map(str, to_list(spec.get("dns_addresses") or evaluate_variable(variables, "etcd_dns_addresses") or []))
+        )
     observed = decode(ObservedHost, result["server"]) if result.get("server") else None
     sources = [address.own or address.connection, *listed, *([observed.system.default_address] if observed else [])]
     nameservers = (registered.get(_RESOLVER) or {}).get("effective_nameservers")
-    removed = spec.get("remove")  # the plan of the cluster reports a value that is not a list
     return InventoryHost(
         name=str(name),
         cluster=f"{'etcd' if is_member else 'other'}/{cluster}",
@@ -112,13 +113,21 @@ def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> InventoryHost:
         container_network=_BRIDGES.get(str(spec.get("deployment")), "")
         if spec.get("container_network") == "bridge"
         else "",
-        remove=tuple(map(str, removed)) if isinstance(removed, (list, tuple)) else (),
+        remove=_read_labels(spec.get("remove")),
+        replace=_read_labels(spec.get("replace")),
     )
+
+
+def _read_labels(value: object) -> tuple[str, ...]:
+    """Return a list of members' names or IDs. The plan of the cluster reports a value that is not a list."""
+    return tuple(map(str, value)) if isinstance(value, (list, tuple)) else ()
 
 
 def _asks_dns_hosts(variables: Variables) -> bool:
     """Return whether a member's host needs answers from the DNS hosts."""
-    return asks_for_dns({name: _evaluate(variables, name) for name in ("etcd_bootstrap", "dnsmasq_manage_resolv_conf")})
+    return asks_for_dns(
+        {name: evaluate_variable(variables, name) for name in ("etcd_bootstrap", "dnsmasq_manage_resolv_conf")}
+    )
 
 
 def _find_other_nameservers(
@@ -127,7 +136,7 @@ def _find_other_nameservers(
     """Return the addresses of the hosts that may go on serving the records after this host has stopped."""
     hostvars = variables["hostvars"]
     # A variable of the play is not in hostvars, and applies to all hosts of the play.
-    is_for_play = _evaluate(hostvars[variables["inventory_hostname"]], "dnsmasq_state") != "absent"
+    is_for_play = evaluate_variable(hostvars[variables["inventory_hostname"]], "dnsmasq_state") != "absent"
     if dns_hosts is not None:
         candidates = [] if is_for_play else list(dns_hosts)
     else:
@@ -136,7 +145,7 @@ def _find_other_nameservers(
     serving = [
         _read_address(nameserver_address, name, hostvars[name])
         for name in candidates
-        if _evaluate(hostvars[name], "dnsmasq_state") != "absent"
+        if evaluate_variable(hostvars[name], "dnsmasq_state") != "absent"
     ]
     addresses = [address.own or address.connection for address in serving]
     return tuple(address for address in dict.fromkeys(addresses) if parse_ip(address) and not is_loopback(address))
@@ -149,7 +158,7 @@ def _read_address(read: t.Callable[[str, Variables], HostAddress], host: str, va
     return HostAddress(host)
 
 
-def _evaluate(variables: Variables, name: str) -> t.Any:
+def evaluate_variable(variables: Variables, name: str) -> t.Any:
     """Return the value of a host's variable, or ``None`` if it is unset or needs facts that were not gathered."""
     with contextlib.suppress(AnsibleError):
         return variables.get(name)

@@ -13,7 +13,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._dns.names.usage import RetainedName, RunIntent
+from ....module_utils._core.address import parse_ip
+from ....module_utils._dns.names.usage import Membership, RetainedName, RunIntent
+from .membership import DesiredNames, compare_membership
 from .shared_names import choose_shared_names, list_desired_addresses
 from .usage import InventoryHost, describe_clusters, find_leaving_names
 
@@ -31,6 +33,8 @@ class HostReport:
     deferred: bool = False
     retained_addresses: tuple[str, ...] = ()
     retained_names: tuple[RetainedName, ...] = ()
+    previous_addresses: dict[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
+    outdated_srv: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -64,6 +68,9 @@ class DnsView:
     :ivar changed_hosts: the hosts of the clusters whose plans have had turns.
     :ivar failed_hosts: the hosts on which a task for DNS has failed. Unreachable hosts do not count.
     :ivar absent_names: in a recovery, the names of the members whose hosts are absent.
+    :ivar desired_names: the names of the members that bootstrap by DNS, by host.
+    :ivar has_wrong_address: whether a DNS host has refused to take a name from a running member.
+    :ivar restored_peer_urls: the peer URLs of the verified clusters that have replaced their predecessors.
     """
 
     participants: tuple[Participant, ...]
@@ -75,8 +82,12 @@ class DnsView:
     changed_hosts: tuple[str, ...] = ()
     failed_hosts: tuple[str, ...] = ()
     absent_names: tuple[str, ...] = ()
+    desired_names: t.Mapping[str, DesiredNames] = dataclasses.field(default_factory=dict)
+    has_wrong_address: bool = False
+    restored_peer_urls: tuple[str, ...] = ()
     is_recovery: bool = False
     is_copy: bool = False
+    is_declared_replacement: bool = False
     check_mode: bool = False
 
     @property
@@ -115,8 +126,6 @@ class DnsPlan:
 
 def plan_dns(stage: str, view: DnsView) -> DnsPlan:
     """Return the work of a stage."""
-    if view.is_recovery:
-        view = _select_for_recovery(view)
     planners = {
         RECORDS: _plan_records,
         RESOLVERS: _plan_resolvers,
@@ -125,7 +134,19 @@ def plan_dns(stage: str, view: DnsView) -> DnsPlan:
         CLEANUP: _plan_cleanup,
         DONE: _plan_markers,
     }
+    if view.is_recovery:
+        view = _select_for_recovery(view)
+        planners.update({REVIEW: _plan_review_of_recovery, CLEANUP: _plan_records})
     return planners[stage](view)
+
+
+def collect_previous_addresses(view: DnsView) -> dict[str, list[str]]:
+    """Return the IP addresses that names had on any DNS host before a recovery pointed them at other machines."""
+    addresses: dict[str, list[str]] = {}
+    for host in view.servers:
+        for name, reported in host.report.previous_addresses.items():
+            addresses[name] = sorted({*addresses.get(name, ()), *filter(parse_ip, reported)})
+    return addresses
 
 
 def _select_for_recovery(view: DnsView) -> DnsView:
@@ -150,7 +171,7 @@ def _plan_records(view: DnsView) -> DnsPlan:
 
 def _plan_resolvers(view: DnsView) -> DnsPlan:
     """Give each DNS host the names that other DNS hosts retain, and point the members to the DNS hosts."""
-    if view.failed_hosts and (view.is_recovery or not view.servers):
+    if view.failed_hosts and (view.is_recovery or view.has_wrong_address or not view.servers):
         return DnsPlan(blocking_hosts=view.failed_hosts)
     reported = [retained for host in view.servers for retained in host.report.retained_names]
     shared = choose_shared_names(reported, view.domains, _list_used_names(view))
@@ -182,8 +203,13 @@ def _plan_review(view: DnsView) -> DnsPlan:
     )
 
 
+def _plan_review_of_recovery(view: DnsView) -> DnsPlan:
+    """Decide whether the SRV records must follow a restored cluster."""
+    return DnsPlan(needs_cleanup=bool(view.restored_peer_urls and view.servers))
+
+
 def _plan_cleanup(view: DnsView) -> DnsPlan:
-    """Plan the deferred removals, and the SRV records for the schemes that the members now serve."""
+    """Plan the deferred removals, and the SRV records for the present members and their schemes."""
     reports = [host.report for host in view.participants]
     removes_nameserver = len(view.nameservers) < len(view.dns_hosts) or any(
         host.state == "absent" or host.report.retained_addresses for host in view.participants
@@ -194,6 +220,7 @@ def _plan_cleanup(view: DnsView) -> DnsPlan:
     return DnsPlan(
         servers={host.name: _list_domains(host, view) for host in servers},
         clients={host.name: _plan_resolver(host, view) for host in view.clients if host.report.deferred},
+        intent=RunIntent(membership=_compare_membership(view)),
         resolvers_to_read=tuple(member.name for member in view.members if reads_resolvers),
         # Check mode has not made the changes that a removal waits for, so the removal must not fail there.
         can_defer=view.check_mode and has_changes,
@@ -217,8 +244,20 @@ def _plan_resolver(host: Participant, view: DnsView) -> ResolverPlan:
 
 def _describe_intent(view: DnsView) -> RunIntent:
     """Return what the guards must know about the changes to the members."""
-    leaving_names = tuple(sorted(find_leaving_names(view.members)))
-    return RunIntent(leaving_names, is_recovery=view.is_recovery, absent_names=view.absent_names, is_copy=view.is_copy)
+    return RunIntent(
+        leaving_names=tuple(sorted(find_leaving_names(view.members))),
+        is_recovery=view.is_recovery,
+        absent_names=view.absent_names,
+        is_copy=view.is_copy,
+        is_declared_replacement=view.is_declared_replacement,
+        restored_peer_urls=view.restored_peer_urls,
+        membership=Membership() if view.is_recovery else _compare_membership(view),
+    )
+
+
+def _compare_membership(view: DnsView) -> Membership:
+    """Return where the member lists differ from the inventory."""
+    return compare_membership(view.members, view.desired_names, view.changed_hosts if view.check_mode else ())
 
 
 def _list_domains(host: Participant, view: DnsView) -> tuple[t.Any, ...]:

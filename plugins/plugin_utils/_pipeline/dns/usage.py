@@ -15,6 +15,7 @@ from ....module_utils._core.model import ObservedHost
 from ....module_utils._dns.names.usage import ClusterHost, ClusterUsage, advertised_urls, names_in_urls
 from ..._desired.tls import server_environment
 from ..._planner.hosts.matching import find_named_members
+from ..cluster_history import build_history, find_current_id
 
 
 @dataclasses.dataclass(frozen=True)
@@ -26,6 +27,7 @@ class InventoryHost:
     :param query_sources: the IP addresses from which the host may ask the DNS hosts. Empty if it has no need to.
     :param container_network: the default subnet of the bridge that the member's container uses, if it uses a bridge.
     :param remove: the names and IDs in ``etcd_remove_members``.
+    :param replace: the names in ``etcd_replace_members``.
     """
 
     name: str
@@ -37,22 +39,25 @@ class InventoryHost:
     query_sources: tuple[str, ...] = ()
     container_network: str = ""
     remove: tuple[str, ...] = ()
+    replace: tuple[str, ...] = ()
 
 
 def describe_clusters(hosts: t.Iterable[InventoryHost]) -> tuple[ClusterUsage, ...]:
     """Return the names that each cluster uses, and whether its members may use further names."""
-    return tuple(map(_describe_cluster, _group_by_cluster(hosts)))
+    return tuple(map(_describe_cluster, group_by_cluster(hosts)))
 
 
 def find_leaving_names(hosts: t.Iterable[InventoryHost]) -> set[str]:
-    """Return the names that only members have which are down, and which ``etcd_remove_members`` names.
+    """Return the names that only a replaced cluster uses, or members that are down and in ``etcd_remove_members``.
 
     A running member counts for the quorum until it is removed, so its peers must go on resolving its name.
     """
     leaving: set[str] = set()
     staying: set[str] = set()
-    for cluster in _group_by_cluster(hosts):
-        observations = [host.observed for host in cluster if host.observed is not None]
+    for cluster in group_by_cluster(hosts):
+        observations = list(select_current_observations(cluster).values())
+        current_names = names_in_urls(url for observed in observations for url in _known_urls(observed))
+        leaving.update(set(_describe_cluster(cluster).names) - current_names)
         members = listed_members(observations, with_quorum=True)
         removed = find_named_members(members, [label for host in cluster for label in host.remove])
         silent_ids = {peer for observed in observations if observed.local for peer in observed.local.silent_peers}
@@ -62,7 +67,18 @@ def find_leaving_names(hosts: t.Iterable[InventoryHost]) -> set[str]:
     return leaving - staying
 
 
-def _group_by_cluster(hosts: t.Iterable[InventoryHost]) -> list[list[InventoryHost]]:
+def select_current_observations(hosts: t.Iterable[InventoryHost]) -> dict[str, ObservedHost]:
+    """Return the observations of a cluster by host, without the hosts that have missed a restore."""
+    observed = {host.name: host.observed for host in hosts if host.observed is not None and not host.observed.unused}
+    cluster_ids = {each.data.cluster_id for each in observed.values()} - {""}
+    if len(cluster_ids) <= 1:
+        return observed
+    history = build_history(observed)
+    replaced_ids = {each for each in cluster_ids if find_current_id(observed, history, each) != each}
+    return {host: each for host, each in observed.items() if each.data.cluster_id not in replaced_ids}
+
+
+def group_by_cluster(hosts: t.Iterable[InventoryHost]) -> list[list[InventoryHost]]:
     """Return the hosts of each cluster."""
     clusters: dict[str, list[InventoryHost]] = {}
     for host in hosts:
@@ -121,14 +137,14 @@ def _is_complete(hosts: t.Sequence[InventoryHost]) -> bool:
     observations = [host.observed for host in hosts if host.observed is not None]
     members = listed_members(observations, with_quorum=True)
     if members:
-        seen = {_member_id(observed) for observed in observations if _shows_member_list(observed)}
+        seen = {read_member_id(observed) for observed in observations if _shows_member_list(observed)}
         return all(member.id in seen for member in members)
     return len(observations) == len(hosts) and all(
         _shows_member_list(observed) or not _may_have_member(observed) for observed in observations
     )
 
 
-def _member_id(observed: ObservedHost) -> str:
+def read_member_id(observed: ObservedHost) -> str:
     """Return the ID of a host's member, or an empty string if it is unknown."""
     status = observed.local.status if observed.local is not None else None
     return status.member_id if status is not None else observed.data.member_id

@@ -12,16 +12,17 @@ import typing as t
 from ansible.errors import AnsibleUndefinedVariable
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ....module_utils._core.branches import COPY
+from ....module_utils._core.branches import COPY, REPLACEMENT
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import decode
 from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import OBSERVED, VariablesOf
 from ..._ansible.injected_facts import read_trusted_hosts, read_trusted_variables
 from ..._desired.dns_records import MISSING_FACTS, build_domain_records
-from ..._desired.host_addresses import list_nameservers
+from ..._desired.host_addresses import dns_name, list_nameservers
 from ..._desired.parse import to_list
-from .inventory import Variables, read_members
+from .inventory import Variables, evaluate_variable, read_members
+from .membership import DesiredNames
 from .plan import DnsView, HostReport, Participant
 from .shared_names import list_desired_addresses
 
@@ -44,14 +45,19 @@ def read_view(
     active = [host for host in registered if host in variables["ansible_play_hosts"] and _is_reached(registered[host])]
     if is_recovery:  # a restore of single keys starts no member
         active = [host for host in active if variables_of(host).get("etcd_restore_keys") is None]
+    declared = {
+        str(variables_of(host).get("etcd_restore_as")) for host in active if is_recovery and host in member_hosts
+    }
     view = DnsView(
         tuple(_read_participant(host, variables_of(host), hostvars, is_dns_host=host in dns_hosts) for host in active),
         members,
         tuple(dns_hosts),
         changed_hosts=tuple(host for host in member_hosts if _has_turns(registered[host])),
         failed_hosts=tuple(host for host in registered if host not in active and _has_failed(registered[host])),
+        has_wrong_address=any(_has_refused_address(registered[host]) for host in dns_hosts),
         is_recovery=is_recovery,
-        is_copy=is_recovery and any(variables_of(host).get("etcd_restore_as") == COPY for host in active),
+        is_copy=COPY in declared,
+        is_declared_replacement=declared == {REPLACEMENT},
         check_mode=check_mode,
     )
     if not view.servers and not view.clients:  # the records may need facts of hosts that the run excludes
@@ -71,7 +77,23 @@ def read_view(
             line for host, own in serving if view.clients for line in _read_list(host, own, "dnsmasq_records")
         ),
         absent_names=tuple(name for names in absent.values() for name in names),
+        desired_names={
+            host: _read_desired_names(host, hostvars[host])
+            for host in with_records
+            if str(hostvars[host].get("etcd_bootstrap")) == "dns"
+        },
     )
+
+
+def read_report(registered: Variables) -> HostReport:
+    """Return the latest successful result among a host's registered results."""
+    results = (registered.get(name) or {} for name in _MODULE_RESULTS)
+    return decode(HostReport, next((result for result in results if "deferred" in result), {}))
+
+
+def _read_desired_names(host: str, variables: Variables) -> DesiredNames:
+    """Return the names of a host's member. With ``etcd_address``, ``etcd_name`` may need facts that are missing."""
+    return DesiredNames(str(evaluate_variable(variables, "etcd_name") or host), dns_name(host, variables))
 
 
 def _read_names(host: str, hostvars: t.Any) -> list[str]:
@@ -85,7 +107,6 @@ def _read_names(host: str, hostvars: t.Any) -> list[str]:
 def _read_participant(host: str, variables: Variables, hostvars: t.Any, *, is_dns_host: bool) -> Participant:
     """Describe a host by its evaluated variables and its latest result."""
     registered = raw_variables(hostvars, host)
-    results = (registered.get(name) or {} for name in _MODULE_RESULTS)
     manages_resolver = bool(boolean(variables.get("dnsmasq_manage_resolv_conf") or False, strict=False))
     has_nameservers = manages_resolver and "dnsmasq_nameservers" in registered
     return Participant(
@@ -96,7 +117,7 @@ def _read_participant(host: str, variables: Variables, hostvars: t.Any, *, is_dn
         state=str(variables.get("dnsmasq_state", "present")),
         own_domains=_read_list(host, variables, "dnsmasq_etcd_domains") if is_dns_host else (),
         own_nameservers=_read_list(host, variables, "dnsmasq_nameservers") if has_nameservers else None,
-        report=decode(HostReport, next((result for result in results if "deferred" in result), {})),
+        report=read_report(registered),
     )
 
 
@@ -116,6 +137,12 @@ def _is_reached(registered: Variables) -> bool:
 def _has_failed(registered: Variables) -> bool:
     """Return whether the role ``dnsmasq`` has failed on a host that is reachable."""
     return _is_reached(registered) and any((registered.get(name) or {}).get("failed") for name in _RESULTS)
+
+
+def _has_refused_address(registered: Variables) -> bool:
+    """Return whether a DNS host has refused to take a name from a running member."""
+    refusals = [refusal for name in _MODULE_RESULTS for refusal in (registered.get(name) or {}).get("refusals") or ()]
+    return any(refusal["code"] == "dns-address-wrong" for refusal in refusals)
 
 
 def _has_turns(registered: Variables) -> bool:

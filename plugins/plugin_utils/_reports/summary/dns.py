@@ -15,20 +15,29 @@ from ..._ansible.hosts import OBSERVED
 from ..._ansible.output import playbook_command
 from ..._pipeline.changes.planned_work import PREPARATION, Work
 from ..._pipeline.dns.changes import DNS_PLAN, decode_changes
-from ..._planner.plan import CONVERGE, FAILOVER
+from ..._pipeline.dns.view import read_report
+from ..._planner.plan import CONVERGE, FAILOVER, Step
+from ..._planner.step_options import VerifyOptions
+from ..._planner.titles import name_hosts, step_phrase
 from .collect import Variables, collect_summaries, list_failures, read_play_hosts
 from .failures import find_failed_result, read_failure
 from .judge import ClusterState, Failure
 from .text import Summary, format_summaries
 from .unreachable import list_removed_hosts
 
-SETUP, BEFORE_CLEANUP, CLEANUP = "setup", "before-cleanup", "cleanup"
+SETUP, CLEANUP = "setup", "cleanup"
 
 _REGISTERED = "__etcd_summary"
 _REPLACE_DNS_HOST = (
     "Make the DNS host {host} reachable for Ansible, or replace it in the inventory. Then run quorum.etcd.site."
 )
 _SKIP_DNS = "If the members already resolve their names, you can run again with -e etcd_dns_group=none instead."
+_UPDATE_RECORDS = "Do not repeat a successful recovery: run quorum.etcd.site to update the SRV records."
+_SWITCH_RECORDS = (
+    "The SRV records on {hosts} are kept, and do not list exactly this cluster's members. Unless this cluster is a "
+    "drill, stop the previous members, and run quorum.etcd.site, which switches the records."
+)
+_DECLARE_REPLACEMENT = "A restore with -e etcd_restore_as=replacement also switches the records."
 _PHRASES = {
     "dns-start": "set up dnsmasq on {}",
     "dns-records": "change the records on {}",
@@ -49,26 +58,58 @@ def summarize_with_dns(position: str, operation: str, variables: Variables, *, c
     hosts = read_play_hosts(variables)
     # The failure of a task with run_once is registered on all hosts, but may leave them in ansible_play_hosts.
     continues = any(not find_failed_result(hosts[host])[1].get("failed") for host in variables["ansible_play_hosts"])
-    dns = _summarize_dns(operation, variables, check_mode=check_mode)
+    dns = _summarize_dns(position, operation, variables, check_mode=check_mode)
     if position == SETUP:
         return {"msg": "" if continues else format_summaries([dns])}
     if position == CLEANUP:
         # The cleanup observes the members again, after which their plans can no longer be judged.
-        earlier: Variables = next(
-            (own[_REGISTERED] for own in hosts.values() if "clusters" in own.get(_REGISTERED, ())), {}
-        )
-        text = format_summaries(_combine([_decode_summary(data) for data in earlier.get("clusters", ())], dns))
-        return {"msg": "" if text == earlier.get("msg") else text}
+        clusters, printed = _read_earlier_summaries(variables)
+        text = format_summaries(_combine(clusters, _with_srv_advice(dns, clusters, variables)))
+        return {"msg": "" if text == printed else text}
     clusters = collect_summaries(operation, variables, check_mode=check_mode)
     if DNS_PLAN not in variables:
         return {"msg": format_summaries(clusters)}
-    text = format_summaries(_combine(clusters, dns))
-    if position == BEFORE_CLEANUP:
-        return {"msg": "" if continues else text, "clusters": list(map(_encode_summary, clusters))}
-    return {"msg": text}
+    text = format_summaries(_combine(clusters, _with_srv_advice(dns, clusters, variables)))
+    return {"msg": "" if continues else text, "clusters": list(map(_encode_summary, clusters))}
 
 
-def _summarize_dns(operation: str, variables: Variables, *, check_mode: bool) -> Summary:
+def list_replacing_peer_urls(variables: Variables) -> tuple[str, ...]:
+    """Return the peer URLs of the clusters that this run has restored in the place of other clusters, and verified."""
+    clusters, _printed = _read_earlier_summaries(variables)
+    replacements = [cluster for cluster in clusters if cluster.record.replaces_cluster and _is_verified(cluster)]
+    return tuple(url for cluster in replacements for url in cluster.record.restored_peer_urls)
+
+
+def _read_earlier_summaries(variables: Variables) -> tuple[list[Summary], str]:
+    """Return the summaries from the play for the clusters, and the text that this play has printed."""
+    results = (own.get(_REGISTERED, {}) for own in read_play_hosts(variables).values())
+    earlier: Variables = next((result for result in results if "clusters" in result), {})
+    return [_decode_summary(data) for data in earlier.get("clusters", ())], earlier.get("msg", "")
+
+
+def _is_verified(cluster: Summary) -> bool:
+    """Return whether a restore has passed its verification, or would reach the verification without check mode."""
+    phrase = step_phrase(Step("", "verify", "", options=VerifyOptions()))
+    return any(work.phrase == phrase for work in cluster.progress.done)
+
+
+def _with_srv_advice(dns: Summary, clusters: t.Sequence[Summary], variables: Variables) -> Summary:
+    """Add what would switch the SRV records that a recovery has kept.
+
+    A serving cluster also gets the advice, because an interrupted run may have restored that cluster.
+    """
+    dns_hosts = (variables.get(DNS_PLAN) or {}).get("dns_hosts", ())
+    outdated = [host for host in dns_hosts if read_report(raw_variables(variables["hostvars"], host)).outdated_srv]
+    usable = [cluster for cluster in clusters if _is_verified(cluster) or (cluster.state and cluster.state.serves)]
+    if not outdated or not usable:
+        return dns
+    advice = _SWITCH_RECORDS.format(hosts=name_hosts(outdated))
+    if any(_is_verified(cluster) and not cluster.record.replaces_cluster for cluster in usable):
+        advice += f" {_DECLARE_REPLACEMENT}"
+    return dataclasses.replace(dns, dns_advice=advice)
+
+
+def _summarize_dns(position: str, operation: str, variables: Variables, *, check_mode: bool) -> Summary:
     """Return the changes to DNS, and the failures of the DNS hosts and of the play's hosts."""
     plan = variables.get(DNS_PLAN) or {}
     work = tuple(
@@ -89,7 +130,8 @@ def _summarize_dns(operation: str, variables: Variables, *, check_mode: bool) ->
         if failure.is_unreachable and host in dns_hosts:
             failure = dataclasses.replace(failure, remedies=(_REPLACE_DNS_HOST.format(host=host),))
         elif operation != CONVERGE and not failure.is_unreachable and "protected_names" not in result:
-            failure = dataclasses.replace(failure, remedies=(*failure.remedies, _SKIP_DNS))
+            remedy = _UPDATE_RECORDS if position == CLEANUP else _SKIP_DNS
+            failure = dataclasses.replace(failure, remedies=(*failure.remedies, remedy))
         failures[host] = failure
     if operation == FAILOVER:  # the members of the lost data center are expected to be unreachable
         for host, own in read_play_hosts(variables).items():
@@ -107,8 +149,9 @@ def _combine(clusters: t.Sequence[Summary], dns: Summary) -> list[Summary]:
     reported.update(*map(list_removed_hosts, clusters))
     failures = tuple(failure for failure in dns.failures if failure.host not in reported)
     if len(clusters) == 1:
-        return [_with_dns_failures(dataclasses.replace(clusters[0], dns_work=dns.dns_work), failures)]
-    has_news = dns.dns_work or failures or not clusters
+        combined = dataclasses.replace(clusters[0], dns_work=dns.dns_work, dns_advice=dns.dns_advice)
+        return [_with_dns_failures(combined, failures)]
+    has_news = dns.dns_work or dns.dns_advice or failures or not clusters
     return [*clusters, *([dataclasses.replace(dns, failures=failures)] if has_news else [])]
 
 
@@ -116,7 +159,8 @@ def _with_dns_failures(cluster: Summary, failures: t.Sequence[Failure]) -> Summa
     """Add the failures of DNS hosts. A recovery that has succeeded did not need the unreachable DNS hosts."""
     has_recovered = cluster.operation != CONVERGE and cluster.progress.done and not cluster.failures
     if has_recovered and all(failure.is_unreachable for failure in failures):
-        return dataclasses.replace(cluster, reminders=tuple(text for each in failures for text in each.remedies))
+        remedies = [text for failure in failures for text in failure.remedies]
+        return dataclasses.replace(cluster, reminders=(*cluster.reminders, *remedies))
     return dataclasses.replace(cluster, failures=(*failures, *cluster.failures))
 
 

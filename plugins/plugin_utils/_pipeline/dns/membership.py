@@ -1,0 +1,125 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Compare the inventory with the clusters' own member lists. This module does no I/O.
+
+The plays for DNS run before the planner can refuse an outdated inventory.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._cluster.quorum import listed_members
+from ....module_utils._core.model import Member, ObservedHost
+from ....module_utils._dns.names.usage import Membership, format_peer, names_in_urls, peers_in_urls
+from ..._planner.hosts.matching import find_named_members
+from .usage import InventoryHost, group_by_cluster, read_member_id, select_current_observations
+
+
+@dataclasses.dataclass(frozen=True)
+class DesiredNames:
+    """The names that the inventory gives a member that bootstraps by DNS."""
+
+    member: str
+    dns: str
+
+
+def compare_membership(
+    hosts: t.Iterable[InventoryHost], names: t.Mapping[str, DesiredNames], joining_hosts: t.Container[str] = ()
+) -> Membership:
+    """Return where the member lists of the clusters that bootstrap by DNS differ from the inventory.
+
+    :param names: the desired names, by host.
+    :param joining_hosts: the hosts that count as members, because only check mode has kept them from joining.
+    """
+    clusters = [_Cluster(own, names) for own in group_by_cluster(hosts) if all(host.name in names for host in own)]
+    return Membership(
+        unlisted_peers=tuple(peer for cluster in clusters for peer in cluster.list_unlisted_peers(joining_hosts)),
+        extra_names=_list_names(member for cluster in clusters for member in cluster.list_extra_members()),
+        unconfirmed_names=_list_names(member for cluster in clusters for member in cluster.list_unconfirmed_members()),
+    )
+
+
+class _Cluster:
+    """The inventory's hosts of one cluster, and the newest member list that these hosts have."""
+
+    def __init__(self, hosts: t.Sequence[InventoryHost], names: t.Mapping[str, DesiredNames]) -> None:
+        self._hosts = hosts
+        self._names = names
+        self._observed = select_current_observations(hosts)
+        self._member_ids = {host: read_member_id(observed) for host, observed in self._observed.items()}
+        agreed = listed_members(self._observed.values(), with_quorum=True)
+        self._has_quorum = bool(agreed)
+        self._members = agreed or _read_newest_member_list(self._observed.values())
+        named = find_named_members(self._members, [label for host in hosts for label in (*host.remove, *host.replace)])
+        self._staying = [member for member in self._members if member not in named]
+
+    def list_unlisted_peers(self, joining_hosts: t.Container[str]) -> list[str]:
+        """Return the SRV targets of the hosts that are proven to have no member."""
+        return [
+            self._format_peer(host)
+            for host in self._hosts
+            if self._can_judge(host) and not any(self._is_host_of(host, member) for member in self._members)
+            if host.name not in joining_hosts or self._names[host.name].member in host.remove
+        ]
+
+    def list_extra_members(self) -> list[Member]:
+        """Return the staying members that have no host in the inventory, and are not known to be down."""
+        silent_ids = {peer for each in self._observed.values() if each.local for peer in each.local.silent_peers}
+        return [
+            member
+            for member in self._staying
+            if member.started and member.id not in silent_ids and self._has_quorum
+            if not any(self._is_host_of(host, member) for host in self._hosts)
+        ]
+
+    def list_unconfirmed_members(self) -> list[Member]:
+        """Return the staying members that may run on other machines than the observed hosts.
+
+        Without a quorum, even a host that has a member's data may have missed its own replacement.
+        """
+        confirmed_ids = set(self._member_ids.values()) if self._has_quorum else set()
+        return [member for member in self._staying if member.id not in confirmed_ids]
+
+    def _can_judge(self, host: InventoryHost) -> bool:
+        """Return whether the member list is recent enough to prove that a host has no member.
+
+        Without a quorum, a host without data may need its SRV record to complete a bootstrap.
+        """
+        has_log = host.observed is not None and not host.observed.unused and _read_log_index(host.observed) > 0
+        return self._has_quorum or (bool(self._members) and has_log)
+
+    def _is_host_of(self, host: InventoryHost, member: Member) -> bool:
+        """Return whether a host's records stand for a member, which may be about to get other URLs."""
+        if self._format_peer(host) in peers_in_urls(member.peer_urls):
+            return True
+        if host.observed is None:
+            return self._names[host.name].member == member.name
+        return self._member_ids.get(host.name) == member.id
+
+    def _format_peer(self, host: InventoryHost) -> str:
+        """Return the desired SRV target of a host."""
+        return format_peer(self._names[host.name].dns, host.peer_port)
+
+
+def _read_newest_member_list(observations: t.Iterable[ObservedHost]) -> tuple[Member, ...]:
+    """Return the members according to the host with the longest log, or nothing if that host does not show them."""
+    newest = max(observations, key=_read_log_index, default=None)
+    if newest is None:
+        return ()
+    stored = tuple(Member(member_id, "", urls) for member_id, urls in newest.data.peer_urls.items())
+    return listed_members([newest]) or stored
+
+
+def _read_log_index(observed: ObservedHost) -> int:
+    """Return the index of a host's last Raft entry, or 0 if the index is unknown."""
+    status = observed.local.status if observed.local is not None else None
+    return observed.data.last_index or (status.raft_index if status is not None else 0)
+
+
+def _list_names(members: t.Iterable[Member]) -> tuple[str, ...]:
+    """Return the DNS names in the members' peer URLs."""
+    return tuple(sorted(names_in_urls(url for member in members for url in member.peer_urls)))

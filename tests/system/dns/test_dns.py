@@ -151,6 +151,7 @@ def test_dnsmasq_is_removed_from_a_host_that_then_joins(cluster: Cluster) -> Non
     cluster.add("etcd4")
     cluster.site()
     assert ask(cluster.hosts["etcd1"], f"etcd4.{DOMAIN}", "A") == [host.address]
+    assert f"0 0 2379 etcd4.{DOMAIN}." in ask(cluster.hosts["etcd1"], f"_etcd-client-ssl._tcp.{DOMAIN}", "SRV")
     assert host.run("readlink /etc/resolv.conf") == "../run/systemd/resolve/stub-resolv.conf\n"
     routes = host.run("resolvectl domain").split()
     assert {f"~etcd1.{DOMAIN}", f"~_etcd-server-ssl._tcp.{DOMAIN}"} <= set(routes)

@@ -8,6 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
+import dns.message
+import dns.query
+
 from ansible_collections.quorum.etcd.tests.system.harness import APT, Cluster, MakeCluster, Run, soak
 
 pytestmark = soak
@@ -56,6 +59,17 @@ def back_up(cluster: Cluster) -> str:
 def assert_recovered(cluster: Cluster) -> None:
     cluster.check()
     assert cluster.etcdctl("get kept")[0]["count"] == 1
+
+
+def assert_published(cluster: Cluster, *members: str) -> None:
+    """Assert that all reachable DNS hosts have exactly these members in the SRV records for peers and for clients."""
+    reachable = [host for host in cluster.inventory["dns"]["hosts"].values() if "ansible_port" not in host]
+    for address in (host["ansible_host"] for host in reachable):
+        for service in ("_etcd-server", "_etcd-client"):
+            queries = [dns.message.make_query(f"{service}{ssl}._tcp.{DOMAIN}", "SRV") for ssl in ("", "-ssl")]
+            answers = [rrset for query in queries for rrset in dns.query.udp(query, address, timeout=10).answer]
+            targets = sorted(str(row.target) for rrset in answers for row in rrset)
+            assert targets == [f"{member}.{DOMAIN}." for member in members], address
 
 
 def test_a_new_dns_host_serves_the_name_of_a_dead_member_until_its_removal(make_cluster: MakeCluster) -> None:
@@ -117,7 +131,9 @@ def test_a_restore_takes_over_a_name_only_after_its_member_has_stopped(make_clus
     assert f"etcd1.{DOMAIN}" in read_summary(drill)
 
     cluster.hosts["etcd1"].run("systemctl stop etcd")
-    cluster.play(RESTORE, etcd_restore=snapshot)
+    results = cluster.play(RESTORE, etcd_restore=snapshot).results
+    served = next(result.result for result in results if result.action == "dnsmasq")
+    assert served["previous_addresses"] == {f"etcd1.{DOMAIN}": [cluster.hosts["etcd1"].address]}
     assert_recovered(cluster)
     assert "txt-record" in nameserver.run(CONFIG)
 
@@ -149,5 +165,79 @@ def test_a_failover_sets_up_a_dns_host_in_the_surviving_data_center(make_cluster
 
     run = cluster.play("quorum.etcd.failover", etcd_failover_to="ams", etcd_allow_data_loss=True)
     assert "dnsmasq on etcd2" in read_summary(run)
+    use_dns_hosts(cluster, "etcd2")
+    assert_published(cluster, "etcd2")
     del cluster.members["etcd1"]
     assert_recovered(cluster)
+
+
+def test_the_srv_records_follow_a_restore_from_the_survivor(make_cluster: MakeCluster) -> None:
+    cluster = make_hosts(make_cluster, spares=1)
+    use_dns_hosts(cluster, "etcd1", "etcd2", "etcd3")
+    cluster.site()
+    cluster.etcdctl("put kept value")
+    lost = {name: cluster.members.pop(name) for name in ("etcd1", "etcd2")}
+    for name in lost:
+        cluster.hosts[name].run("systemctl stop etcd dnsmasq")
+    cluster.add("etcd4")
+    use_dns_hosts(cluster, "etcd3", "etcd4")
+    config = cluster.hosts["etcd3"].run(CONFIG)
+
+    assert f"etcd1.{DOMAIN} loses" in cluster.play(RESTORE, "--check", etcd_restore="survivors").output
+    assert cluster.hosts["etcd3"].run(CONFIG) == config
+    assert "SRV" not in read_summary(cluster.play(RESTORE, etcd_restore="survivors"))
+    assert_published(cluster, "etcd3", "etcd4")
+
+    # The lost machines return with their own quorum and their previous records. A run uses the previous inventory.
+    for name in lost:
+        cluster.hosts[name].run("systemctl start dnsmasq; systemctl start --no-block etcd")
+    cluster.members.update(lost)
+    del cluster.members["etcd4"]
+    use_dns_hosts(cluster, "etcd3")
+    cluster.site(fails=True)
+    assert_published(cluster, "etcd3", "etcd4")
+
+    cluster.add("etcd4")
+    use_dns_hosts(cluster, *cluster.members)
+    cluster.site(etcd_replace_members=list(lost))
+    assert_published(cluster, "etcd1", "etcd2", "etcd3", "etcd4")
+    assert_recovered(cluster)
+    assert not cluster.site().changes
+
+
+def test_a_drill_gets_the_srv_records_only_after_its_original_has_stopped(make_cluster: MakeCluster) -> None:
+    cluster = make_hosts(make_cluster, members=1, spares=2)
+    use_dns_hosts(cluster, "etcd3")
+    snapshot = back_up(cluster)
+    del cluster.members["etcd1"]
+    cluster.add("etcd2")
+
+    for _attempt in ("on a blank host", "over the first drill"):
+        assert "SRV" in read_summary(cluster.play(RESTORE, etcd_restore=snapshot, etcd_allow_data_loss=True))
+        assert_published(cluster, "etcd1")
+    assert "[dns-record-in-use]" in read_summary(cluster.site(fails=True))
+    assert_published(cluster, "etcd1")
+
+    cluster.hosts["etcd1"].run("systemctl stop etcd")
+    cluster.site()
+    assert_published(cluster, "etcd2")
+
+
+def test_an_outdated_inventory_takes_no_name_from_a_running_member(make_cluster: MakeCluster) -> None:
+    cluster = make_hosts(make_cluster, spares=1)
+    use_dns_hosts(cluster, "etcd1", "etcd3")
+    cluster.site()
+    cluster.hosts["etcd3"].run("systemctl stop etcd")
+    del cluster.members["etcd3"]
+    cluster.add("etcd4", etcd_name="etcd3")
+    use_dns_hosts(cluster, "etcd1")
+    cluster.site(etcd_replace_members=["etcd3"])
+
+    del cluster.members["etcd4"]
+    cluster.add("etcd3")
+    use_dns_hosts(cluster, "etcd1", "etcd3")
+    refused = cluster.site(fails=True)
+    assert "[dns-address-wrong]" in read_summary(refused)
+    assert "etcd_replace_members" not in read_summary(refused)
+    assert not refused.changes
+    assert cluster.hosts["etcd2"].run(f"getent hosts etcd3.{DOMAIN}").split()[0] == cluster.hosts["etcd4"].address

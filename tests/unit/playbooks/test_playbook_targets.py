@@ -115,3 +115,13 @@ def test_a_dns_host_is_used_until_its_records_are_removed(tmp_path: Path) -> Non
 def test_a_selection_that_cannot_work_is_refused(variables: dict[str, t.Any], is_refused: bool) -> None:
     site = {"__etcd_selected_group": "staging", "__etcd_omits_services": True, "inventory_hostname": "staging1"}
     assert bool(selection_error({**site, "groups": GROUPS, **variables})) == is_refused
+
+
+@pytest.mark.parametrize(("other_sources", "is_kept"), [([], False), (["staging.yml"], True)])
+def test_the_marker_of_a_deleted_host_is_removed(tmp_path: Path, other_sources: list[str], is_kept: bool) -> None:
+    action = DnsMarker(mock.Mock(check_mode=False), *[mock.Mock()] * 5)
+    sources = [str(tmp_path), *other_sources]
+    for host, hosts in (("ns1", ["ns1"]), ("ns2", ["ns1", "ns2"]), ("ns3", ["ns2", "ns3"])):
+        variables = {"inventory_hostname": host, "groups": {"all": hosts}, "ansible_inventory_sources": sources}
+        action.act({"has_records": True}, variables)
+    assert {path.stem for path in tmp_path.rglob("*.served")} == ({"ns1", "ns2", "ns3"} if is_kept else {"ns2", "ns3"})

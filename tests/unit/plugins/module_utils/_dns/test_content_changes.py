@@ -67,3 +67,10 @@ def test_the_role_adds_packages_and_the_firewall_and_ignores_other_codes(check_m
         ("dns-start", True),
         ("firewall-open", True),
     ]
+
+
+@pytest.mark.parametrize(("before", "after", "verb"), [(CONFIG, "", "loses"), ("", CONFIG, "gets")])
+def test_only_the_records_that_differ_are_described(before: str, after: str, verb: str) -> None:
+    changes = [ContentChange("/conf", before, after), ContentChange("/etc/hosts", HOSTS, HOSTS)]
+    (entry,) = describe_changes(changes, "/etc/hosts")
+    assert entry["description"] == f"a.example.com {verb} SRV _etcd-server 2380"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that a DNS host undoes a change with which dnsmasq loses a member's name."""
+"""Test that a DNS host keeps the records of members, and undoes a change with which dnsmasq loses a name."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import systemd
 from ansible_collections.quorum.etcd.plugins.module_utils._dns import dns_host
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.served_names import parse_served_names
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.resolver import Answer, Resolver
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server import dnsmasq
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.dnsmasq_host import Host, use_clock_of
@@ -43,7 +44,7 @@ class DnsHost(Host):
         self.queries += 1
         return Answer() if "cname=" in self.loaded else Answer((("127.0.0.11",),))
 
-    def apply(self, records: str, hosts: str = HOSTS) -> None:
+    def apply(self, records: str, hosts: str = HOSTS, **usage: t.Any) -> None:
         module: t.Any = types.SimpleNamespace(
             check_mode=False,
             run_command=self.run,
@@ -51,7 +52,7 @@ class DnsHost(Host):
             set_default_selinux_context=lambda *_args, **_options: False,
         )
         paths = str(self.path("/etc/dns.conf")), str(self.path("/etc/hosts"))
-        request = dns_host.DnsRequest("dnsmasq", 53, *paths, timeout=5, records=records, hosts=hosts)
+        request = dns_host.DnsRequest("dnsmasq", 53, *paths, timeout=5, records=records, hosts=hosts, usage=usage)
         dns_host.Host(module, request, root=str(self.root)).serve()
 
 
@@ -85,3 +86,13 @@ def test_missing_dnspython_does_not_block_a_change(host: DnsHost, monkeypatch: p
     monkeypatch.setattr(dns_host, "HAS_DNSPYTHON", False)
     host.apply(f"{RECORDS}txt-record=a,b\n")
     assert (host.restarts, len(host.warnings)) == (2, 1)
+
+
+def test_the_srv_records_follow_the_member_list_instead_of_the_inventory(host: DnsHost) -> None:
+    removed = "removed.example.test"
+    membership = {"unlisted_peers": [f"{removed}:2380"], "extra_names": [NAME]}
+    usage: dict[str, t.Any] = {"clusters": [{"names": [NAME]}], "intent": {"membership": membership}}
+    for _run in range(2):
+        host.apply(RECORDS.replace(NAME, removed), f"127.0.0.12 {removed}", **usage)
+        assert [name for name, served in parse_served_names(host.loaded).items() if served.is_published] == [NAME]
+    assert host.restarts == 2

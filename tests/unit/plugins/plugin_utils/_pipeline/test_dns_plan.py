@@ -13,6 +13,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import RetainedName
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.changes import read_previous_addresses
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.membership import DesiredNames
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.plan import (
     CLEANUP,
     DONE,
@@ -25,9 +27,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.plan imp
     HostReport,
     Participant,
     ResolverPlan,
+    collect_previous_addresses,
     plan_dns,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.usage import InventoryHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.view import read_report
 from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.blank_host import BLANK
 
 DEAD = RetainedName("etcd1.one.test", ("192.0.2.1",), "_etcd-server._tcp.one.test", 2380)
@@ -146,3 +150,35 @@ def test_the_resolvers_are_read_before_a_dns_host_is_removed() -> None:
 def test_a_dns_host_without_records_stays_in_the_run_until_the_cleanup() -> None:
     assert not plan(RESOLVERS, domains=()).has_records
     assert plan(REVIEW, domains=()).needs_cleanup
+
+
+def test_a_refused_address_ends_the_run_although_a_dns_host_is_left() -> None:
+    assert plan(RESOLVERS, MEMBER, NEW, failed_hosts=("old",), has_wrong_address=True).blocking_hosts == ("old",)
+
+
+@pytest.mark.parametrize("stage", [RECORDS, RESOLVERS, CLEANUP])
+def test_each_stage_withholds_a_host_that_is_not_a_member(stage: str) -> None:
+    members = (*observe_member(), InventoryHost("etcd3"))
+    names = {host.name: DesiredNames(host.name, f"{host.name}.one.test") for host in members}
+    assert plan(stage, members=members, desired_names=names).intent.membership.unlisted_peers == (
+        "etcd3.one.test:2380",
+    )
+
+
+def test_a_recovery_visits_the_dns_hosts_again_only_after_a_replacement() -> None:
+    assert not plan(REVIEW, is_recovery=True, changed_hosts=("etcd2",)).needs_cleanup
+    urls = ("http://etcd2.one.test:2380",)
+    review, cleanup = (plan(stage, is_recovery=True, restored_peer_urls=urls) for stage in (REVIEW, CLEANUP))
+    assert review.needs_cleanup
+    assert (list(cleanup.servers), cleanup.intent.restored_peer_urls) == (["old", "new"], urls)
+
+
+def test_the_previous_addresses_of_all_dns_hosts_reach_the_planner() -> None:
+    def report(host: Participant, *addresses: str) -> Participant:
+        result = {"deferred": False, "previous_addresses": {DEAD.name: list(addresses)}}
+        return dataclasses.replace(host, report=read_report({"__dnsmasq_result": result}))
+
+    view = DnsView((report(OLD, "192.0.2.1", "invalid"), report(NEW, "192.0.2.1", "192.0.2.9")))
+    registered = {"previous_addresses": collect_previous_addresses(view)}
+    assert read_previous_addresses(registered) == {DEAD.name: ("192.0.2.1", "192.0.2.9")}
+    assert read_previous_addresses(None) == {}

@@ -21,7 +21,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards.address_ch
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards.answer_guard import AnswerGuard
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.served_names import parse_served_names
-from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import ClusterHost, ClusterUsage, Usage
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import (
+    ClusterHost,
+    ClusterUsage,
+    Membership,
+    RunIntent,
+    Usage,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.resolver import Answer, DnsProblem, Resolver
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._dns.served_records import records
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
@@ -41,6 +47,13 @@ def observed_at(*addresses: str) -> Usage:
     return Usage(clusters=(ClusterUsage(hosts, (NAME, PEER_NAME), is_complete=bool(addresses)),))
 
 
+def unconfirmed_at(*addresses: str) -> Usage:
+    """Return ``observed_at`` for a run that has not found the first member on its host."""
+    return dataclasses.replace(
+        observed_at(*addresses), intent=RunIntent(membership=Membership(unconfirmed_names=(NAME,)))
+    )
+
+
 @pytest.mark.parametrize(
     ("before", "after", "usage", "is_cut_off"),
     [
@@ -56,6 +69,14 @@ def observed_at(*addresses: str) -> Usage:
         pytest.param({OLD: NONE}, {NEW: NONE}, observed_at("10.0.0.1"), False, id="moved behind NAT"),
         pytest.param({OLD: REFUSED}, {NEW: NONE}, observed_at(OLD), False, id="stopped"),
         pytest.param({PEER: ACCEPTED}, {NEW: NONE}, observed_at(OLD), False, id="repair of a wrong address"),
+        pytest.param({OLD: ACCEPTED}, {NEW: REFUSED}, unconfirmed_at(NEW), True, id="replaced machine"),
+        pytest.param({OLD: ACCEPTED}, {NEW: ACCEPTED}, unconfirmed_at(NEW), True, id="replaced machine still runs"),
+        pytest.param({OLD: ACCEPTED}, {NEW: REFUSED}, unconfirmed_at(), True, id="replaced machine is absent"),
+        pytest.param({OLD: ACCEPTED}, {NEW: ACCEPTED}, unconfirmed_at(), False, id="second address of an absent host"),
+        pytest.param({OLD: ACCEPTED}, {NEW: REFUSED}, unconfirmed_at(OLD, NEW), False, id="second address, no quorum"),
+        pytest.param({OLD: REFUSED}, {NEW: REFUSED}, unconfirmed_at(NEW), False, id="stopped before its move"),
+        pytest.param({PEER: ACCEPTED}, {NEW: REFUSED}, unconfirmed_at(NEW), False, id="swapped addresses"),
+        pytest.param({OLD: ACCEPTED}, {NEW: ACCEPTED}, observed_at(NEW), False, id="DNS host has missed a replacement"),
     ],
 )
 def test_only_a_proven_mistake_counts(
@@ -79,11 +100,17 @@ def guard(port: int, address: str = RUNNING, usage: Usage | None = None) -> Answ
 
 
 def test_a_name_keeps_the_address_at_which_its_member_runs(port: int) -> None:
+    def move_stopped_member() -> None:
+        with socket.socket() as closed:
+            closed.bind((RUNNING, 0))
+            guard(closed.getsockname()[1], UNUSED).check_records()
+
     tried(
         guard(port, UNUSED).check_records,
         guard(port, UNUSED, observed_at(RUNNING, UNUSED)).check_records,
         guard(port, UNUSED, dataclasses.replace(observed_at(RUNNING), can_probe=False)).check_records,
-        mentions=["etcd_dns_addresses", "etcd_verify_ports"],
+        move_stopped_member,
+        mentions=["outdated", "etcd_dns_addresses", "etcd_verify_ports"],
     )
 
 

@@ -259,3 +259,16 @@ def test_an_existing_dnsmasq_can_lose_the_records_that_its_upstream_has(network:
     network.names[UPSTREAM].add(NAME)
     usage = usage_of(2380, NAME, host="etcd1")
     remove(network, Served(PATH, records(NAME, 2380), is_dedicated=False), usage, "127.0.0.1")
+
+
+@pytest.mark.parametrize("is_complete", [True, False])
+def test_a_withdrawn_member_takes_no_srv_records_from_a_running_cluster(
+    running_port: int, closed_port: int, is_complete: bool
+) -> None:
+    own = records("drill.old.test", 1)
+    usage = usage_of(1, "drill.old.test", is_complete=is_complete, can_defer=True)
+    tried(
+        lambda: serve(f"{records(NAME, running_port)}# withdrawn: {own}", own, usage),
+        lambda: serve(f"{records(NAME, closed_port)}# withdrawn: {own}", own, usage),
+        mentions=["outdated"],
+    )

@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards.record_gua
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards.recovery_guard import (
     add_recovered_names,
     choose_recovered_names,
+    parse_previous_addresses,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.served_names import parse_served_names
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import (
@@ -102,3 +103,11 @@ def test_a_running_peer_outside_the_inventory_protects_a_name(member: socket.soc
     port = member.getsockname()[1]
     with pytest.raises(Refused, match="etcd2"):
         recover(records(NAME, port, "127.0.0.3") + records("etcd2.one.test", port), records(NAME, port, NEW))
+
+
+def test_a_repeated_recovery_still_knows_the_previous_address(member: socket.socket) -> None:
+    port = member.getsockname()[1]
+    member.close()
+    config = recover(records(NAME, port), records(NAME, port, NEW)).config
+    assert parse_previous_addresses(config) == {NAME: [OLD]}
+    assert recover(config, records(NAME, port, NEW)).config == config

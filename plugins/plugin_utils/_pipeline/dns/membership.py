@@ -16,7 +16,7 @@ from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.model import Member, ObservedHost
 from ....module_utils._dns.names.usage import Membership, format_peer, names_in_urls, peers_in_urls
 from ..._planner.hosts.matching import find_named_members
-from .usage import InventoryHost, group_by_cluster, read_member_id, select_current_observations
+from .usage import InventoryHost, find_agreed_labels, group_by_cluster, read_member_id, select_current_observations
 
 
 @dataclasses.dataclass(frozen=True)
@@ -54,7 +54,7 @@ class _Cluster:
         agreed = listed_members(self._observed.values(), with_quorum=True)
         self._has_quorum = bool(agreed)
         self._members = agreed or _read_newest_member_list(self._observed.values())
-        named = find_named_members(self._members, [label for host in hosts for label in (*host.remove, *host.replace)])
+        named = find_named_members(self._members, find_agreed_labels(hosts, lambda host: (*host.remove, *host.replace)))
         self._staying = [member for member in self._members if member not in named]
 
     def list_unlisted_peers(self, joining_hosts: t.Container[str]) -> list[str]:

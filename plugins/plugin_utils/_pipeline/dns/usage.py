@@ -59,12 +59,20 @@ def find_leaving_names(hosts: t.Iterable[InventoryHost]) -> set[str]:
         current_names = names_in_urls(url for observed in observations for url in _known_urls(observed))
         leaving.update(set(_describe_cluster(cluster).names) - current_names)
         members = listed_members(observations, with_quorum=True)
-        removed = find_named_members(members, [label for host in cluster for label in host.remove])
+        removed = find_named_members(members, find_agreed_labels(cluster, lambda host: host.remove))
         silent_ids = {peer for observed in observations if observed.local for peer in observed.local.silent_peers}
         for member in members:
             is_leaving = member in removed and (member.id in silent_ids or not member.started)
             (leaving if is_leaving else staying).update(names_in_urls((*member.peer_urls, *member.client_urls)))
     return leaving - staying
+
+
+def find_agreed_labels(
+    hosts: t.Iterable[InventoryHost], labels_of: t.Callable[[InventoryHost], t.Iterable[str]]
+) -> set[str]:
+    """Return the names and IDs that all observed hosts give, because one host cannot consent for the others."""
+    labels = [set(labels_of(host)) for host in hosts if host.observed is not None]
+    return set.intersection(*labels) if labels else set()
 
 
 def select_current_observations(hosts: t.Iterable[InventoryHost]) -> dict[str, ObservedHost]:

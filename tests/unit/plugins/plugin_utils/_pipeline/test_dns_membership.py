@@ -67,8 +67,9 @@ def test_a_member_that_was_replaced_under_its_name_is_not_on_its_previous_host()
 
 
 @pytest.mark.parametrize("consent", [{"replace": ("b",)}, {"remove": ("b1",)}])
-def test_the_name_of_a_member_that_the_user_names_is_free(consent: dict[str, t.Any]) -> None:
+def test_the_name_of_a_member_that_all_hosts_name_is_free(consent: dict[str, t.Any]) -> None:
     assert compare(dataclasses.replace(LEADER, **consent)) == Membership()
+    assert compare(dataclasses.replace(LEADER, **consent), NEW).unconfirmed_names == ("b.test",)
 
 
 def test_a_dead_member_outside_the_inventory_loses_its_srv_records() -> None:

@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.model import ObservedEndpoint, decode
+from ....module_utils._deployment.host_tool.launcher import drain_command_name
 from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import OBSERVED, rescued_failure_digest
 from ..._ansible.output import playbook_command
@@ -26,6 +27,7 @@ Variables = t.Mapping[str, t.Any]
 Hosts = t.Mapping[str, Variables]  # the raw variables, by host
 
 STOP, REBOOT, UNADOPT = "stop", "reboot", "unadopt"
+_CORRECT_THE_CAUSE = "Correct what the cause names."
 
 
 def collect_summaries(operation: str, variables: Variables, *, check_mode: bool) -> list[Summary]:
@@ -205,11 +207,33 @@ def _with_server_state(failure: Failure, host_variables: Variables) -> Failure:
     """Return the failure of an operation without turns, with what is known about the host's server."""
     if _has_succeeded(host_variables, "__etcd_restarted"):
         return dataclasses.replace(failure, stage=0, server=HEALTHY)
-    if "log" in _result(host_variables, "__etcd_back"):
+    if any("log" in _result(host_variables, name) for name in ("__etcd_back", "__etcd_restarted")):
         return dataclasses.replace(failure, stage=0, server=NOT_HEALTHY)
+    if _is_left_drained(host_variables):
+        return _with_advice_to_start(failure, _result(host_variables, OBSERVED).get("spec", {}))
     names = ("__etcd_left", "__etcd_stopped_follower", "__etcd_stopped_leader", "__etcd_returned")
     has_begun = any(_result(host_variables, name) for name in names)
     return dataclasses.replace(failure, stage=0, server=(failure.server or UNKNOWN) if has_begun else "")
+
+
+def _is_left_drained(host_variables: Variables) -> bool:
+    """Return whether the run has stopped a member for a reboot, and has neither rebooted nor started the member."""
+    reboots = [_result(host_variables, name) for name in ("__etcd_machine", "__etcd_machine_unscheduled")]
+    if any(reboot.get("rebooted") for reboot in reboots) or _has_succeeded(host_variables, "__etcd_back"):
+        return False
+    return _has_succeeded(host_variables, "__etcd_left") and _has_member(host_variables)
+
+
+def _with_advice_to_start(failure: Failure, spec: Variables) -> Failure:
+    """Return the failure of a host whose member is drained, with the command that starts the member."""
+    # The user's tasks may have rebooted a host that is now unreachable.
+    state, verb = (UNKNOWN, "may still be") if failure.is_unreachable else (STOPPED, "is still")
+    advice = f"The member on {failure.host} {verb} stopped."
+    if spec.get("deployment") != "procfile":
+        advice += f" To start it, run `{drain_command_name(spec.get('service', 'etcd'))} --back` there as root."
+    return dataclasses.replace(
+        failure, stage=0, server=state, remedies=(advice, *(failure.remedies or [_CORRECT_THE_CAUSE]))
+    )
 
 
 def _has_member(host_variables: Variables) -> bool:

@@ -25,13 +25,14 @@ from .._machine import process as _process
 from .._machine.files import modification_time, read_text
 from .._machine.reboot import drained_until
 from .._machine.systemd.jobs import awaited_units, blocking_units, list_start_jobs
-from .._machine.systemd.properties import show_unit
+from .._machine.systemd.properties import read_systemd_version, show_unit
 from . import containers as _containers
 from .dependents import PROPERTIES as DEPENDENT_PROPERTIES
 from .dependents import Dependents
 from .host_tool.doubt_note import read_wait_reason
 from .service import Service, write_text
 
+_LAST_SYSTEMD_WITH_CONTINUED_COMMENTS = 253
 _EXEC_START_ARGV = re.compile(r"(?s).* argv\[\]=(.*?) ; ignore_errors=.*")
 
 
@@ -111,7 +112,7 @@ class SystemdService(Service):
             main_pid=main_pid,
             restarts=int(shown.get("NRestarts") or 0),
             defined=modification_time(self.path),
-            drop_ins=_overriding_drop_ins(shown.get("DropInPaths", "").split()),
+            drop_ins=_overriding_drop_ins(shown.get("DropInPaths", "").split(), self._run),
             away=drained_until(self.name, self._root),
             queued=queued_behind is not None,
             queued_behind=queued_behind or (),
@@ -198,7 +199,7 @@ class SystemdService(Service):
         shown = self._show() if self._manager_runs else {}
         variables = dict(word.split("=", 1) for word in split_words(shown.get("Environment", "")) if "=" in word)
         for file in shown.get("EnvironmentFiles", "").splitlines():
-            variables.update(parse(read_text(file.rpartition(" (")[0])))
+            variables.update(_read_environment_file(file.rpartition(" (")[0], self._run))
         command = split_words(
             string.Template(_EXEC_START_ARGV.sub(r"\1", shown.get("ExecStart", ""))).safe_substitute(variables)
         )
@@ -382,10 +383,21 @@ def _find_wrapped_server(unit: str, main_pid: int) -> int:
     return found[0] if is_for_etcd else 0
 
 
-def _overriding_drop_ins(paths: t.Iterable[str]) -> dict[str, tuple[str, ...]]:
+def _read_environment_file(path: str, run: RunCommand) -> dict[str, str]:
+    """Read a user's environment file as this host's systemd does. Few files need the query for systemd's version."""
+    text = read_text(path)
+    by_older_rule, by_newer_rule = parse(text), parse(text, continues_comments=False)
+    version = read_systemd_version(run) if by_older_rule != by_newer_rule else None
+    return by_older_rule if version is not None and version <= _LAST_SYSTEMD_WITH_CONTINUED_COMMENTS else by_newer_rule
+
+
+def _overriding_drop_ins(paths: t.Iterable[str], run: RunCommand) -> dict[str, tuple[str, ...]]:
     """Read the drop-ins at ``paths``, and map the path of each drop-in that changes how etcd starts to its overrides.
 
     An override is the name of a variable, or of a directive such as ``ExecStart``.
     """
-    overrides = {path: start_overrides(read_text(path), lambda name: read_text(name.lstrip("-"))) for path in paths}
+    overrides = {
+        path: start_overrides(read_text(path), lambda name: _read_environment_file(name.lstrip("-"), run))
+        for path in paths
+    }
     return {path: words for path, words in overrides.items() if words}

@@ -10,17 +10,22 @@ OpenSSL cannot decide this, because it rejects files that Go accepts, such as sh
 from __future__ import annotations
 
 import base64
-import binascii
 import re
 import typing as t
 
-_BLOCK = re.compile(rb"^-----BEGIN ([^\n]*?)-----[ \t\r]*\n((?:(?!-----).*\n)*)-----END \1-----", re.MULTILINE)
+_BLOCK = re.compile(
+    rb"^-----BEGIN (.*)-----[ \t]*\r?\n"
+    rb"((?:(?!-----END |.*-----BEGIN ).*\n)*)"
+    rb"-----END \1-----[ \t]*(?:\r?\n|\Z)",
+    re.MULTILINE,
+)
 # Unlike _BLOCK, this also matches keys that are indented or cut off, because such keys are still secrets.
 _PRIVATE_KEY = re.compile(r"-----BEGIN ([A-Z ]*PRIVATE KEY)-----.*?(?:-----END \1-----|\Z)", re.DOTALL)
 _CERTIFICATE_BEGIN, _CERTIFICATE_END = "-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"
 _TEXT_BEFORE_MARKER = re.compile(f"(?<=.)(?={_CERTIFICATE_BEGIN}|{_CERTIFICATE_END})")
-_TEXT_AFTER_BEGIN = re.compile(rf"(?<={_CERTIFICATE_BEGIN})(?!\r?\n)")
-_HEADER = re.compile(rb"^.*:.*\n", re.MULTILINE)
+_TEXT_AFTER_MARKER = re.compile(rf"(?:(?<={_CERTIFICATE_BEGIN})|(?<={_CERTIFICATE_END}))(?!\r?\n|\Z)")
+_HEADERS = re.compile(rb"\A(?:[^:\n]*:.*\n)*")
+_BASE64 = re.compile(rb"[A-Za-z0-9+/]*={0,2}")  # Python's decoder accepts further padding
 _PUBLIC_LABELS = ("CERTIFICATE", "PUBLIC KEY")
 _SEQUENCE_TAG = b"\x30"
 _LONG_LENGTH_FLAG = 0x80
@@ -40,11 +45,11 @@ def parse_blocks(content: bytes) -> list[Block]:
     """Return the PEM blocks of a file. Like Go, skip everything else, including blocks that are not valid Base64."""
     blocks = []
     for label, body in _BLOCK.findall(content):
-        try:
-            der = base64.b64decode(b"".join(_HEADER.sub(b"", body).split()), validate=True)
-        except binascii.Error:
-            continue
-        blocks.append(Block(label.decode("latin-1"), der))
+        data = _HEADERS.sub(b"", body)
+        has_only_headers = bool(body) and not data
+        encoded = data.translate(None, b" \t\r\n")
+        if _BASE64.fullmatch(encoded) and len(encoded) % 4 == 0 and not has_only_headers:
+            blocks.append(Block(label.decode("latin-1"), base64.b64decode(encoded)))
     return blocks
 
 
@@ -65,7 +70,7 @@ def has_skipped_certificate(text: str) -> bool:
 
 def separate_certificate_markers(text: str) -> str:
     """Put the markers of certificates on lines of their own, which makes indented or joined certificates readable."""
-    return _TEXT_AFTER_BEGIN.sub("\n", _TEXT_BEFORE_MARKER.sub("\n", text))
+    return _TEXT_AFTER_MARKER.sub("\n", _TEXT_BEFORE_MARKER.sub("\n", text))
 
 
 def is_pem(text: str) -> bool:
@@ -109,7 +114,11 @@ def find_ca_fault(content: bytes, *, may_be_empty: bool) -> str:
     blocks = parse_blocks(content)
     if not all("CERTIFICATE" in block.label and is_complete(block.der) for block in blocks):
         return "has a PEM block that is not a valid certificate"
-    return "" if blocks or may_be_empty else "has no certificate in PEM format"
+    if blocks or may_be_empty:
+        return ""
+    if _CERTIFICATE_END.encode() in content:
+        return "has no certificate in PEM format that etcd can read (each BEGIN and END marker needs its own line)"
+    return "has no certificate in PEM format"
 
 
 def find_revocation_list_fault(content: bytes) -> str:

@@ -10,6 +10,8 @@ import re
 import typing as t
 
 _COMMENT = re.compile(r"^[ \t]*[#;].*\n?", re.MULTILINE)
+_CONTINUATION = re.compile(r"(?<!\\)((?:\\\\)*)\\\n")  # a backslash that is not itself escaped
+_BYTE_ORDER_MARK = "\ufeff"
 _NAME = re.compile(r"[A-Z]\w+\Z")  # any other "name" is part of a command that lacks a line continuation
 # An empty assignment does not remove dependencies.
 _DEPENDENCIES = (
@@ -45,7 +47,8 @@ def parse_unit(text: str, path: str = "") -> t.Iterator[Directive]:
     A line that systemd ignores, other than a comment, becomes the value of a directive with an empty name.
     """
     section = ""
-    for line in map(str.strip, _COMMENT.sub("", text).replace("\\\n", " ").splitlines()):
+    without_comments = _COMMENT.sub("", text.lstrip(_BYTE_ORDER_MARK))
+    for line in map(str.strip, _CONTINUATION.sub(r"\1 ", without_comments).splitlines()):
         name, equals, value = map(str.strip, line.partition("="))
         if line.startswith("["):
             section = line.strip("[]")

@@ -25,14 +25,16 @@ _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
 _SPECIAL = re.compile(r'([\\"$`])')
 
 # A backslash escapes any character, but only some characters between double quotes. At the end of a line, a backslash
-# continues the line, even in a comment.
+# continues the line.
 _PART = re.compile(r"""'([^']*)'?|"((?:\\[\s\S]|[^"\\])*)"?""")
 _ESCAPED = re.compile(r'\\(?:\n|(["\\`$]))')
 _ESCAPED_BARE = re.compile(r"\\(?:[\n\r]|([\s\S]?))")
-_LINE_OF_SYSTEMD = re.compile(
-    r"[ \t\n\r]*(?:[#;](?:\\[\s\S]|[^\\\n\r])*\\?|(?P<key>[^ \t\n\r#;][^=\n\r]*)(?:(?P<equals>=)"
+_COMMENT = r"[#;][^\n\r]*"
+_CONTINUED_COMMENT = r"[#;](?:\\[\s\S]|[^\\\n\r])*\\?"
+_ASSIGNMENT = (
+    r"(?P<key>[^ \t\n\r#;][^=\n\r]*)(?:(?P<equals>=)"
     r"""(?P<quoted>(?:[ \t]*(?:'[^']*(?:'|\Z)|"(?:\\[\s\S]|[^"\\])*(?:"|\\?\Z)))*)[ \t]*"""
-    r"(?P<bare>(?:(?:\\[\s\S]|[^\\\n\r])*(?:\\[\s\S]?|[^\\\n\r \t]))?)[ \t]*)?)(?:[\n\r]|\Z)"
+    r"(?P<bare>(?:(?:\\[\s\S]|[^\\\n\r])*(?:\\[\s\S]?|[^\\\n\r \t]))?)[ \t]*)?"
 )
 
 
@@ -62,14 +64,17 @@ def is_too_large(key: str, value: str) -> bool:
     return len(key) + len(value.encode("utf-8", "surrogatepass")) + 2 > MAX_VARIABLE_BYTES
 
 
-def parse(text: str) -> dict[str, str]:
+def parse(text: str, *, continues_comments: bool = True) -> dict[str, str]:
     """Parse an environment file as systemd does, with quotes, escapes, comments and continued lines.
 
     Like systemd, ignore lines without ``=`` or a valid name, and values with control characters other than tab and
     newline. If a variable is set several times, the last value wins. Use ``parse_raw`` for the output of
     ``render_raw``.
+
+    :param continues_comments: whether a backslash at the end of a comment continues the comment, as before systemd 254.
     """
-    return {key: value for key, value in _assignments(text) if _NAME.match(key) and not _CONTROL.search(value)}
+    assignments = _assignments(text, _CONTINUED_COMMENT if continues_comments else _COMMENT)
+    return {key: value for key, value in assignments if _NAME.match(key) and not _CONTROL.search(value)}
 
 
 def parse_raw(text: str) -> dict[str, str]:
@@ -103,13 +108,13 @@ def _validated_items(environment: t.Mapping[str, str]) -> t.Iterator[tuple[str, 
         yield key, value
 
 
-def _assignments(text: str) -> t.Iterator[tuple[str, str]]:
+def _assignments(text: str, comment_pattern: str) -> t.Iterator[tuple[str, str]]:
     """Yield the name and value of each assignment, as systemd 252 reads them (``src/basic/env-file.c``).
 
     A value consists of any number of quoted parts, optionally followed by an unquoted part, in which quotes have no
     special meaning.
     """
-    for line in _LINE_OF_SYSTEMD.finditer(text):
+    for line in re.finditer(rf"[ \t\n\r]*(?:{comment_pattern}|{_ASSIGNMENT})(?:[\n\r]|\Z)", text):
         if line["equals"]:
             value = "".join(single or _unescape(_ESCAPED, double) for single, double in _PART.findall(line["quoted"]))
             yield line["key"].rstrip(" \t"), value + _unescape(_ESCAPED_BARE, line["bare"])

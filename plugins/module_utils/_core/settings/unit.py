@@ -14,7 +14,6 @@ import typing as t
 
 from ..formats.unit_file import list_comments, parse_unit
 from ..model import Change, ObservedProcess, ObservedService
-from .envfile import parse
 from .environment import UNMANAGED_VARIABLES
 from .surroundings import parse_directives
 
@@ -119,11 +118,11 @@ def _joined_directives(unit: str) -> dict[str, str]:
     return {name: " ".join(lines) for name, lines in values.items()}
 
 
-def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[str, ...]:
+def start_overrides(drop_in: str, read: t.Callable[[str], t.Mapping[str, str]]) -> tuple[str, ...]:
     """Return the distinct names of the variables and directives with which a drop-in changes how etcd starts.
 
     ``drop_in`` is the text of the drop-in. ``read`` receives the value of ``EnvironmentFile`` unchanged, including any
-    leading ``-``, and returns the file's content or ``None``.
+    leading ``-``, and returns the file's variables.
     """
     found: list[str] = []
     for directive, value in [(name, value) for name, values in parse_directives(drop_in).items() for value in values]:
@@ -134,10 +133,7 @@ def start_overrides(drop_in: str, read: t.Callable[[str], str | None]) -> tuple[
         elif (
             directive == "ExecStart"
             or (directive == "UnsetEnvironment" and any(word.startswith(_MANAGED_PREFIXES) for word in words))
-            or (
-                directive == "EnvironmentFile"
-                and any(key.startswith(_MANAGED_PREFIXES) for key in parse(read(value) or ""))
-            )
+            or (directive == "EnvironmentFile" and any(key.startswith(_MANAGED_PREFIXES) for key in read(value)))
         ):
             found.append(directive)
     return tuple(dict.fromkeys(found))

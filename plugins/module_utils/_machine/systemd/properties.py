@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 Properties = t.Dict[str, str]
@@ -22,6 +23,12 @@ def show_units(units: t.Sequence[str], names: t.Iterable[str], run: _Run) -> lis
     if not units:
         return []  # systemctl would show the properties of the service manager
     return [_parse(block) for block in _show(units, names, run).split("\n\n")]
+
+
+def read_systemd_version(run: _Run) -> int | None:
+    """Return the major version of the running service manager, or ``None`` if it is unknown."""
+    number = re.search(r"\d+", _parse(_show([], ["Version"], run)).get("Version", ""))
+    return int(number[0]) if number else None
 
 
 def _show(units: t.Sequence[str], names: t.Iterable[str], run: _Run) -> str:

@@ -462,3 +462,18 @@ def test_a_queued_start_names_what_it_waits_for(
 def test_a_doubt_of_fencing_only_applies_to_the_start_that_waits(root: Path, shown: str, fenced: str) -> None:
     write_wait_reason("etcd", "first", "a doubt", str(root))
     assert unit(root, FakeSystemd(shown=shown)).observed().fenced == fenced
+
+
+@pytest.mark.parametrize(
+    ("version", "is_set"), [("253.5-1", False), ("254", True), ("257.9-1~deb13u1", True), ("", True)]
+)
+def test_the_version_of_systemd_decides_whether_a_comment_continues(root: Path, version: str, is_set: bool) -> None:
+    (root / "default").write_text("# ETCD_NAME=old \\\nETCD_NAME=new\n")
+    (root / "own.conf").write_text(f"[Service]\nEnvironmentFile=-{root}/default\n")
+    shown = f"{_SHOWN['running']}EnvironmentFiles={root}/default (ignore_errors=yes)\nDropInPaths={root}/own.conf\n"
+
+    def run(command: t.Sequence[str], **_options: t.Any) -> tuple[int, str, str]:
+        return 0, f"Version={version}\n" if "Version" in command else shown, ""
+
+    assert ("ETCD_NAME" in unit(root, run).environment()) == is_set
+    assert bool(unit(root, run).observed().drop_ins) == is_set

@@ -22,6 +22,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.systemd.unit_
         ("[Service]\nExecStart=/a\\\n# comment\n--b=c\n", {"ExecStart": ["/a --b=c"]}),
         ("[Service]\n# comment \\\n  Nice = 1\n;Nice=2\n", {"Nice": ["1"]}),
         ("[Service]\nExecStart=/a\n--b=c\n", {"ExecStart": ["/a"]}),
+        ("\ufeff[Service]\nNice=1\n[Service]\nNice=\n", {}),
+        ("[Service]\nExecStart=/a \\\\\nNice=1\n", {"ExecStart": ["/a \\\\"], "Nice": ["1"]}),
+        ("[Service]\nExecStart=/a \\\\\\\nb\n", {"ExecStart": ["/a \\\\ b"]}),
     ],
 )
 def test_adoption_and_start_checks_read_the_same_directives(unit: str, expected: dict[str, list[str]]) -> None:

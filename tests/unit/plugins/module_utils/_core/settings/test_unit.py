@@ -7,6 +7,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedProcess, ObservedService
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import parse
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import (
     conflicting_drop_ins,
     digest,
@@ -76,7 +77,7 @@ def test_proxy_variables_need_a_restart() -> None:
 )
 def test_drop_ins_that_override_the_start_are_found(text: str, expected: tuple[str, ...]) -> None:
     files = {"-/etc/default/etcd": "A=1\nETCD_B=2\n", "/etc/default/go": "GOGC=50\n"}
-    assert start_overrides(text, files.get) == expected
+    assert start_overrides(text, lambda path: parse(files.get(path, ""))) == expected
 
 
 def test_drop_ins_without_effect_do_not_conflict() -> None:

@@ -71,10 +71,11 @@ options:
     elements: str
   resolver_options:
     description:
-      - The C(options) of C(/etc/resolv.conf). Defaults to the options of the previous file.
-      - If these options have no timeout, and the first of several O(nameservers) is not a loopback address, the default
-        also has V(timeout:1) and, unless the attempts are set, V(attempts:5). Otherwise, no member could join while
-        that nameserver is silent.
+      - The C(options) of C(/etc/resolv.conf). Defaults to the options of the previous file, without V(rotate),
+        V(no-reload) and V(trust-ad).
+      - If the first of several O(nameservers) is not a loopback address, the default also has V(timeout:1), usually
+        with V(attempts:5), and lacks V(single-request) and V(single-request-reopen). Otherwise, no member could join
+        while that nameserver is silent.
     type: list
     elements: str
   verify_names:

@@ -105,4 +105,10 @@ def _describe_resolver(change: ContentChange) -> str:
     if change.path != PATH:
         return "is written" if change.after else "is removed"
     before, after = (", ".join(parse(text).nameservers) or "no nameserver" for text in (change.before, change.after))
-    return SAME_NAMESERVERS if before == after else f"nameservers: {before} → {after}"
+    phrases = [SAME_NAMESERVERS if before == after else f"nameservers: {before} → {after}"]
+    old_options, new_options = parse(change.before).options, parse(change.after).options
+    for verb, options, others in (("drops", old_options, new_options), ("adds", new_options, old_options)):
+        changed = [option for option in options if option not in others]
+        if changed:
+            phrases.append(f"{verb} `options {' '.join(changed)}`")
+    return "; ".join(phrases)

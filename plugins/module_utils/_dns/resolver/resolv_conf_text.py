@@ -76,11 +76,16 @@ def stub_nameservers(text: str) -> tuple[str, ...]:
 
 # The addresses of systemd-resolved's stub.
 STUBS = ("127.0.0.53", "127.0.0.54")
-# This option trusts the nameserver's DNSSEC validation, which is only safe for a nameserver on this host.
-_TRUST_OPTION = "trust-ad"
+_DROPPED_OPTIONS = (
+    "rotate",  # asks a fallback nameserver first, whose denial of a member's name is final
+    "no-reload",  # keeps a running member from noticing new nameservers
+    "trust-ad",  # trusts the nameserver's DNSSEC validation, which is only safe for a nameserver on this host
+)
+# With these options, Go waits for a silent nameserver twice: for the IPv4 address, and then for the IPv6 address.
+_SEQUENTIAL_OPTIONS = ("single-request", "single-request-reopen")
 # etcd gives up a connection after 2 seconds, including the lookup, but resolvers wait 5 seconds for a silent nameserver
 # by default. The additional attempts leave time for the answers that a nameserver has to fetch from elsewhere.
-_FAILOVER_OPTIONS = ("timeout:1", "attempts:5")
+_FAILOVER_TIMEOUT, _FAILOVER_ATTEMPTS = "timeout:1", "attempts:5"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -144,9 +149,20 @@ def desired_text(
 
 
 def _default_options(previous: t.Sequence[str], nameservers: t.Sequence[str]) -> tuple[str, ...]:
-    """Return the previous options, with a short timeout if the first nameserver can die and another can take over."""
-    kept = tuple(option for option in previous if option != _TRUST_OPTION)
-    names = {option.partition(":")[0] for option in kept}
-    if len(set(nameservers)) < 2 or is_loopback(nameservers[0]) or "timeout" in names:
-        return kept
-    return (*kept, *(option for option in _FAILOVER_OPTIONS if option.partition(":")[0] not in names))
+    """Return the previous options, adapted so that etcd finds its peers."""
+    kept = tuple(option for option in previous if option not in _DROPPED_OPTIONS)
+    needs_failover = len(set(nameservers)) > 1 and not is_loopback(nameservers[0])
+    return _with_fast_failover(kept) if needs_failover else kept
+
+
+def _with_fast_failover(options: t.Sequence[str]) -> tuple[str, ...]:
+    """Return options with which a lookup reaches the second nameserver before etcd gives up."""
+    kept = [option for option in options if option not in _SEQUENTIAL_OPTIONS]
+    timeouts = [option for option in kept if option.startswith("timeout:")]
+    if timeouts == [_FAILOVER_TIMEOUT]:
+        return tuple(kept)
+    if timeouts:  # the number of attempts was chosen for a longer timeout
+        kept = [option for option in kept if not option.startswith(("timeout:", "attempts:"))]
+    if any(option.startswith("attempts:") for option in kept):
+        return (*kept, _FAILOVER_TIMEOUT)
+    return (*kept, _FAILOVER_TIMEOUT, _FAILOVER_ATTEMPTS)

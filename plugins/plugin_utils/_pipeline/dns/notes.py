@@ -20,7 +20,7 @@ def may_change_nameservers(changes: t.Iterable[PlannedChange], observed: t.Mappi
     return any(
         host in observed and observed[host].data.initialised
         for change in changes
-        if change.code == "dns-resolver" and change.description != SAME_NAMESERVERS
+        if change.code == "dns-resolver" and not change.description.startswith(SAME_NAMESERVERS)
         for host in change.hosts
     )
 

@@ -74,3 +74,9 @@ def test_only_the_records_that_differ_are_described(before: str, after: str, ver
     changes = [ContentChange("/conf", before, after), ContentChange("/etc/hosts", HOSTS, HOSTS)]
     (entry,) = describe_changes(changes, "/etc/hosts")
     assert entry["description"] == f"a.example.com {verb} SRV _etcd-server 2380"
+
+
+def test_only_the_resolver_options_that_change_are_named() -> None:
+    change = ContentChange("/etc/resolv.conf", "options rotate edns0\n", "options edns0 timeout:1\n", kind=RESOLVER)
+    (entry,) = describe_changes([change])
+    assert [option in entry["description"] for option in ("rotate", "timeout:1", "edns0")] == [True, True, False]

@@ -84,17 +84,30 @@ def test_check_mode_touches_and_asks_nothing(host: Host) -> None:
     [
         (["192.0.2.1", "192.0.2.2"], "edns0", "edns0 timeout:1 attempts:5"),
         (["192.0.2.1", "192.0.2.2"], "attempts:3", "attempts:3 timeout:1"),
-        (["192.0.2.1", "192.0.2.2"], "timeout:3", "timeout:3"),
+        (["192.0.2.1", "192.0.2.2"], "timeout:3 attempts:1", "timeout:1 attempts:5"),
+        (["192.0.2.1", "192.0.2.2"], "timeout:1 single-request single-request-reopen", "timeout:1"),
+        (["127.0.0.1", "192.0.2.2"], "timeout:3 single-request", "timeout:3 single-request"),
+        (["127.0.0.1"], "rotate no-reload trust-ad ndots:2 use-vc inet6", "ndots:2 use-vc inet6"),
         (["192.0.2.1"], "edns0", "edns0"),
         (["127.0.0.1", "192.0.2.2"], "edns0", "edns0"),
     ],
 )
-def test_the_timeout_is_shortened_only_if_another_machine_can_take_over(
+def test_previous_options_are_kept_unless_they_break_the_lookups_of_etcd(
     host: Host, nameservers: list[str], previous: str, expected: str
 ) -> None:
     host.write("/etc/resolv.conf", f"nameserver 192.0.2.53\noptions {previous}\n")
     outcome = host.resolv_conf().manage(nameservers, check_mode=True)
     assert parse(outcome.after).options == tuple(expected.split())
+
+
+def test_dropped_options_return_with_the_previous_file(host: Host) -> None:
+    previous = "nameserver 192.0.2.53\noptions rotate\n"
+    host.write("/etc/resolv.conf", previous)
+    host.resolv_conf().manage(["127.0.0.1"])
+    assert parse(host.text).options == ()
+    assert not host.resolv_conf().manage(["127.0.0.1"]).changed
+    host.resolv_conf().restore()
+    assert host.text == previous
 
 
 def test_given_options_replace_those_of_the_previous_file(host: Host) -> None:

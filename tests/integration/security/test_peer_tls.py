@@ -206,3 +206,19 @@ def test_the_certificate_of_an_unmanaged_server_gets_an_expiry_metric(clusters: 
     (tmp_path / "backup.json").write_text(installed["config"])
     server.stop()
     assert with_certificate_paths(schedule, str(tmp_path)) == installed
+
+
+def test_a_certificate_with_the_subject_of_its_ca_is_no_proven_fault(clusters: Clusters, tmp_path: Path) -> None:
+    """etcd accepts such a certificate, but OpenSSL takes the certificate for self-signed."""
+    authority = Authority(tmp_path, "kubernetes")
+    names = ("ETCD_PEER_TRUSTED_CA_FILE", "ETCD_PEER_CERT_FILE", "ETCD_PEER_KEY_FILE")
+    files = dict(zip(names, (authority.path, *authority.issue("peer", "kubernetes"))))
+    url = f"https://127.0.0.1:{free_port()}"
+    server = clusters(ETCD_3_7).add_server("n1")
+    server.start(
+        ETCD_INITIAL_CLUSTER=f"n1={url}", ETCD_INITIAL_ADVERTISE_PEER_URLS=url, ETCD_LISTEN_PEER_URLS=url, **files
+    )
+    peers = [Member("1", "n1", (url,))]
+    with_other_ca = {**files, "ETCD_PEER_TRUSTED_CA_FILE": Authority(tmp_path, "other").path}
+    eventually(lambda: check_peer_tls(peers, with_other_ca, str))
+    assert check_peer_tls(peers, files, str) == {}

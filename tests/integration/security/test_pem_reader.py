@@ -43,7 +43,9 @@ def make_damaged_file(generator: random.Random) -> bytes:
 
 def read_with_go(files: list[bytes]) -> list[list[Block]]:
     request = json.dumps([base64.b64encode(content).decode() for content in files])
-    answer = subprocess.run(["go", "run", GO_READER], input=request, stdout=subprocess.PIPE, text=True, check=True)
+    # With the options of etcd's build, Go reuses the compiled standard library.
+    command = ["env", "CGO_ENABLED=0", "go", "run", "-trimpath", str(GO_READER)]
+    answer = subprocess.run(command, input=request, stdout=subprocess.PIPE, text=True, check=True)
     return [
         [Block(block["Type"], base64.b64decode(block["Bytes"])) for block in blocks or ()]
         for blocks in json.loads(answer.stdout)

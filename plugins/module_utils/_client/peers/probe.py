@@ -15,7 +15,7 @@ import ssl
 import typing as t
 
 from ..._core.address import PEER_PORT, bracketed, split_http_url
-from ..._core.formats.certificate import has_wildcard_for
+from ..._core.formats.certificate import has_wildcard_for, names_as_issuer
 from ..._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, WRONG_SCHEME, ObservedLink
 from ..._core.model import Member
 from ..._machine.waiting import map_in_parallel
@@ -27,6 +27,7 @@ _REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
 _SUCCESS = re.compile(rb"HTTP/1\.[01] 200")
 # OpenSSL's X509_V_ERR_* codes
 _HOST_NAME_MISMATCH = 62
+_ISSUER_NOT_FOUND = (18, 20)
 _KEY_TOO_SMALL = (66, 67)
 _ANSWER_BYTES = 4096
 # A server with TLS closes a plain connection at once, so a longer wait would only be spent on servers that hang.
@@ -148,12 +149,24 @@ class Probe:
         return "", ""
 
     def _is_accepted_by_go(self, error: ssl.SSLCertVerificationError, host: str, address: str, port: int) -> bool:
-        """Return whether OpenSSL rejects a certificate for a short key or a wildcard that etcd accepts."""
+        """Return whether OpenSSL rejects a certificate for a short key, a wildcard or an issuer that etcd accepts."""
+        if error.verify_code in _ISSUER_NOT_FOUND:
+            return self._confirm(
+                lambda connection: self._names_trusted_ca(_read_certificate(connection, host)), address, port
+            )
         if error.verify_code == _HOST_NAME_MISMATCH:
             return self._confirm(
                 lambda connection: has_wildcard_for(_read_certificate(connection, host), host), address, port
             )
         return error.verify_code in _KEY_TOO_SMALL
+
+    def _names_trusted_ca(self, certificate_der: bytes) -> bool:
+        """Return whether a certificate names a trusted CA as its issuer.
+
+        Unlike Go, OpenSSL overlooks a CA that has the certificate's own subject, or that has a new serial number.
+        """
+        trusted = self.tls.get_ca_certs(binary_form=True) if self.tls is not None else []
+        return any(names_as_issuer(certificate_der, ca_der) for ca_der in trusted)
 
     def _try_http(self, connection: socket.socket, address: str, port: int) -> tuple[str, str]:
         """Return the proven fault of a plain connection with its problem, or two empty strings."""

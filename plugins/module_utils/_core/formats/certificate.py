@@ -15,10 +15,13 @@ import typing as t
 _VERSION_TAG = 0xA0
 _EXTENSIONS_TAG = 0xA3
 _DNS_NAME_TAG = 0x82
+_KEY_IDENTIFIER_TAG = 0x80
 _SEQUENCE_TAG = 0x30
 _UTC_TIME_TAG = 0x17
 _COMMON_NAME_OID = b"\x55\x04\x03"  # 2.5.4.3
 _ALTERNATIVE_NAMES_OID = b"\x55\x1d\x11"  # 2.5.29.17
+_SUBJECT_KEY_OID = b"\x55\x1d\x0e"  # 2.5.29.14
+_AUTHORITY_KEY_OID = b"\x55\x1d\x23"  # 2.5.29.35
 
 
 class Certificate(t.NamedTuple):
@@ -34,9 +37,7 @@ def parse_certificate(der: bytes) -> Certificate:
     :raises ValueError: the data is not a certificate.
     """
     try:
-        (signed,) = _contents(der)
-        fields = [content for tag, content in _der_elements(_contents(signed)[0]) if tag != _VERSION_TAG]
-        _serial_number, _algorithm, _issuer, validity, subject = fields[:5]
+        _issuer, validity, subject = _read_fields(der)
         _not_before, not_after = _der_elements(validity)
         attributes = [_contents(attribute) for group in _contents(subject) for attribute in _contents(group)]
         names = [value.decode("utf-8", "replace") for oid, value in attributes if oid == _COMMON_NAME_OID]
@@ -57,6 +58,18 @@ def has_wildcard_for(der: bytes, host: str) -> bool:
         return False
 
 
+def names_as_issuer(der: bytes, ca_der: bytes) -> bool:
+    """Return whether a certificate has a CA's name as its issuer, and names no other key. No signature is verified."""
+    try:
+        authority = _find_extension(der, _AUTHORITY_KEY_OID)
+        named_key = dict(_der_elements(authority)).get(_KEY_IDENTIFIER_TAG)
+        ca_key = _find_extension(ca_der, _SUBJECT_KEY_OID)
+        names_other_key = named_key and ca_key and named_key != ca_key
+        return _read_fields(der).issuer == _read_fields(ca_der).subject and not names_other_key
+    except (IndexError, ValueError):
+        return False
+
+
 def is_version_1_revocation_list(der: bytes) -> bool:
     """Return whether a revocation list certainly has version 1, which starts with an algorithm instead of a version."""
     try:
@@ -65,14 +78,34 @@ def is_version_1_revocation_list(der: bytes) -> bool:
         return False
 
 
+class _Fields(t.NamedTuple):
+    """The DER content of some fields of a certificate."""
+
+    issuer: bytes
+    validity: bytes
+    subject: bytes
+
+
+def _read_fields(der: bytes) -> _Fields:
+    (signed,) = _contents(der)
+    fields = [content for tag, content in _der_elements(_contents(signed)[0]) if tag != _VERSION_TAG]
+    _serial_number, _algorithm, issuer, validity, subject = fields[:5]
+    return _Fields(issuer, validity, subject)
+
+
 def _list_dns_names(der: bytes) -> list[bytes]:
     """Return the DNS names among a certificate's alternative names."""
+    return [name for tag, name in _der_elements(_find_extension(der, _ALTERNATIVE_NAMES_OID)) if tag == _DNS_NAME_TAG]
+
+
+def _find_extension(der: bytes, wanted_oid: bytes) -> bytes:
+    """Return the content of an extension's value, or ``b""`` if the certificate lacks the extension."""
     fields = dict(_der_elements(_contents(_contents(der)[0])[0]))
     extensions = _contents(_contents(fields[_EXTENSIONS_TAG])[0]) if _EXTENSIONS_TAG in fields else []
     for oid, *_is_critical, value in map(_contents, extensions):
-        if oid == _ALTERNATIVE_NAMES_OID:
-            return [name for tag, name in _der_elements(_contents(value)[0]) if tag == _DNS_NAME_TAG]
-    return []
+        if oid == wanted_oid:
+            return _contents(value)[0]
+    return b""
 
 
 def _parse_time(tag: int, content: bytes) -> dt.datetime:

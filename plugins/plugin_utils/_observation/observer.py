@@ -10,6 +10,7 @@ import re
 import socket
 import typing as t
 
+from ...module_utils._core.address import parse_ip
 from ...module_utils._core.model import ObservedHost
 from .._ansible.action import Result
 from .._ansible.compat import read_pipelining
@@ -71,9 +72,14 @@ def _resolve_addresses(host: str, *, by_name: bool) -> tuple[str, ...]:
 
     :param by_name: whether to look up host names. If false, only an IP address gives a result.
     """
-    flags = 0 if by_name else socket.AI_NUMERICHOST
+    # On macOS, getaddrinfo can crash a forked worker.
+    address = parse_ip(host.partition("%")[0])
+    if address is not None:
+        return (str(address),)
+    if not by_name:
+        return ()
     try:
-        answers = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM, flags=flags)
+        answers = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
         return tuple(str(answer[4][0]) for answer in answers)
     except (OSError, UnicodeError):
         return ()

@@ -19,6 +19,7 @@ from ..modules.client_certificate import DOCUMENTATION
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._controller_state.ownership import directory_of_play
 from ..plugin_utils._controller_state.tls import certificates
+from ..plugin_utils._controller_state.tls.advice import advise_after_issuing
 from ..plugin_utils._controller_state.tls.application import (
     ClientCertificate,
     default_names,
@@ -89,7 +90,9 @@ class ActionModule(Action):
             diff_entry(f"{path}/{name}", summary(before.get(name, "")), summary(text))
             for name, text in different.items()
         ]
-        return {**result, **({"warnings": list(after.warnings)} if after.warnings else {})}
+        is_issued = file in different and not _has_failed(result) and not self._task.check_mode
+        warnings = list(filter(None, [*after.warnings, advise_after_issuing(directory) if is_issued else ""]))
+        return {**result, **({"warnings": warnings} if warnings else {})}
 
 
 def _has_failed(result: Result) -> bool:

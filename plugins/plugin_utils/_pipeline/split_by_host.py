@@ -80,6 +80,7 @@ class Cluster(t.NamedTuple):
     :ivar owner: the identity by which the cluster's directories on the controller are recognized.
     :ivar later: the specs for each later step of an upgrade.
     :ivar fails_over: whether the restore is a failover.
+    :ivar has_copied_cas: whether this plan copies the CAs from a directory that another cluster shares.
     """
 
     name: str
@@ -94,6 +95,7 @@ class Cluster(t.NamedTuple):
     owner: NamedCluster = NamedCluster()
     later: tuple[tuple[MemberSpec, ...], ...] = ()
     fails_over: bool = False
+    has_copied_cas: bool = False
 
 
 class Members(t.NamedTuple):

@@ -1119,7 +1119,8 @@ TLS:
   authority-missing:
     page: |
       The controller lacks the cluster's [CA directory](../guides/tls.md#the-ca-directory), so it cannot issue
-      certificates that the members trust. Usually, the cluster was created from another controller, or
+      certificates that the members trust. Usually, this clone is older than a CA rotation, the cluster was created
+      from another controller, or
       [another tool issued its certificates](../guides/tls.md#replace-certificates-of-another-tool). If the directory is
       lost, [rotate the CA](../guides/tls.md#rotate-the-ca).
     directory:
@@ -1129,6 +1130,11 @@ TLS:
         pull the latest commits, because someone may have rotated the CA. A job that starts without these files can pass
         their contents in etcd_tls_authorities. If the directory is lost, {aside}run once with -e
         etcd_tls_new_authority=true.
+    outdated:
+      reason: "{subject} is an outdated copy: a CA rotation has replaced its CAs"
+      remedy: >-
+        Update this copy of the project, for example with git pull, and run again without etcd_tls_new_authority. The
+        new CAs are where the rotation ran. Only if they are lost, move {subject} aside, and run again.
     join:
       reason: >-
         {subject} cannot join yet: the members do not accept the new CA, because the previous CA has not signed it
@@ -1162,6 +1168,25 @@ TLS:
       The CA files on the controller changed after the playbook had made its plan.
     reason: the certificate authorities in {subject} have changed since the plan was made
     remedy: Run again.
+
+  address-not-certified:
+    page: |
+      A member has a new address, but must keep its certificate during a
+      [CA rotation without a cross-signature](../guides/tls.md#rotate-the-ca).
+    server:
+      reason: >-
+        the server certificate of {subject} would lack the new address {address}, because the CA rotation is unfinished
+      remedy: >-
+        Keep the previous address until all applications have new certificates, and you have deleted
+        {path}/previous-ca.crt. If the change cannot wait, run quorum.etcd.stop --limit {subject}, and run again:
+        only applications that trust the new CA can then use {subject}.
+    peer:
+      reason: >-
+        the peer certificate of {subject} would lack the new address {address}, because the other members do not trust
+        the new CA yet
+      remedy: >-
+        Run again with the previous address, and change the address afterwards. If the previous address is gone, add -e
+        etcd_remove_members={name}, and let the host join again in the following run.
 
   authority-retired:
     page: |

@@ -17,6 +17,7 @@ from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_
 from . import certificates
 from .directory import CLIENTS, PEERS, Trusts
 from .evidence import TRUST_SETTINGS, trusted_files
+from .kept_certificates import find_missing_names, has_serving_peers, is_serving, lacks_address
 from .names import Names, certificate_names
 
 # The leaf certificates of a member, and the kind of CA that signs each.
@@ -35,6 +36,7 @@ class NeededCertificates:
     :ivar changed: every member has a certificate from the new peer CA, so peers can stop trusting the previous CA.
     :ivar names: the names for each host's certificates.
     :ivar new_keys: the leaves whose private keys are replaced, by host.
+    :ivar missing_names: by host and leaf, the required names that a kept certificate from the previous CA lacks.
     """
 
     leaves: dict[str, tuple[str, ...]]
@@ -44,6 +46,7 @@ class NeededCertificates:
     changed: bool = False
     names: t.Mapping[str, Names] = dataclasses.field(default_factory=dict)
     new_keys: t.Mapping[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
+    missing_names: t.Mapping[tuple[str, str], t.Sequence[str]] = dataclasses.field(default_factory=dict)
 
     @property
     def signers(self) -> set[str]:
@@ -82,6 +85,7 @@ def needed_certificates(
     leaves: dict[str, tuple[str, ...]] = {}
     reasons: dict[str, str] = {}
     new_keys: dict[str, tuple[str, ...]] = {}
+    missing_names = {}
     expired = False
     names = certificate_names(specs, observed, trusts)
     first = not any(server_environment(observed[spec.host]) for spec in specs)
@@ -94,13 +98,20 @@ def needed_certificates(
         for leaf, kind in LEAVES.items():
             path, trust = f"{directory}/{leaf}.crt", trusts[kind]
             text = texts.get(path)
-            keeps = trust.previous if waits[kind] else ()
+            switches = (
+                waits[kind]
+                and lacks_address(text, spec)
+                and _can_switch_early(kind, spec.host, specs, observed, trusts)
+            )
+            keeps = trust.previous if waits[kind] and not switches else ()
             reason = problems.get(path) or certificates.replacement_reason(
                 text, names[spec.host].required, trust.authority, now, keeps=keeps, renews=renews
             )
             if reason or first:
                 own[leaf] = f"{leaf}.crt {reason or 'is from an interrupted run'}"
                 expired = expired or (in_use and certificates.is_broken(text, now))
+            elif keeps:
+                missing_names[spec.host, leaf] = find_missing_names(text, names[spec.host].required)
         expected = {f"{directory}/{kind}-{trust.digest}.crt": trust.text for kind, trust in trusts.items()}
         contents = {certificate.path: certificate.text for certificate in host.certificates}
         altered = [path for path, text in expected.items() if contents.get(path, text) != text]
@@ -128,7 +139,14 @@ def needed_certificates(
     changed = changing and renewed and trusted_everywhere(PEERS, specs, observed, trusts)
     changes_group = any(previous_user(spec, observed[spec.host]) for spec in specs)
     unfinished = waits[PEERS] or (changing and not changed) or changes_group
-    return NeededCertificates(leaves, reasons, expired, unfinished, changed, names, new_keys)
+    return NeededCertificates(leaves, reasons, expired, unfinished, changed, names, new_keys, missing_names)
+
+
+def _can_switch_early(kind: str, host: str, specs: Specs, observed: ObservedHosts, trusts: Trusts) -> bool:
+    """Return whether a certificate from a new CA that is not cross-signed would interrupt nothing that works now."""
+    if kind == CLIENTS:
+        return not is_serving(observed[host])
+    return not has_serving_peers(host, observed) or trusted_everywhere(PEERS, specs, observed, trusts)
 
 
 def _needs_new_key(spec: MemberSpec, observed: ObservedHost, leaf: str, trusts: Trusts) -> bool:

@@ -281,13 +281,17 @@ class Directory:
             self._write(texts)
         return bool(texts)
 
+    def has_keys_to_encrypt(self) -> bool:
+        """Return whether the directory has plaintext CA keys although the run has a vault password."""
+        return self.encrypts and not self._given and bool(self._read_plaintext_keys())
+
     def encrypt_keys(self) -> bool:
         """Encrypt any plaintext CA keys if the run has a vault password, and return whether a key was encrypted.
 
         :raises InvalidInput: no vault identity is chosen for the encryption.
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
-        if not self.encrypts or self._given or not self._read_plaintext_keys():
+        if not self.has_keys_to_encrypt():
             return False
         with self._locked():
             plain = self._read_plaintext_keys()  # another run may have rotated the CAs before the lock was taken

@@ -17,8 +17,9 @@ from ..._desired.tls import server_environment
 from ..ownership import find_cluster_directory
 from ..ownership_evidence import NamedCluster
 from . import certificates
-from .directory import CLIENTS, KINDS, PEERS, Directory, Trust
+from .directory import CLIENTS, KINDS, PEERS, Directory, Trust, Trusts
 from .evidence import TRUST_SETTINGS
+from .retired import is_from_before_rotation
 
 if t.TYPE_CHECKING:
     from cryptography import x509
@@ -53,7 +54,7 @@ def read_trusted_cas(host: ObservedHost, kind: str) -> tuple[x509.Certificate, .
 
 
 def inspect_cas(
-    path: str, cluster: NamedCluster, hosts: t.Iterable[ObservedHost], open_directory: t.Callable[[str], Directory]
+    path: str, cluster: NamedCluster, hosts: t.Collection[ObservedHost], open_directory: t.Callable[[str], Directory]
 ) -> CaState:
     """Return the state of the directory whose CAs the members trust: ``path``, or one of its siblings."""
     trusted = {authority for host in hosts for kind in KINDS for authority in read_trusted_cas(host, kind)}
@@ -67,11 +68,27 @@ def inspect_cas(
         if not open_directory(path).is_named:
             return CaState("etcd_tls_dir is empty")
         own_path = find_cluster_directory(path, cluster, is_trusted, asks=False)[0]
+        trusts = open_directory(own_path).trusts()
+        if trusts and _is_outdated(trusts, hosts):
+            return CaState(f"{own_path or 'etcd_tls_authorities'} is from before a CA rotation: update this copy")
         if not is_trusted(own_path):
             return CaState(f"{path or 'etcd_tls_authorities'} lacks the CA that the members trust")
         return _read_state(open_directory(own_path))
     except QuorumError as error:
         return CaState(error.message.rstrip("."))
+
+
+def _is_outdated(trusts: Trusts, hosts: t.Collection[ObservedHost]) -> bool:
+    """Return whether the members have newer CAs than a directory.
+
+    Without a cross-signature, the sign is that members trust its client CA next to an unknown CA, but not its peer CA.
+    """
+    known = certificates.read_certificates(trusts[CLIENTS].text + trusts[PEERS].text)
+    is_known = {
+        kind: {certificates.is_among(authority, known) for host in hosts for authority in read_trusted_cas(host, kind)}
+        for kind in KINDS
+    }
+    return is_known == {CLIENTS: {True, False}, PEERS: {False}} or is_from_before_rotation(trusts, hosts)
 
 
 def _read_state(directory: Directory) -> CaState:

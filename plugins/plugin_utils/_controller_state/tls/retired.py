@@ -12,8 +12,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.model import ObservedHost
 from . import certificates
-from .directory import Trust
+from .directory import CLIENTS, PEERS, Trust, Trusts
 from .evidence import TrustedFile
 
 if t.TYPE_CHECKING:
@@ -42,6 +43,22 @@ def has_been_replaced(authority: x509.Certificate, chain: str) -> bool:
         and certificates.has_issued(authority, certificates.to_pem(issuer))
         for issuer in certificates.readable_certificates(chain)[1:]
     )
+
+
+def is_from_before_rotation(trusts: Trusts, hosts: t.Iterable[ObservedHost]) -> bool:
+    """Return whether a member's certificates prove that a rotation has replaced both CAs of a directory.
+
+    A directory that has the successor as its previous CA is not outdated, because the user is going back on purpose.
+    """
+
+    def has_successor(trust: Trust, host: ObservedHost) -> bool:
+        return any(
+            has_been_replaced(trust.authority, file.text)
+            and not any(certificates.has_issued(previous, file.text) for previous in trust.previous)
+            for file in host.certificates
+        )
+
+    return any(has_successor(trusts[CLIENTS], host) and has_successor(trusts[PEERS], host) for host in hosts)
 
 
 def without_retired_cas(

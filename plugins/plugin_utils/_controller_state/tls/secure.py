@@ -11,6 +11,7 @@ import datetime as dt
 import functools
 import typing as t
 
+from ....module_utils._core.address import certificate_name
 from ....module_utils._core.duration import duration_text
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import ObservedHost
@@ -34,7 +35,7 @@ from .directory import CLIENTS, KINDS, PEERS, Directory, Trusts, Update
 from .evidence import TrustedFile, majority_cas, trusted_files
 from .names import Names, certificate_names
 from .own import EXPIRY_WARNING_PERIOD, matches_certificate_name
-from .retired import has_retired_previous_ca
+from .retired import has_retired_previous_ca, is_from_before_rotation
 from .unmanaged import refuse_overwriting_certificate_without_key, refuse_rejected_certificates, unmanaged_certificates
 
 
@@ -49,6 +50,7 @@ class Secured:
     :ivar unfinished: the change of the TLS mode needs another plan after this plan.
     :ivar update_notes: messages that name the CAs that the update copies from the members.
     :ivar trusts: the CAs that the members will trust, by kind.
+    :ivar writes_cas: the plan changes the CA directory, or would change it outside check mode.
     """
 
     specs: tuple[MemberSpec, ...]
@@ -59,6 +61,7 @@ class Secured:
     update_notes: tuple[str, ...] = ()
     client_ca: ClientCaChange = dataclasses.field(default_factory=ClientCaChange)
     trusts: Trusts = dataclasses.field(default_factory=dict)
+    writes_cas: bool = False
 
 
 def plan_cluster_tls(
@@ -133,6 +136,8 @@ def _plan_tls(
     is_explained = bool(replaced_peers or (unknown_peers and complete and len(specs) == 1))
     adopts = directory.is_chosen and new_authority and trusts is not None and _has_unknown_cas(trusted, trusts)
     is_unknown = _has_unknown_cas(trusted, trusts) or (trusted and trusts is None)
+    if trusted and trusts is not None and not adopts and is_from_before_rotation(trusts, observed.values()):
+        refusals.refuse("authority-missing/outdated", directory.path)
     if is_unknown and not adopts and not is_explained and (trusts is not None or not new_authority):
         _refuse_missing_ca("the members accept", trusts, directory, refusals)
     if not new_authority and not trusted and is_begun_with_other_cas(specs, observed, trusts):
@@ -172,17 +177,13 @@ def _plan_tls(
         certificates_needed = needed_certificates(
             specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews
         )
+    _refuse_uncertified_addresses(specs, certificates_needed, directory.path, refusals)
     _check_signing(directory_after, certificates_needed, observed, now, refusals)
-    note = (
-        f"the CA is not rotated again yet, because the previous CA is still trusted: remove {directory.path}/"
-        f"previous-{CLIENTS}.crt and run, then run with -e etcd_tls_new_authority=true again"
+    is_postponed = new_authority and is_trusted and is_changing
+    notes = list(
+        _note_previous_cas(trusts, directory.path, is_postponed=is_postponed, has_lost_members=has_lost_members)
     )
-    notes = [note] if new_authority and is_trusted and is_changing else []
-    if has_lost_members and trusts[PEERS].previous:
-        notes.append(
-            "THE PREVIOUS CA FOR PEERS IS STILL TRUSTED, because fencing needs it for the members that did not rejoin. "
-            "It is dropped once they have rejoined, or were named in etcd_remove_members"
-        )
+    notes += _note_kept_certificates(certificates_needed, trusts, directory.path)
     notes += _note_expiring_cas(trusts, directory.path, now)
     after = with_connections(specs, change, trusts)
     needed_update = None if directory_after is directory else update
@@ -210,6 +211,50 @@ def _check_signing(
     if signers:
         valid_from = max(now - certificates.CLOCK_SKEW_ALLOWANCE, *map(certificates.not_before, signers))
         _refuse_clock_skew(observed, now, valid_from, refusals)
+
+
+def _refuse_uncertified_addresses(specs: Specs, needed: NeededCertificates, path: str, refusals: Refusals) -> None:
+    """Refuse the run if a member would keep a certificate from the previous CA that lacks its desired address."""
+    for spec in (spec for spec in specs if spec.name not in spec.remove):
+        address = certificate_name(spec.address)
+        if address in needed.missing_names.get((spec.host, "peer"), ()):
+            refusals.add("address-not-certified/peer", spec.host, address=address, name=spec.name)
+        elif address in needed.missing_names.get((spec.host, "server"), ()):
+            refusals.add("address-not-certified/server", spec.host, address=address, path=path)
+    refusals.raise_if_any()
+
+
+def _note_previous_cas(trusts: Trusts, path: str, *, is_postponed: bool, has_lost_members: bool) -> t.Iterator[str]:
+    """Yield notes about the previous CAs that stay trusted.
+
+    :param is_postponed: whether the user has asked for another rotation, which must wait.
+    """
+    if is_postponed:
+        yield (
+            f"the CA is not rotated again yet, because the previous CA is still trusted: remove {path}/"
+            f"previous-{CLIENTS}.crt and run, then run with -e etcd_tls_new_authority=true again"
+        )
+    if has_lost_members and trusts[PEERS].previous:
+        yield (
+            "THE PREVIOUS CA FOR PEERS IS STILL TRUSTED, because fencing needs it for the members that did not rejoin. "
+            "It is dropped once they have rejoined, or were named in etcd_remove_members"
+        )
+
+
+def _note_kept_certificates(needed: NeededCertificates, trusts: Trusts, path: str) -> t.Iterator[str]:
+    """Yield what applications cannot use until a rotation without a cross-signature is finished."""
+    for (host, leaf), names in needed.missing_names.items():
+        if names and leaf == "server":
+            yield (
+                f"the server certificate of {host} is not valid for {', '.join(names)} until the CA rotation is "
+                "finished, because applications may not trust the new CA yet"
+            )
+    switching = [host for host, leaves in needed.leaves.items() if "server" in leaves]
+    if switching and trusts[CLIENTS].uncrossed:
+        yield (
+            f"applications cannot use {', '.join(switching)} until they trust the new CA in {path}/{CLIENTS}.crt, "
+            "because the previous CA has not signed the new CA"
+        )
 
 
 def _note_expiring_cas(trusts: Trusts, path: str, now: dt.datetime) -> t.Iterator[str]:

@@ -52,11 +52,13 @@ class ClusterCADirectory(t.NamedTuple):
 
     :ivar replaces: another cluster has the same CA, so this cluster must rotate its CAs.
     :ivar note: a message about the consequences for applications, and about what the user still has to do.
+    :ivar is_copied: the CAs are copied from a shared directory in this run.
     """
 
     path: str
     replaces: bool = False
     note: str = ""
+    is_copied: bool = False
 
 
 def find_ca_directory(
@@ -125,7 +127,7 @@ def find_ca_directory(
         open_directory(shared).copy_to(target, render_owner(cluster))
     own = path if shared and check_mode else target
     replaces, note = _check_shared_ca(own, path, owner, target, open_directory)
-    return ClusterCADirectory(own, replaces, note or note_on(own))
+    return ClusterCADirectory(own, replaces, note or note_on(own), is_copied=bool(shared))
 
 
 def _check_shared_ca(

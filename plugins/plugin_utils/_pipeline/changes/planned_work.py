@@ -55,6 +55,8 @@ class PlanRecord:
     :ivar continues: whether the cluster is to be planned again.
     :ivar source: a description of the source of a restore.
     :ivar members: the lines of the table of members, for the end of a successful run.
+    :ivar ca_files_advice: what to do with the CA files that the run has changed.
+    :ivar ca_rotation_advice: the step of a CA rotation that follows if the run succeeds.
     :ivar replaces_cluster: whether the run is a restore or a failover that replaces a cluster.
     :ivar restored_peer_urls: the peer URLs of the members that start with restored data.
     """
@@ -67,6 +69,8 @@ class PlanRecord:
     source: str = ""
     members: tuple[str, ...] = ()
     absent: tuple[AbsentMember, ...] = ()
+    ca_files_advice: str = ""
+    ca_rotation_advice: str = ""
     replaces_cluster: bool = False
     restored_peer_urls: tuple[str, ...] = ()
 
@@ -126,6 +130,8 @@ def continue_records(earlier: t.Mapping[str, t.Any], latest: t.Mapping[str, t.An
                 now,
                 kind=before.kind,
                 source=before.source,
+                ca_files_advice=now.ca_files_advice or before.ca_files_advice,
+                ca_rotation_advice=now.ca_rotation_advice or before.ca_rotation_advice,
                 earlier=before.work_before_next_plan,
                 replaces_cluster=before.replaces_cluster,
                 restored_peer_urls=before.restored_peer_urls,

@@ -80,6 +80,8 @@ def format_summary(summary: Summary) -> str:
         *_label("members", [line.strip() for line in summary.record.members if is_complete and not failures]),
         *_paragraphs("cause", _list_causes(failures), _MAX_CAUSE_LINES),
         *_paragraphs("clients", _advise_applications(summary)),
+        *_paragraphs("CA files", [summary.record.ca_files_advice]),
+        *_paragraphs("CA next", _advise_on_ca_rotation(summary)),
         *_paragraphs("DNS next", [summary.dns_advice]),
         *_paragraphs("next", [*_list_remedies(failures), *summary.reminders], _MAX_REMEDY_LINES),
     ]
@@ -172,6 +174,12 @@ def _advise_applications(summary: Summary) -> list[str]:
     return [f"{_AFTER_FAILOVER} {_AFTER_RESTORE}" if summary.operation == FAILOVER else _AFTER_RESTORE]
 
 
+def _advise_on_ca_rotation(summary: Summary) -> list[str]:
+    """Return the next step of a CA rotation, unless the present step has to be repeated."""
+    advice = summary.record.ca_rotation_advice
+    return [advice] if advice and not summary.failures else []
+
+
 def _choose_next_step(summary: Summary) -> tuple[str, str]:
     """Return the label and the text of the last line, which is never wrapped because it may be a command."""
     status = summary.command.replace("{}", "status")
@@ -179,7 +187,7 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
         return "status", status
     if not summary.progress.done and _is_left_stopped(summary):
         return "to start", summary.command.replace("{}", "site")
-    if not summary.progress.done and not summary.dns_work:
+    if not summary.progress.done and not summary.dns_work and not _advise_on_ca_rotation(summary):
         return "next", f"nothing. To see the details: {status}"
     if summary.check_mode:
         consent = ", and with -e etcd_allow_data_loss=true" if _replaces_served_data(summary) else ""

@@ -167,7 +167,10 @@ def test_a_new_ca_replaces_the_certificate_and_the_previous_stays_trusted(applic
     application.run()
     before = application.certificate("ca.crt")
     application.change(replace=True)
-    assert mentions(application.run()["reason"], "client.crt", "CA")
+    result = application.run()
+    assert mentions(result["reason"], "client.crt", "CA")
+    assert mentions(result["warnings"][0], f"{application.authority}/previous-ca.crt")
+    assert "warnings" not in application.run()
     present, previous = certificates.read_certificates((application.path / "ca.crt").read_text())
     assert previous == before
     assert certificates.is_named_as_issuer(present, application.certificate())

@@ -46,6 +46,7 @@ class Cluster:
         self.now = NOW
         self.behind = 0.0  # seconds by which the hosts' clocks are
         self.temporary: tuple[str, ...] = ()  # addresses of each host
+        self.stopped_hosts: tuple[str, ...] = ()
         self.directory = Directory(str(path))
         self.specs = [
             MemberSpec(
@@ -97,7 +98,7 @@ class Cluster:
                 files=ObservedFiles(environment=environment or None),
                 data=ObservedData("/var/lib/etcd", "", "initialised" if running else "absent", member_id=spec.host),
                 process=ObservedProcess(1, "/opt/etcd/3.6.16/etcd", environment, 0.0) if running else None,
-                local=ObservedEndpoint("", healthy=True) if running else None,
+                local=ObservedEndpoint("", healthy=True) if running and spec.host not in self.stopped_hosts else None,
                 certificates=tuple(certificates),
                 clock=self.now.timestamp() - self.behind,
             )

@@ -6,12 +6,16 @@
 
 from __future__ import annotations
 
+import dataclasses
 import shutil
 from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import advice, certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.inspection import inspect_cas
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
@@ -19,6 +23,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     YEAR,
     Cluster,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import refusal_cases
 
 ALL_KEYS = dict.fromkeys(("etcd1", "etcd2", "etcd3"), ("server", "peer"))
 
@@ -111,3 +116,127 @@ def test_a_retired_peer_ca_is_ignored(cluster: Cluster, tmp_path: Path, new_auth
     planned = cluster.plan(new_authority=new_authority)
     assert retired not in planned.trusts["peer-ca"].text
     assert planned.needed.new_keys == (ALL_KEYS if new_authority else {})
+
+
+NEW_ADDRESS = "10.0.0.33"
+
+
+def refused_cases(cluster: Cluster, *, new_authority: bool = False) -> list[str]:
+    with pytest.raises(PlanRefused) as caught:
+        cluster.plan(new_authority=new_authority)
+    return refusal_cases(caught.value)
+
+
+def rotate_lost_ca(cluster: Cluster) -> None:
+    shutil.rmtree(cluster.directory.path)
+    cluster.run(new_authority=True)
+
+
+def move_last_member(cluster: Cluster, address: str = NEW_ADDRESS) -> None:
+    cluster.specs[-1] = dataclasses.replace(cluster.specs[-1], address=address)
+
+
+def served_names(cluster: Cluster) -> set[str]:
+    return certificates.subject_alt_names(certificates.read_certificates(cluster.files["etcd3"]["server.crt"])[0])
+
+
+@pytest.mark.parametrize("stage", ["begun", "unfinished", "finished"])
+def test_a_clone_from_before_the_rotation_is_told_to_update(cluster: Cluster, tmp_path: Path, stage: str) -> None:
+    project, clone = cluster.directory, str(shutil.copytree(cluster.directory.path, tmp_path / "clone"))
+    cluster.run(new_authority=True, absent=["etcd3"] if stage == "begun" else [])
+    if stage == "finished":
+        finish_rotation(cluster)
+    cluster.directory = Directory(clone)
+    for new_authority in (False, True):
+        assert refused_cases(cluster, new_authority=new_authority) == ["authority-missing/outdated"]
+    assert inspect_cas(clone, NamedCluster(), cluster.observe().values(), Directory).problem
+
+    shutil.copytree(project.path, clone, dirs_exist_ok=True)
+    assert not inspect_cas(clone, NamedCluster(), cluster.observe().values(), Directory).problem
+    cluster.run()
+
+
+def test_a_clone_is_outdated_without_a_cross_signature_too(cluster: Cluster, tmp_path: Path) -> None:
+    clone = str(shutil.copytree(cluster.directory.path, tmp_path / "clone"))
+    rotate_lost_ca(cluster)
+    assert inspect_cas(clone, NamedCluster(), cluster.observe().values(), Directory).problem
+
+
+def test_the_user_can_go_back_to_the_replaced_cas(cluster: Cluster, tmp_path: Path) -> None:
+    original = str(shutil.copytree(cluster.directory.path, tmp_path / "original"))
+    cluster.run(new_authority=True)
+    finish_rotation(cluster)
+    cluster.directory = Directory(original, is_chosen=True)
+    cluster.run(new_authority=True)
+    finish_rotation(cluster)
+    assert certificates.has_issued(cluster.directory.for_clients()[0], cluster.files["etcd1"]["server.crt"])
+
+
+@pytest.mark.parametrize("remedy", ["finish the rotation", "stop the member"])
+def test_a_new_address_is_refused_while_the_server_certificate_is_kept(cluster: Cluster, remedy: str) -> None:
+    rotate_lost_ca(cluster)
+    move_last_member(cluster)
+    assert refused_cases(cluster) == ["address-not-certified/server"]
+    if remedy == "finish the rotation":
+        Path(cluster.directory.path, "previous-ca.crt").unlink()
+    else:
+        cluster.stopped_hosts = ("etcd3",)
+        assert mentions(cluster.plan().notes[0], "etcd3", "ca.crt")
+    cluster.run()
+    assert NEW_ADDRESS in served_names(cluster)
+
+
+@pytest.mark.parametrize("remedy", ["keep the address", "remove the member"])
+def test_a_new_address_is_refused_before_lost_cas_are_replaced(cluster: Cluster, remedy: str) -> None:
+    shutil.rmtree(cluster.directory.path)
+    move_last_member(cluster)
+    assert refused_cases(cluster, new_authority=True) == ["address-not-certified/peer"]
+    assert not Path(cluster.directory.path).exists()
+    if remedy == "keep the address":
+        move_last_member(cluster, "10.0.0.3")
+    else:
+        cluster.set(remove=("etcd3",))
+    assert cluster.run(new_authority=True)
+
+
+def test_a_cross_signed_ca_certifies_a_new_address_at_once(cluster: Cluster) -> None:
+    cluster.run(new_authority=True)
+    move_last_member(cluster)
+    assert not cluster.plan().notes
+    cluster.run()
+    assert NEW_ADDRESS in served_names(cluster)
+
+
+def test_the_plan_warns_of_missing_names_and_of_a_new_member(cluster: Cluster) -> None:
+    rotate_lost_ca(cluster)
+    assert not cluster.plan().notes
+    cluster.specs[0] = dataclasses.replace(cluster.specs[0], tls_names=("kv.example.com",))
+    cluster.files["etcd3"], cluster.environments["etcd3"] = {}, {}
+    missing_name, new_member = cluster.plan().notes
+    assert mentions(missing_name, "etcd1", "kv.example.com")
+    assert mentions(new_member, "etcd3", f"{cluster.directory.path}/ca.crt")
+
+
+def test_each_step_names_the_next_step(cluster: Cluster) -> None:
+    def advise(*, reaches_all_members: bool = True) -> str:
+        return advice.advise_on_rotation(cluster.plan(), cluster.directory, reaches_all_members=reaches_all_members)
+
+    previous = Path(cluster.directory.path, "previous-ca.crt")
+    previous_name = certificates.common_name(cluster.directory.for_clients()[0])
+    assert advise() == advise(reaches_all_members=False) == advice.advise_after_issuing(cluster.directory) == ""
+    cluster.run(new_authority=True)
+    assert str(previous) not in advise(reaches_all_members=False)
+    assert mentions(advise(), str(previous), "quorum.etcd.site")
+    assert mentions(advice.advise_after_issuing(cluster.directory), str(previous), "quorum.etcd.site")
+    previous.unlink()
+    assert mentions(advise(), previous_name, "commit")
+    cluster.run()
+    assert advise() == ""
+
+
+@pytest.mark.parametrize(
+    ("environment", "is_warned"),
+    [({}, False), ({"CI": "false"}, False), ({"CI": "true"}, True), ({"JENKINS_URL": "https://ci.example.com"}, True)],
+)
+def test_only_a_ci_job_is_warned_of_losing_the_keys(environment: dict[str, str], is_warned: bool) -> None:
+    assert bool(advice.warn_of_ci_job(Directory("/pki"), environment)) == is_warned

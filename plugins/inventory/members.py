@@ -13,7 +13,11 @@ description:
   - The name of the configuration file must end in C(etcd_members.yml). Relative paths are relative to that file.
   - Hosts are named after the members. Members that share a name, such as V(default), are named after their IDs.
   - Each host is also in the group for its role, C(etcd_leader), C(etcd_followers) or C(etcd_learners).
+  - Each host has the variables C(etcd_member_id), C(etcd_member_client_urls) and C(etcd_member_peer_urls).
+    C(ansible_host) is the host of the member's first peer URL.
+  - For C(compose) or C(keyed_groups), add a second inventory source with P(ansible.builtin.constructed#inventory).
 extends_documentation_fragment:
+  - quorum.etcd._plugin_connection
   - inventory_cache
 options:
   plugin:
@@ -21,38 +25,12 @@ options:
     type: str
     required: true
     choices: [quorum.etcd.members]
-  endpoints:
-    description: Client URLs of members.
-    type: list
-    elements: str
-    default: ["http://127.0.0.1:2379"]
-    env:
-      - name: ETCDCTL_ENDPOINTS
   group:
     description: The group of all members.
     type: str
     default: etcd
-  ca_path:
-    description: A file with the CA certificates to trust.
-    type: path
-    env:
-      - name: ETCDCTL_CACERT
-  client_cert:
-    description: The client certificate.
-    type: path
-    env:
-      - name: ETCDCTL_CERT
-  client_key:
-    description: The private key for O(client_cert).
-    type: path
-    env:
-      - name: ETCDCTL_KEY
-  user:
-    description: The etcd user, if authentication is enabled.
-    type: str
-  password:
-    description: The password of O(user). It may be vaulted.
-    type: str
+  timeout:
+    version_added: 1.5.0
 author:
   - The quorum.etcd authors (@quorum-etcd)
 """
@@ -73,15 +51,13 @@ from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable
 
 from ..module_utils._client.cluster import request_from_any
-from ..module_utils._client.keys import open_clients
-from ..module_utils._client.transport import Connection
 from ..module_utils._core.address import parse_url
 from ..module_utils._core.errors import QuorumError
 from ..plugin_utils._ansible.compat import mark_unsafe
 from ..plugin_utils._ansible.inventory_dir import existing_path
+from ..plugin_utils._ansible.plugin_connection import open_plugin_clients, warn_about_unknown_options
 
 _FILES = ("ca_path", "client_cert", "client_key")
-_CONNECTION = (*_FILES, "user", "password")
 
 
 class InventoryModule(BaseInventoryPlugin, Cacheable):
@@ -100,6 +76,7 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         """
         super().parse(inventory, loader, path, cache)
         config = self._read_config_data(path)
+        warn_about_unknown_options(f"The inventory plugin {self.NAME}", config, self.get_options())
         self._files = {name: self._resolve_path(name, config[name], path) for name in _FILES if config.get(name)}
         key = self.get_cache_key(path)
         use = cache and self.get_option("cache")
@@ -125,13 +102,10 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         return former if os.path.exists(former) and not os.path.exists(path) else path
 
     def _fetch_members(self) -> list[dict[str, t.Any]]:
-        """Query the HTTP gateway for each member's ``name``, ``id``, ``role``, ``peer_urls`` and ``client_urls``."""
-        connection: dict[str, t.Any] = {name: self.get_option(name) or None for name in _CONNECTION}
-        connection.update(self._files)
+        """Query the cluster for each member's ``name``, ``id``, ``role``, ``peer_urls`` and ``client_urls``."""
         try:
-            with open_clients(self.get_option("endpoints"), Connection(**connection), "gateway") as clients:
-                listed = request_from_any(clients, lambda client: client.members())
-                leader = request_from_any(clients, lambda client: client.status()).leader_id
+            with open_plugin_clients({**self.get_options(), **self._files}) as clients:
+                listed, leader = request_from_any(clients, lambda client: (client.members(), client.status().leader_id))
         except QuorumError as error:
             raise AnsibleParserError(str(error)) from None  # Ansible would add the message of each cause
         labels = [member.label for member in listed]

@@ -9,8 +9,9 @@ name: kv
 short_description: Read keys from etcd
 version_added: 0.1.0
 description:
-  - Returns the values of keys. The lookup connects from the controller to etcd's HTTP gateway, and needs no client
-    library.
+  - Returns the values of keys. The lookup connects from the controller.
+extends_documentation_fragment:
+  - quorum.etcd._plugin_connection
 options:
   _terms:
     description: The keys.
@@ -32,51 +33,23 @@ options:
     description: The value to return for a key that does not exist. Without this option, a missing key is an error.
     type: raw
   endpoints:
-    description: Client URLs of members. If a member does not respond, the next URL is used.
-    type: list
-    elements: str
-    default: ["http://127.0.0.1:2379"]
-    env:
-      - name: ETCDCTL_ENDPOINTS
     vars:
       - name: quorum_etcd_endpoints
   ca_path:
-    description: A file with the CA certificates to trust.
-    type: path
-    env:
-      - name: ETCDCTL_CACERT
     vars:
       - name: quorum_etcd_ca_path
   client_cert:
-    description: The client certificate.
-    type: path
-    env:
-      - name: ETCDCTL_CERT
     vars:
       - name: quorum_etcd_client_cert
   client_key:
-    description: The private key for O(client_cert).
-    type: path
-    env:
-      - name: ETCDCTL_KEY
     vars:
       - name: quorum_etcd_client_key
   user:
-    description: The etcd user, if authentication is enabled.
-    type: str
-    aliases: [login_user]
     vars:
       - name: quorum_etcd_user
   password:
-    description: The password of O(user).
-    type: str
-    aliases: [login_password]
     vars:
       - name: quorum_etcd_password
-  timeout:
-    description: How long to wait for a response, in seconds.
-    type: float
-    default: 5
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
@@ -109,10 +82,10 @@ import typing as t
 
 from ansible.plugins.lookup import LookupBase
 
-from ..module_utils._client.keys import open_clients, read_keys
+from ..module_utils._client.keys import read_keys
 from ..module_utils._core.errors import QuorumError
-from ..module_utils._module_support.argspec import connection_from_params
 from ..plugin_utils._ansible.compat import LookupFailed, flatten_terms
+from ..plugin_utils._ansible.plugin_connection import open_plugin_clients, warn_about_unknown_options
 
 
 class LookupModule(LookupBase):
@@ -129,10 +102,10 @@ class LookupModule(LookupBase):
         templar: t.Any = self._templar
         own = {name: value for name, value in (variables or {}).items() if name.startswith("quorum_etcd_")}
         self.set_options(var_options=templar.template(own), direct=options)
-        params = {**self.get_options(), "password": self.get_option("password") or "", "cluster_id": ""}
+        params = self.get_options()
+        warn_about_unknown_options("The lookup quorum.etcd.kv", options, params)
         try:
-            connection = connection_from_params(params)
-            with open_clients(self.get_option("endpoints"), connection, "gateway") as clients:
+            with open_plugin_clients(params) as clients:
                 return [
                     self._read(clients, str(key), required="default" not in options) for key in flatten_terms(terms)
                 ]

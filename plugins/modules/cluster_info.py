@@ -13,6 +13,8 @@ version_added: 0.1.0
 description:
   - Reads members, status, leader, versions, alarms and health from all endpoints in parallel.
   - Does not fail if a server does not answer, but reports the server in RV(problems).
+  - Fails if a wrong certificate or O(cluster_id) prevents the health checks, because the state of the cluster is then
+    unknown. If only the member list cannot be read, for example without a login, the module warns.
   - Can wait until the cluster is healthy.
 extends_documentation_fragment:
   - quorum.etcd._attributes
@@ -84,9 +86,9 @@ downgrade:
   sample: ""
 quorum:
   description:
-    - Whether the healthy voters form a quorum.
-    - If the member list cannot be read, or with O(cluster=false), whether any endpoint is healthy. An endpoint only
-      passes its health check if the cluster has a quorum.
+    - Whether any endpoint of the cluster has passed its health check, which is a linearizable read and needs a quorum.
+      The host does not have to reach the other members.
+    - A quorum does not mean that a member can be stopped. Use RV(complete) for that decision.
   returned: always
   type: bool
   sample: true
@@ -96,7 +98,9 @@ healthy:
   type: bool
   sample: true
 complete:
-  description: Whether the cluster, all members and all endpoints are healthy.
+  description:
+    - Whether the cluster, all members and all endpoints are known to be healthy.
+    - V(false) if the member list cannot be read, or if the host cannot reach a member.
   returned: always
   type: bool
   sample: true
@@ -265,10 +269,10 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._client.cluster import ObservedCluster, create_cluster_client, require_endpoints
-from ..module_utils._cluster.health import ClusterHealth, assess_health
+from ..module_utils._client.access import find_connection_mistake
+from ..module_utils._client.cluster import ClusterClient, ObservedCluster, create_cluster_client, require_endpoints
+from ..module_utils._cluster.health import assess_health
 from ..module_utils._core.errors import QuorumError
-from ..module_utils._core.model import ObservedEndpoint
 from ..module_utils._machine.waiting import poll_until
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
@@ -284,8 +288,9 @@ POLL_INTERVAL_SECONDS = 0.25
 _TIMEOUT_REASONS = {"quorum": "had no quorum", "healthy": "was not healthy", "complete": "was not complete"}
 
 
-def build_result(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> dict[str, t.Any]:
-    """Build the module's result from the health of the cluster and the responses of its endpoints."""
+def build_result(seen: ObservedCluster) -> dict[str, t.Any]:
+    """Build the module's result from the responses of the cluster's endpoints."""
+    now = assess_health(*seen)
     return {
         **{name: getattr(now, name) for name in ("cluster_id", "version", "downgrade", "healthy", "complete")},
         "quorum": now.has_quorum,
@@ -300,31 +305,42 @@ def build_result(now: ClusterHealth, observed: t.Sequence[ObservedEndpoint]) -> 
                 "healthy": endpoint.healthy,
                 "problem": endpoint.problem,
             }
-            for endpoint in observed
+            for endpoint in seen.observed
         ],
         "problems": list(now.problems),
     }
 
 
 def observe_and_wait(
-    observe: t.Callable[[], ObservedCluster], wait_for: str | None, wait_timeout: float
+    cluster: ClusterClient,
+    wait_for: str | None,
+    wait_timeout: float,
+    check_timeout: float = HEALTH_CHECK_TIMEOUT_SECONDS,
 ) -> dict[str, t.Any]:
     """Observe the cluster, and return the module's result.
 
     If ``wait_for`` names a field of the result, poll for up to ``wait_timeout`` seconds until that field is true.
 
-    :raises QuorumError: the field did not become true in time. The error's details contain the last result.
+    :raises QuorumError: the field did not become true in time, or the connection options prevent the health checks. The
+        error's details contain the last result.
     """
-
-    def look() -> dict[str, t.Any]:
-        """Observe the cluster once, assess its health, and build the module's result."""
-        seen = observe()
-        return build_result(assess_health(*seen), seen.observed)
-
-    if wait_for is None:
-        return look()
-    result = poll_until(look, lambda seen: seen[wait_for], wait_timeout, POLL_INTERVAL_SECONDS)
-    if not result[wait_for]:
+    seen = poll_until(
+        lambda: cluster.observe(timeout=check_timeout),
+        lambda seen: wait_for is None or build_result(seen)[wait_for],
+        wait_timeout,
+        POLL_INTERVAL_SECONDS,
+    )
+    result = build_result(seen)
+    may_be_healthy = any(endpoint.may_be_healthy for endpoint in seen.observed)
+    mistake = find_connection_mistake(cluster.given_clients) if seen.members is None and may_be_healthy else None
+    has_timed_out = wait_for is not None and not result[wait_for]
+    if mistake is not None:
+        if has_timed_out or not result["quorum"]:
+            raise QuorumError(
+                f"The state of the cluster is unknown. {mistake.message}", remedy=mistake.remedy, **result
+            )
+        return {**result, "warnings": [f"The member list cannot be read. {mistake}"]}
+    if wait_for and has_timed_out:
         missed = f"The cluster {_TIMEOUT_REASONS[wait_for]} within {wait_timeout:g} s. "
         raise QuorumError(missed + " ".join(result["problems"]), **result)
     return result
@@ -338,11 +354,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         require_endpoints(params["endpoints"])
     connection = connection_from_params(params)
     with contextlib.closing(create_cluster_client(params, connection, whole=params["cluster"])) as cluster_client:
-        return observe_and_wait(
-            lambda: cluster_client.observe(timeout=min(HEALTH_CHECK_TIMEOUT_SECONDS, connection.timeout)),
-            params["wait_for"],
-            params["wait_timeout"],
-        )
+        check_timeout = min(HEALTH_CHECK_TIMEOUT_SECONDS, connection.timeout)
+        return observe_and_wait(cluster_client, params["wait_for"], params["wait_timeout"], check_timeout)
 
 
 def main() -> None:

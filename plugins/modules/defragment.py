@@ -33,9 +33,13 @@ attributes:
 options:
   endpoints:
     description:
-      - The first URL is the client URL of the member on this host.
-      - Any further URLs are client URLs of other members, which are queried to check that the cluster keeps its quorum
-        without the member. By default, the other members are taken from the member list.
+      - Client URLs of members, including the member on this host. The module defragments only the member that owns
+        O(data_dir), so all hosts can share one list. That member's URL must not be a gRPC proxy or a load balancer.
+      - The owner is read from the WAL. If the WAL is in a separate directory and O(config_dir) is not set, the first
+        URL must be the URL of the member on this host.
+      - The other URLs are queried, in addition to the URLs in the member list, to check that the cluster keeps its
+        quorum without the member.
+      - If not set, the comma-separated list in the environment variable E(ETCDCTL_ENDPOINTS) is used.
     type: list
     elements: str
     default:
@@ -129,10 +133,13 @@ from ..module_utils._client.client import connect
 from ..module_utils._client.cluster import check_endpoints
 from ..module_utils._cluster.lock import Lock
 from ..module_utils._core.defragmentation import MIN_FREE_PERCENT, MIN_SIZE_BYTES
-from ..module_utils._core.errors import InvalidInput
+from ..module_utils._core.errors import InvalidInput, QuorumError
 from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._core.settings.data_directories import DataDirectories
+from ..module_utils._core.settings.envfile import parse
+from ..module_utils._data_directory.wal import read_member_and_cluster_id
 from ..module_utils._deployment.files import note_change
+from ..module_utils._machine.files import read_text
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
     connection_from_params,
@@ -145,16 +152,25 @@ from ..module_utils._rollout.defragment import DefragmentRequest, defragment
 from ..module_utils._rollout.relay import find_reachable_urls
 
 
-def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
-    """Build the defragmentation request from the module's options, for the database ``DATA_DIR/member/snap/db``.
+def read_owner_id(data_dir: str, config_dir: str | None) -> str:
+    """Return the ID of the member that owns a data directory, or an empty string if its WAL cannot be read."""
+    settings = parse(read_text(os.path.join(config_dir, "etcd.env"))) if config_dir else {}
+    try:
+        return read_member_and_cluster_id(DataDirectories.of(data_dir, settings.get("ETCD_WAL_DIR")).log)[0]
+    except (IndexError, OSError, QuorumError):
+        return ""
 
-    The first endpoint is the member to defragment. Any further endpoints are its peers.
-    """
+
+def build_request(params: t.Mapping[str, t.Any]) -> DefragmentRequest:
+    """Build the defragmentation request from the module's options and the member's data directory."""
     if not params["endpoints"]:
         raise InvalidInput("endpoints is empty.", remedy="Set it to the client URL of the member on this host.")
     url, *peers = params["endpoints"]
     database = DataDirectories.of(params["data_dir"]).database
-    return dataclass_from_mapping(DefragmentRequest, params, name="", url=url, database=database, peers=tuple(peers))
+    member_id = read_owner_id(params["data_dir"], params["config_dir"])
+    return dataclass_from_mapping(
+        DefragmentRequest, params, member_id=member_id, name="", url=url, database=database, peers=tuple(peers)
+    )
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
@@ -169,7 +185,12 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         clock=time,
         lock=Lock(f"defragment on {os.uname().nodename}, process {os.getpid()}", time.monotonic),
     )
-    result = defragment(access, build_request(params), check_mode=module.check_mode)
+    request = build_request(params)
+    result = defragment(access, request, check_mode=module.check_mode)
+    if request.peers and not request.member_id:
+        result.warnings.append(
+            f"{params['data_dir']} has no readable WAL, so {request.url} was assumed to be the member on this host."
+        )
     if result.changed and params["config_dir"] and not module.check_mode:
         note_change(params["config_dir"], f"defragment ({', '.join(result.notes or result.actions)})", time.time())
     return {name: getattr(result, name) for name in ("changed", "actions", "notes", "warnings")}

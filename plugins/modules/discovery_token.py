@@ -108,8 +108,8 @@ EXAMPLES = r"""
   quorum.etcd.role:
     endpoints:
       - http://192.0.2.21:2379
-    user: root
-    password: "{{ vaulted_root_password }}"
+    login_user: root
+    login_password: "{{ vaulted_root_password }}"
     name: finder
     permissions:
       readwrite: [/_etcd/registry/*]

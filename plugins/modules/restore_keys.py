@@ -191,7 +191,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.formats.convert import open_backup
-from ..module_utils._backup.module_binaries import module_binaries
+from ..module_utils._backup.module_binaries import connected_binaries, module_binaries
 from ..module_utils._backup.restore.key_source import existing_snapshot, temporary_snapshot
 from ..module_utils._backup.schedule import Schedule
 from ..module_utils._client.keys import open_clients
@@ -227,7 +227,7 @@ def source_snapshot(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mod
         return existing_snapshot(params["snapshot"], discard=params["discard"], check_mode=check_mode)
     if params["service"]:
         Schedule(params["service"], params["config_dir"], run).flush_wal_archive()
-    return temporary_snapshot(module_binaries(params), params["path"], params["cluster"], float(params["moment"]))
+    return temporary_snapshot(connected_binaries(params), params["path"], params["cluster"], float(params["moment"]))
 
 
 def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool) -> tuple[Restored, str, list[str]]:

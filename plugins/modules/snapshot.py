@@ -11,8 +11,8 @@ module: snapshot
 short_description: Take a verified snapshot of a cluster
 version_added: 0.1.0
 description:
-  - Saves all keys, users and roles of a cluster to a file. The snapshot is taken from the member at the first of the
-    O(endpoints).
+  - Saves all keys, users and roles of a cluster to a file. The snapshot is taken from the first of the O(endpoints)
+    that answers. A gRPC proxy cannot be used, because it hides the members.
   - The module verifies the snapshot with a test restore. It restores the snapshot into a temporary directory and starts
     etcd there. The content must match the content of the cluster's members at the same revision. A snapshot that fails
     this test is not kept.
@@ -56,8 +56,8 @@ options:
   config_dir:
     description:
       - The configuration directory of an instance that the role P(quorum.etcd.etcd#role) has set up. The module uses
-        the binaries of that instance, even if it runs in a container. The connection settings, except for the user, are
-        taken from the instance's C(etcdctl.env).
+        the binaries of that instance, even if it runs in a container. The connection settings, except for the user and
+        O(cluster_id), are taken from the instance's C(etcdctl.env).
       - If the instance has scheduled backups, this snapshot is also reported in their metrics.
     type: path
   prove:
@@ -75,6 +75,7 @@ options:
         uses the snapshots and the WAL archive that the role P(quorum.etcd.etcd#role) has stored in O(path).
         M(quorum.etcd.snapshot_info) lists the time ranges that can be restored.
       - The snapshot is compared with the members, unless they have already compacted that revision.
+      - The cluster may be down. O(cluster_id) is then not checked.
     type: str
     version_added: 1.1.0
   keep:
@@ -223,12 +224,12 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._backup.module_binaries import module_binaries
+from ..module_utils._backup.module_binaries import connected_binaries
 from ..module_utils._backup.on_demand import BackupRequest, take_backup, verify_backup_is_possible
 from ..module_utils._core.duration import parse_duration
 from ..module_utils._core.errors import InvalidInput
 from ..module_utils._core.model import dataclass_from_mapping
-from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, connection_spec, run_module
+from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, connection_spec, parse_id, run_module
 
 
 def run(module: AnsibleModule) -> dict[str, t.Any]:
@@ -241,10 +242,10 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
         keep_seconds = parse_duration(params["keep"]) if params["keep"] else 0
     except ValueError as error:
         raise InvalidInput(f"keep: {error}.") from error
-    request, programs = (
-        dataclass_from_mapping(BackupRequest, params, keep_seconds=keep_seconds),
-        module_binaries(params),
-    )
+    request = dataclass_from_mapping(BackupRequest, params, keep_seconds=keep_seconds)
+    programs = connected_binaries(params)
+    if params["cluster_id"]:
+        programs.expected_cluster_id = parse_id(params["cluster_id"], "cluster")
     if module.check_mode:
         verify_backup_is_possible(request, programs)
         return {"changed": True, "removed": []}

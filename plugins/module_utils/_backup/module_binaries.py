@@ -10,14 +10,16 @@ import os
 import shutil
 import typing as t
 
+from .._client.client import connect
 from .._client.transport import Connection
 from .._core.choices import CONTAINER_ENGINES
-from .._core.errors import InvalidInput
+from .._core.errors import ClientError, InvalidInput, OtherCluster
 from .._core.model import RunCommand
 from .._deployment.containers import Engine
 from .._module_support.argspec import connection_from_params
 from .snapshot.binaries import Binaries, copy_image_binaries, instance_binaries
 from .snapshot.unprivileged import Ids
+from .source_member import choose_source_member
 
 
 def etcdctl_variables(endpoint: str, connection: Connection) -> dict[str, str]:
@@ -30,8 +32,33 @@ def etcdctl_variables(endpoint: str, connection: Connection) -> dict[str, str]:
         "ETCDCTL_USER": connection.user,
         "ETCDCTL_PASSWORD": connection.password if connection.user else None,
         "ETCDCTL_INSECURE_SKIP_TLS_VERIFY": None if connection.validate_certs else "true",
+        # Without this variable, etcdctl 3.4 ignores the previous variable unless it has a certificate file.
+        "ETCDCTL_INSECURE_TRANSPORT": "false"
+        if endpoint.startswith("https:") and not connection.validate_certs
+        else None,
     }
     return {name: value for name, value in variables.items() if value}
+
+
+def connected_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
+    """Return ``module_binaries`` with a connection to the first usable endpoint.
+
+    :raises ClientError: the endpoints reject the connection options.
+    """
+    if params["config_dir"] or not params["endpoints"]:
+        return module_binaries(params)
+    connection = connection_from_params(params)
+    try:
+        source = choose_source_member(
+            params["endpoints"], lambda url: connect(url, connection, transport=params["transport"])
+        )
+    except ClientError as error:
+        if not params["moment"] or isinstance(error, OtherCluster):
+            raise
+        return module_binaries(params)  # a point in time can be built without the cluster
+    programs = module_binaries({**params, "endpoints": [source.endpoint]})
+    programs.member_urls = source.member_urls
+    return programs
 
 
 def module_binaries(params: t.Mapping[str, t.Any]) -> Binaries:

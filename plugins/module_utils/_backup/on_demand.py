@@ -104,9 +104,11 @@ def _store_in_repository(
 
 
 def verify_backup_is_possible(request: BackupRequest, programs: Binaries) -> None:
-    """Check the backup directory, and that the requested point in time can be restored. Change nothing."""
+    """Check the backup directory, the cluster ID, and that the point in time can be restored. Change nothing."""
     if not request.moment:
         require_mounted(request.path)
     verify_directory(request.path, service_user_name(programs.owner))
     if request.moment:
         plan_replay(request.path, request.cluster, float(request.moment), Cluster.known_ids(programs))
+    elif programs.expected_cluster_id:
+        Cluster.known_ids(programs)  # raises OtherCluster

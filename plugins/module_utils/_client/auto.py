@@ -14,7 +14,7 @@ import typing as t
 from .._core.errors import ClientError, InvalidInput, NotFound, Refused
 from .gateway import GatewayTransport
 from .gateway_failures import GATEWAY_ERRORS, GATEWAY_OFF, is_disconnected_read
-from .transport import Connection, LibraryMissing, Transport, common_name
+from .transport import Connection, LibraryMissing, Transport, TransportFactory, common_name
 
 
 def grpc_transport(endpoint: str, connection: Connection) -> Transport:
@@ -34,13 +34,14 @@ class AutoTransport:
     The call that switches to gRPC may take up to twice its timeout.
     """
 
-    def __init__(self, endpoint: str, connection: Connection) -> None:
+    def __init__(self, endpoint: str, connection: Connection, create_grpc: TransportFactory | None = None) -> None:
         """Create the transport without connecting.
 
         :raises InvalidInput: the URL or a certificate file is not valid.
         """
         self.endpoint = endpoint
         self._connection = connection
+        self._create_grpc = create_grpc or grpc_transport
         self._transport: Transport = GatewayTransport(endpoint, connection)
         self._settled = not connection.validate_certs and endpoint.startswith("https:")
 
@@ -58,7 +59,7 @@ class AutoTransport:
                 raise
             self._settled = True
             try:
-                grpc = grpc_transport(self.endpoint, self._connection)
+                grpc = self._create_grpc(self.endpoint, self._connection)
             except LibraryMissing as missing:
                 remedy = f"{error.remedy} Or use gRPC. {missing}".lstrip()
                 raise type(error)(error.message, remedy=remedy, **error.details) from error

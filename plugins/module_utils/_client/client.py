@@ -14,14 +14,23 @@ import dataclasses
 import re
 import typing as t
 
-from .._core.errors import ClientError, InvalidInput, OtherCluster, PermissionDenied, Rejected
+from .._core.errors import (
+    ClientError,
+    InvalidInput,
+    PermissionDenied,
+    Rejected,
+    not_a_member_error,
+    other_cluster_error,
+)
 from .._core.model import Alarm, Member, Space, Status, Versions
 from .auto import AutoTransport, grpc_transport
 from .gateway import AUTHENTICATION_OFF, NO_USER, WRONG_PASSWORD, GatewayTransport, not_etcd_error, parse_json_object
+from .gateway_failures import GATEWAY_OFF
 from .key_range import KeyRange
-from .transport import Connection, Transport
+from .options import normalize_endpoint
+from .transport import Connection, Transport, TransportFactory
 
-TRANSPORTS: dict[str, t.Callable[[str, Connection], Transport]] = {
+TRANSPORTS: dict[str, TransportFactory] = {
     "auto": AutoTransport,
     "gateway": GatewayTransport,
     "grpc": grpc_transport,
@@ -101,11 +110,7 @@ class Client:
     def verify_cluster(self, cluster_id: str) -> None:
         """Check that ``cluster_id`` is the ID of the expected cluster, if the client expects a particular cluster."""
         if self._cluster_id and cluster_id != self._cluster_id:
-            raise OtherCluster(
-                f"{self.endpoint} belongs to cluster {cluster_id}, not to {self._cluster_id}.",
-                endpoint=self.endpoint,
-                remedy="Use client URLs of that cluster's members, and check what they resolve to on this host.",
-            )
+            raise other_cluster_error(self.endpoint, cluster_id, self._cluster_id)
 
     def _read(self, rpc: str, request: t.Mapping[str, t.Any], timeout: float | None) -> dict[str, t.Any]:
         """Make a read-only call, and return the response after checking that it comes from the expected cluster."""
@@ -136,6 +141,13 @@ class Client:
             raise not_etcd_error(self.endpoint, "/version")
         cluster = str(answer.get("etcdcluster", ""))
         return Versions(server=str(answer["etcdserver"]), cluster="" if cluster == "not_decided" else cluster)
+
+    def is_proxy(self, *, timeout: float | None = None) -> bool:
+        """Return whether an endpoint that serves etcd's API is known to be a gRPC proxy, which lacks ``/version``."""
+        try:
+            return self._transport.get("/version", timeout=timeout)[1].strip() == GATEWAY_OFF
+        except ClientError:
+            return False
 
     def healthy(self, *, timeout: float = 1.5, strict: bool = False) -> tuple[bool, str]:
         """Return ``(True, "")`` if the server can serve a linearizable read, and otherwise ``(False, reason)``.
@@ -241,9 +253,15 @@ class Client:
         """Return the member list from a linearizable read, or the server's local copy if ``linearizable`` is false.
 
         etcd 3.4 always returns the local copy, which is up to date just after a successful call of ``healthy``.
+
+        :raises NotAMember: a gRPC proxy has listed itself instead of the members.
         """
-        answer = self._read("Cluster/MemberList", {"linearizable": linearizable}, timeout)
-        return tuple(_parse_member(entry) for entry in answer.get("members", ()))
+        answer = self._transport.call("Cluster/MemberList", {"linearizable": linearizable}, timeout=timeout)
+        members = tuple(_parse_member(entry) for entry in answer.get("members", ()))
+        if not all(member.id for member in members):
+            raise not_a_member_error(self.endpoint, "a gRPC proxy")
+        self.verify_cluster(_hex_id(answer.get("header", {}).get("cluster_id")))
+        return members
 
     def member_add(self, peer_urls: t.Sequence[str], *, learner: bool, timeout: float | None = None) -> Member:
         """Add a member to the member list, and return the new member. Its server must be started afterwards.
@@ -489,20 +507,15 @@ class Client:
         self._change(f"Auth/{call}", request, None)
 
 
-def connect(endpoint: str, connection: Connection, *, transport: str = "auto") -> Client:
-    """Create a client for the server at a client URL, without connecting yet.
+def connect(endpoint: str, connection: Connection, *, transport: str | TransportFactory = "auto") -> Client:
+    """Create a client for the server at a client URL or at ``HOST:PORT``, without connecting yet.
 
-    Like etcdctl, this accepts ``HOST:PORT``, which means https if a CA or client certificate is set, and otherwise
-    http.
-
-    :param transport: a key of ``TRANSPORTS``.
+    :param transport: a key of ``TRANSPORTS``, or a function that creates the transport.
     :raises InvalidInput: the endpoint or a certificate file is not valid.
     """
-    endpoint = endpoint.strip()
-    if "://" not in endpoint:
-        secure = connection.ca_path is not None or connection.client_cert is not None
-        endpoint = f"{'https' if secure else 'http'}://{endpoint}"
-    return Client(TRANSPORTS[transport](endpoint.rstrip("/"), connection), connection.cluster_id)
+    url = normalize_endpoint(endpoint, uses_tls=bool(connection.ca_path or connection.client_cert))
+    create_transport = TRANSPORTS[transport] if isinstance(transport, str) else transport
+    return Client(create_transport(url, connection), connection.cluster_id)
 
 
 def _hex_id(decimal: t.Any) -> str:

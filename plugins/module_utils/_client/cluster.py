@@ -13,14 +13,16 @@ from .._core.errors import (
     ClientError,
     ForVoters,
     InvalidInput,
+    NotAMember,
     OtherCluster,
     PermissionDenied,
     Unauthenticated,
     Unavailable,
     Unreachable,
 )
-from .._core.model import Alarm, Member, ObservedEndpoint
+from .._core.model import Alarm, Member, ObservedEndpoint, ProxyEndpoint, Status
 from .._machine.waiting import map_in_parallel
+from .access import require_access
 from .client import Client, connect
 from .gateway import not_etcd_error
 from .transport import Connection
@@ -94,6 +96,8 @@ def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False)
         except OtherCluster as error:
             # The health of another cluster's server says nothing about the expected cluster.
             return ObservedEndpoint(endpoint=client.endpoint, healthy=False, problem=error.message, denied=True)
+        if versions is None and client.is_proxy(timeout=timeout):
+            return _check_proxy(client, status, timeout)
     members: tuple[Member, ...] | None = None
     last_known: tuple[Member, ...] | None = None
     alarms: tuple[Alarm, ...] | None = None
@@ -124,6 +128,29 @@ def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False)
         last_known=last_known,
         denied=reader.denied,
         silent_peers=silent_peers,
+    )
+
+
+def _check_proxy(client: Client, status: Status, timeout: float) -> ProxyEndpoint:
+    """Read the state of the cluster through a gRPC proxy, whose own health check fails with authentication."""
+
+    def read_linearizably() -> bool:
+        with contextlib.suppress(PermissionDenied):  # etcd checks the permission after it has confirmed the quorum
+            client.get(b"health", timeout=timeout)
+        return True
+
+    reader = _EndpointReader(client.endpoint)
+    has_quorum = reader.read(read_linearizably)
+    members = reader.read(lambda: client.members(timeout=timeout))
+    alarms = reader.read(lambda: client.alarms(timeout=timeout))
+    return ProxyEndpoint(
+        endpoint=client.endpoint,
+        healthy=bool(has_quorum),
+        problem=" ".join(reader.problems),
+        status=status,
+        members=members,
+        alarms=alarms or (),
+        denied=reader.denied,
     )
 
 
@@ -168,6 +195,21 @@ class ClusterClient:
             self._clients[endpoint] = self._client_of(endpoint)
         return self._clients[endpoint]
 
+    @property
+    def given_clients(self) -> list[Client]:
+        """The clients for the given endpoints."""
+        return [self.client(endpoint) for endpoint in self._endpoints]
+
+    def observe_with_access(self, *, timeout: float = 1.5) -> ObservedCluster:
+        """Observe the cluster for a caller that waits for outages to end, but not for wrong connection options.
+
+        :raises ClientError: the endpoints reject the connection options, and have never returned the member list.
+        """
+        observed_cluster = self.observe(timeout=timeout)
+        if observed_cluster.members is None and self._listed is None:
+            require_access(self.given_clients)
+        return observed_cluster
+
     def observe(self, *, timeout: float = 1.5) -> ObservedCluster:
         """Check the given endpoints in parallel and then, with ``whole``, the other members.
 
@@ -176,7 +218,7 @@ class ClusterClient:
         If no given endpoint returns a list, the members from the previous call are checked, because the given server
         may have left the cluster since then.
         """
-        initial_clients = [self.client(endpoint) for endpoint in self._endpoints]
+        initial_clients = self.given_clients
         observed = check_endpoints(initial_clients, timeout=timeout)
         members, linearizable = next((answer.members for answer in observed if answer.members is not None), None), True
         if members is None:
@@ -185,14 +227,19 @@ class ClusterClient:
         if not self._whole or listed is None:
             return ObservedCluster(observed, members, linearizable and members is not None)
         queried = {client.endpoint for client in initial_clients}
-        answered = {answer.status.member_id for answer in observed if answer.status is not None}
+        answered = {
+            answer.status.member_id
+            for answer in observed
+            if answer.status is not None and not isinstance(answer, ProxyEndpoint)
+        }
         others = []
         for member in listed:
             urls = [url.rstrip("/") for url in member.client_urls]
             if urls and member.id not in answered and not queried.intersection(urls):
                 with contextlib.suppress(InvalidInput):
                     others.append(self.client(urls[0]))
-        observed += check_endpoints(others, timeout=timeout)
+        # Members may advertise the same URL, and a client is not thread-safe.
+        observed += check_endpoints(dict.fromkeys(others), timeout=timeout)
         if not linearizable:
             member_list = next((answer.members for answer in observed if answer.members is not None), None)
             members, linearizable = member_list or members, member_list is not None
@@ -235,16 +282,21 @@ def request_from_any(clients: t.Sequence[Client], request: t.Callable[[Client], 
     ``clients`` must not be empty.
 
     :raises ClientError: a server rejected the request, or no server could serve it. In the second case, the error is
-        the first authentication error, or else the last error.
+        that of ``most_telling_error``.
     """
     failures: list[ClientError] = []
     for client in clients:
         try:
             return request(client)
-        except (ForVoters, OtherCluster, Unauthenticated, Unavailable, Unreachable) as error:
+        except (ForVoters, NotAMember, OtherCluster, Unauthenticated, Unavailable, Unreachable) as error:
             failures.append(error)
-    # An authentication error, such as a wrong certificate, tells the user more than another server's missing answer.
-    raise next((error for error in failures if isinstance(error, Unauthenticated)), failures[-1])
+    raise most_telling_error(failures)
+
+
+def most_telling_error(failures: t.Sequence[ClientError]) -> ClientError:
+    """Return the first error that names a wrong certificate, login or endpoint, or else the last error."""
+    mistakes = (error for error in failures if isinstance(error, (NotAMember, OtherCluster, Unauthenticated)))
+    return next(mistakes, failures[-1])
 
 
 _Read = t.TypeVar("_Read")

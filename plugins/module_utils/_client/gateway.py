@@ -10,6 +10,7 @@ import base64
 import contextlib
 import http.client
 import json
+import os
 import re
 import selectors
 import socket
@@ -498,8 +499,13 @@ class _Https(_Http):
 
 def _make_http(endpoint: str, connection: Connection) -> _Http:
     """Create the HTTP or HTTPS connection object for an endpoint, without connecting."""
+    if without_credentials(endpoint) != endpoint:
+        raise InvalidInput(
+            f"The endpoint {endpoint.rpartition('@')[2]} has a user or a password in its URL, which is not valid.",
+            remedy="Use only http://HOST:PORT or https://HOST:PORT, and set login_user and login_password.",
+        )
     invalid = InvalidInput(
-        f"{without_credentials(endpoint)!r} is not a valid endpoint.",
+        f"{endpoint!r} is not a valid endpoint.",
         remedy="Use http://HOST:PORT or https://HOST:PORT.",
     )
     try:
@@ -552,6 +558,8 @@ def tls_context(connection: Connection) -> ssl.SSLContext:
 def tls_error(problem: str, endpoint: str, reason: str) -> ClientError:
     """Build the exception for a failed TLS connection. ``problem`` is ``untrusted``, ``rejected`` or ``failed``."""
     kind, text, remedy = _TLS_ERRORS[problem]
+    if problem == "untrusted" and "ETCDCTL_INSECURE_SKIP_TLS_VERIFY" in os.environ:
+        text += " The variable ETCDCTL_INSECURE_SKIP_TLS_VERIFY has no effect on this collection."
     return kind(text.format(endpoint=endpoint, reason=reason), endpoint=endpoint, remedy=remedy)
 
 

@@ -15,13 +15,15 @@ from .._core.errors import DataError
 from .client import Client, KeyValue, connect
 from .cluster import request_from_any, require_endpoints
 from .key_range import KeyRange
-from .transport import Connection
+from .transport import Connection, TransportFactory
 
 FORMATS = ("text", "json", "base64")
 
 
 @contextlib.contextmanager
-def open_clients(endpoints: t.Sequence[str], connection: Connection, transport: str) -> t.Iterator[list[Client]]:
+def open_clients(
+    endpoints: t.Sequence[str], connection: Connection, transport: str | TransportFactory
+) -> t.Iterator[list[Client]]:
     """Provide a client for each endpoint, and close all clients at the end of the ``with`` block.
 
     :raises InvalidInput: there are no endpoints, or an endpoint or a certificate file is not valid.

@@ -80,6 +80,9 @@ class Transport(t.Protocol):
         """Close the connection; a later call opens a new one."""
 
 
+TransportFactory = t.Callable[[str, Connection], Transport]
+
+
 def local_url(environment: t.Mapping[str, str]) -> str:
     """Return the client URL at which a server with these ``ETCD_*`` variables is reachable from its own machine.
 

@@ -13,7 +13,7 @@ import dataclasses
 import typing as t
 
 from .._core.errors import InvalidInput, Refused
-from .._core.model import Alarm, Member, ObservedEndpoint, dataclass_from_mapping, reported_leader_id
+from .._core.model import Alarm, Member, ObservedEndpoint, ProxyEndpoint, dataclass_from_mapping, reported_leader_id
 from .._core.version import Version
 from .quorum import MAX_PROMOTION_LAG_ENTRIES, quorum
 
@@ -64,9 +64,10 @@ class ClusterHealth:
     """The health of a cluster and its members.
 
     :param rows: one entry for each member.
-    :param has_quorum: enough voters are healthy.
+    :param has_quorum: a linearizable read has succeeded. This does not show that the cluster can spare a voter: count
+        the healthy ``rows`` for that.
     :param healthy: the cluster has quorum and no CORRUPT alarm, and no endpoint belongs to another cluster.
-    :param complete: the cluster is healthy, and so is every member.
+    :param complete: the cluster is healthy, its current member list is known, and every member is healthy.
     :param downgrade: the target version of a downgrade in progress, or an empty string.
     """
 
@@ -109,8 +110,8 @@ def assess_health(
 ) -> ClusterHealth:
     """Assess the health of a cluster from the responses of its endpoints, with a row for each member and the problems.
 
-    The first endpoint with a status determines the cluster ID. If the member list is unknown or some voters were not
-    checked, one healthy answer proves a quorum, because a health check is a linearizable read.
+    The first endpoint with a status determines the cluster ID. One healthy answer proves a quorum, because a health
+    check is a linearizable read.
 
     :param members: the member list, or ``None`` if it is unknown.
     :param linearizable: false if the member list is one server's own copy, which may be outdated.
@@ -121,13 +122,15 @@ def assess_health(
     ]
     own = [endpoint for endpoint in observed if endpoint not in others]
     view = combine_endpoints(own)
-    rows = tuple(member_health(member, _find_endpoint(member, own), view) for member in members or ())
-    voters = [row for row in rows if not row.is_learner]
-    if members is None:
-        has_quorum = any(endpoint.healthy for endpoint in own)
-    else:
-        needed = 1 if any(row.unchecked for row in voters) else quorum(len(voters))
-        has_quorum = sum(row.healthy for row in voters) >= needed
+    listed = members or ()
+    rows = tuple(member_health(member, _find_endpoint(member, listed, own), view) for member in listed)
+    # An endpoint without a status may belong to another cluster, unless a member advertises its URL.
+    witnesses = [endpoint for endpoint in own if endpoint.status is not None or members is None]
+    has_served_read = any(endpoint.healthy for endpoint in witnesses) or any(row.healthy for row in rows)
+    # The list is read after the health check, and may show that a new voter has ended the quorum since then.
+    started = [row.role != "unstarted" for row in rows if not row.is_learner]
+    has_quorum = has_served_read and (members is None or sum(started) >= quorum(len(started)))
+    are_members_healthy = bool(rows) and linearizable and all(row.healthy for row in rows)
     healthy = has_quorum and not others and all(alarm.kind != "CORRUPT" for alarm in view.alarms)
     now = ClusterHealth(
         cluster_id=cluster_id,
@@ -137,12 +140,32 @@ def assess_health(
         alarms=view.alarms,
         has_quorum=has_quorum,
         healthy=healthy,
-        complete=healthy and all(endpoint.healthy for endpoint in own) and all(row.healthy for row in rows),
+        complete=healthy and all(endpoint.healthy for endpoint in own) and are_members_healthy,
         problems=(),
         downgrade=downgrade_target(own),
     )
     problems = _problems(now, observed, listed=members is not None, linearizable=linearizable)
     return dataclasses.replace(now, problems=tuple(dict.fromkeys(problems)))
+
+
+def explain_unreachable_voters(now: ClusterHealth, refusal: Refused) -> Refused:
+    """Return a refusal for too few healthy voters, corrected if the cause is that this host cannot reach them."""
+    problem = _describe_unreachable_voters(now)
+    if not problem:
+        return refusal
+    return Refused(
+        f"{refusal.message} {problem}",
+        remedy="Make their client URLs reachable from this host, or add other URLs of these members to endpoints.",
+    )
+
+
+def _describe_unreachable_voters(now: ClusterHealth) -> str:
+    """Name the unreachable voters if the quorum proves that some of them run, or return an empty string."""
+    voters = [row for row in now.rows if not row.is_learner]
+    unreachable = [row.label for row in voters if row.role == "unreachable" and not row.unchecked]
+    if not (now.has_quorum and unreachable) or len(voters) - len(unreachable) >= quorum(len(voters)):
+        return ""
+    return f"The cluster has a quorum, but this host cannot reach {', '.join(unreachable)}."
 
 
 def cluster_version(observed: t.Iterable[ObservedEndpoint]) -> Version | None:
@@ -244,11 +267,20 @@ def _find(now: ClusterHealth, wanted: str) -> MemberHealth:
     )
 
 
-def _find_endpoint(member: Member, observed: t.Sequence[ObservedEndpoint]) -> ObservedEndpoint | None:
+def _find_endpoint(
+    member: Member, members: t.Sequence[Member], observed: t.Sequence[ObservedEndpoint]
+) -> ObservedEndpoint | None:
     """Return the observed endpoint of a member, preferring a healthy endpoint, or ``None`` if there is no match."""
     urls = {url.rstrip("/") for url in member.client_urls}
-    own = [endpoint for endpoint in observed if endpoint.status is not None and endpoint.status.member_id == member.id]
-    own = own or [endpoint for endpoint in observed if endpoint.status is None and endpoint.endpoint in urls]
+    shared_urls = {url.rstrip("/") for other in members if other.id != member.id for url in other.client_urls}
+    direct = [endpoint for endpoint in observed if not isinstance(endpoint, ProxyEndpoint)]
+    own = [endpoint for endpoint in direct if endpoint.status is not None and endpoint.status.member_id == member.id]
+    # A healthy answer at a URL that several members advertise may come from any of these members.
+    own = own or [
+        endpoint
+        for endpoint in direct
+        if endpoint.status is None and endpoint.endpoint in (urls - shared_urls if endpoint.healthy else urls)
+    ]
     return max(own, key=lambda candidate: candidate.healthy) if own else None
 
 
@@ -296,7 +328,9 @@ def _problems(
     for endpoint in observed:
         if endpoint.status is not None and endpoint.status.cluster_id != now.cluster_id:
             yield f"{endpoint.endpoint} belongs to cluster {endpoint.status.cluster_id}, not to {now.cluster_id}."
-    if not now.has_quorum and not listed:
+    if not listed and any(endpoint.may_be_healthy for endpoint in observed):
+        yield "The member list cannot be read."
+    elif not listed:
         yield "No endpoint is healthy."
     elif not now.has_quorum:
         voters = [row for row in now.rows if not row.is_learner]
@@ -304,6 +338,7 @@ def _problems(
             f"There is no quorum: {sum(row.healthy for row in voters)} of {len(voters)} voters are healthy, "
             f"{quorum(len(voters))} are needed."
         )
+    yield from filter(None, [_describe_unreachable_voters(now)])
     if listed and not linearizable:
         yield "The member list is one server's own copy and may be outdated."
     labels = {row.id: row.label for row in now.rows}

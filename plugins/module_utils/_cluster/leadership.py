@@ -12,7 +12,7 @@ import typing as t
 from .._client.cluster import ClusterClient
 from .._core.errors import ClientError, Refused, Rejected, Unavailable, Unreachable
 from .._machine.waiting import Waiting
-from .health import MemberHealth, assess_health, choose_leader
+from .health import MemberHealth, assess_health, choose_leader, explain_unreachable_voters
 
 POLL_INTERVAL_SECONDS = 0.1
 
@@ -34,7 +34,7 @@ def transfer_leadership(
     previous: MemberHealth | None = None
     transferred = False
     while True:
-        now = assess_health(*cluster.observe())
+        now = assess_health(*cluster.observe_with_access())
         problem: ClientError | Refused
         try:
             target = choose_leader(now, to=to, away_from=away_from)
@@ -54,5 +54,5 @@ def transfer_leadership(
             # Retry: an election may produce another leader, and an unhealthy member may recover.
             problem = error
         if dry or waiting.is_over(time.monotonic()):
-            raise problem
+            raise explain_unreachable_voters(now, problem) if isinstance(problem, Refused) else problem
         time.sleep(POLL_INTERVAL_SECONDS)

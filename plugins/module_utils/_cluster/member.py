@@ -31,7 +31,7 @@ from .._core.errors import (
 )
 from .._core.model import Member
 from .._machine.waiting import Waiting
-from .health import ClusterHealth, MemberHealth, assess_health
+from .health import ClusterHealth, MemberHealth, assess_health, explain_unreachable_voters
 from .lock import LOCK_HELD_REMEDY, Lock
 from .member_identifiers import name_warnings, refuse_ambiguous_removal
 from .member_step import (
@@ -158,7 +158,7 @@ class _Reconciler:
         if self._dry:
             return _predict(self._desired, now, members, step)
         if step.kind == "wait":
-            return Refused(step.reason, remedy=step.remedy)
+            return explain_unreachable_voters(now, Refused(step.reason, remedy=step.remedy))
         if self._lock is not None and not self._lock.held:
             obstacle = self._acquire_lock(self._lock, now)
             # Observe again, because the cluster may have changed before the lock was acquired.
@@ -211,7 +211,7 @@ class _Reconciler:
 
         :raises _NoMemberList: no member can return the list at present.
         """
-        observed_cluster = self._cluster.observe(timeout=CHECK_TIMEOUT_SECONDS)
+        observed_cluster = self._cluster.observe_with_access(timeout=CHECK_TIMEOUT_SECONDS)
         members = observed_cluster.members
         if members is None or not (observed_cluster.linearizable or awaits_second_voter(self._desired, members)):
             members = self._read_members(observed_cluster)
@@ -319,7 +319,7 @@ def _predict(
     :raises Refused: the step is a wait without a following step (``then``), so waiting may not remove the obstacle.
     """
     if step.kind == "wait" and not step.then:
-        raise Refused(step.reason, remedy=step.remedy)
+        raise explain_unreachable_voters(now, Refused(step.reason, remedy=step.remedy))
     member: Member | None = None
     if step.kind == "add":
         member = Member(id="", name="", peer_urls=desired.peer_urls, is_learner=desired.state == "learner")

@@ -147,7 +147,7 @@ class Switchover:
 
     def _find_obstacles(self) -> tuple[tuple[Member, ...], ClusterHealth, list[str]]:
         """Return the member list, the cluster's health, and the reasons why the switchover cannot start now."""
-        observed = self.cluster.observe(timeout=CALL_TIMEOUT_SECONDS)
+        observed = self.cluster.observe_with_access(timeout=CALL_TIMEOUT_SECONDS)
         now = assess_health(*observed)
         members = observed.members or ()
         # Once the leaving members have lost their majority, finish the switchover despite any obstacle.

@@ -143,3 +143,25 @@ class OtherCluster(Rejected):
 
 class ForVoters(Rejected):
     """A learner received a request that only voters serve."""
+
+
+class NotAMember(Rejected):
+    """The request needs a particular member, but the endpoint is a proxy or a load balancer."""
+
+
+def other_cluster_error(endpoint: str, actual_id: str, expected_id: str) -> OtherCluster:
+    """Build the error for an endpoint of another cluster."""
+    return OtherCluster(
+        f"{endpoint} belongs to cluster {actual_id}, not to {expected_id}.",
+        endpoint=endpoint,
+        remedy="Use client URLs of that cluster's members, and check what they resolve to on this host.",
+    )
+
+
+def not_a_member_error(endpoint: str, intermediary: str) -> NotAMember:
+    """Build the error for an endpoint that is an intermediary, such as ``a gRPC proxy``."""
+    return NotAMember(
+        f"{endpoint} is {intermediary}, not a member.",
+        endpoint=endpoint,
+        remedy="Connect directly to the client URLs of the members.",
+    )

@@ -487,6 +487,10 @@ class ObservedEndpoint:
         return self.healthy or self.versions is not None or self.status is not None
 
 
+class ProxyEndpoint(ObservedEndpoint):
+    """The responses of a gRPC proxy. Each may come from another member, so they prove the health of no member."""
+
+
 @dataclasses.dataclass(frozen=True)
 class ObservedCertificate:
     """A file of certificates. ``text`` is empty if the file cannot be read or is too long."""

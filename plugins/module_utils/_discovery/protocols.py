@@ -119,9 +119,8 @@ def open_discovery_service(params: t.Mapping[str, t.Any], connection: Connection
         with open_clients(endpoints, connection, params["transport"]) as clients:
             yield V3DiscoveryService(clients)
     elif protocol == "v2":
-        secure = connection.ca_path is not None or connection.client_cert is not None
-        urls = [url if "://" in url else f"{'https' if secure else 'http'}://{url}" for url in endpoints]
-        yield V2DiscoveryService([check_url(f"{url}/v2")[: -len("/v2")] for url in urls], UrlHttp(open_url, connection))
+        urls = [check_url(f"{url}/v2")[: -len("/v2")] for url in endpoints]
+        yield V2DiscoveryService(urls, UrlHttp(open_url, connection))
     elif len(endpoints) > 1:
         raise InvalidInput(
             f"A public service has one URL, but endpoints has {len(endpoints)}: {', '.join(endpoints)}.",

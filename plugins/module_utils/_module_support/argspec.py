@@ -14,6 +14,7 @@ from ansible.module_utils import basic
 from ansible.module_utils.common.parameters import env_fallback
 from ansible.module_utils.errors import AnsibleFallbackNotFound
 
+from .._client.options import endpoints_from_params, login_from_environment
 from .._client.transport import Connection
 from .._core.errors import InvalidInput, QuorumError
 from .._core.model import dataclass_from_mapping
@@ -46,9 +47,12 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     the module fail with the error's message, remedy and details. ``errors`` are further exception types whose messages
     are meant for users.
 
-    Secret options are hidden in the result, and control characters are escaped in errors and warnings.
+    ``act`` finds normalized URLs in the option ``endpoints``. Secret options are hidden in the result, and control
+    characters are escaped in errors and warnings.
     """
     module = basic.AnsibleModule(supports_check_mode=True, **spec)
+    if "endpoints" in spec["argument_spec"]:
+        module.params["endpoints"] = endpoints_from_params(module.params)
     try:
         result = {"changed": False, **act(module)}
     except QuorumError as error:
@@ -92,12 +96,12 @@ def connection_spec() -> ArgumentSpec:
         "client_cert": {"type": "path", "fallback": (env_fallback, ["ETCDCTL_CERT"])},
         "client_key": {"type": "path", "no_log": False, "fallback": (env_fallback, ["ETCDCTL_KEY"])},
         "validate_certs": {"type": "bool", "default": True},
-        "user": {"type": "str", "aliases": ["login_user"], "fallback": (_user_fallback, [])},
+        "user": {"type": "str", "aliases": ["login_user"], "fallback": (_login_fallback, ["user"])},
         "password": {
             "type": "str",
             "aliases": ["login_password"],
             "no_log": True,
-            "fallback": (_password_fallback, []),
+            "fallback": (_login_fallback, ["password"]),
         },
         "new_password": {"type": "str", "no_log": True},
         "cluster_id": {"type": "str"},
@@ -200,20 +204,9 @@ def backups_spec() -> ArgumentSpec:
     return ArgumentSpec(own)
 
 
-def _user_fallback() -> str:
-    """Return the user name in ``ETCDCTL_USER``, without the password of the form ``name:password``."""
-    name = os.environ.get("ETCDCTL_USER", "").partition(":")[0]
-    if not name:
+def _login_fallback(option: str) -> str:
+    """Return the value of the option ``user`` or ``password`` from the environment."""
+    login = login_from_environment(os.environ)
+    if option not in login:
         raise AnsibleFallbackNotFound
-    return name
-
-
-def _password_fallback() -> str:
-    """Return ``ETCDCTL_PASSWORD`` if it is set, even if empty, or else the password in ``ETCDCTL_USER``."""
-    password = os.environ.get("ETCDCTL_PASSWORD")
-    if password is not None:
-        return password
-    colon, password = os.environ.get("ETCDCTL_USER", "").partition(":")[1:]
-    if not colon:
-        raise AnsibleFallbackNotFound
-    return password
+    return login[option]

@@ -11,7 +11,9 @@ import dataclasses
 import os
 from concurrent.futures import ThreadPoolExecutor
 
-from .._client.cluster import request_from_any
+from .._client.access import identify_member, require_same_member
+from .._client.cluster import most_telling_error, request_from_any
+from .._client.transport import local_url
 from .._cluster.lock import TTL_SECONDS
 from .._core.defragmentation import is_worth_defragmenting
 from .._core.errors import ClientError, InvalidInput
@@ -30,6 +32,9 @@ _TEMPORARY_PREFIX = "db.tmp."
 @dataclasses.dataclass(frozen=True)
 class DefragmentRequest(GateRequest):
     """A request to defragment a member. ``name`` is ignored, and looked up in the member list.
+
+    ``member_id`` is the owner of ``database``, which may answer at ``url`` or at any of the ``peers``. If the owner is
+    unknown, the member at ``url`` is defragmented.
 
     The member is defragmented if its database has at least ``min_size`` bytes, of which at least ``min_free`` percent
     are free, or if NOSPACE is raised. ``database`` is the path of the database file on this host. If NOSPACE is raised,
@@ -51,12 +56,14 @@ def _is_full(status: Status) -> bool:
 def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode: bool) -> UpdateResult:
     """Defragment the member if necessary, and return the actions, which check mode only predicts.
 
-    :raises InvalidInput: the database file does not exist.
+    :raises InvalidInput: the database file does not exist, or its member is not among the endpoints.
     :raises Refused: the cluster would lose its quorum without the member, or the disk has no space for the copy.
     :raises ClientError: the member does not answer, or rejects a request.
     """
-    result, servers = UpdateResult(), Servers(access)
+    request = _locate_member(access, request)
+    result, servers = UpdateResult(), Servers(_keeping_url(access, request.url))
     client = servers.client(request.url)
+    require_same_member(client, request.member_id)
     status = client.status()
     result.member_id = status.member_id
     full = _is_full(status)
@@ -84,6 +91,32 @@ def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode:
     return result
 
 
+def _locate_member(access: ClusterAccess, request: DefragmentRequest) -> DefragmentRequest:
+    """Return the request with the ``url`` and the ``member_id`` of the member to defragment."""
+    if not request.member_id:
+        return dataclasses.replace(request, member_id=identify_member(request.url, access.connect))
+    endpoints = (request.url, *request.peers)
+    failures: list[ClientError] = []
+    for url in endpoints:
+        try:
+            if identify_member(url, access.connect) == request.member_id:
+                return dataclasses.replace(request, url=url, peers=tuple(peer for peer in endpoints if peer != url))
+        except ClientError as error:
+            failures.append(error)
+    if failures:
+        raise most_telling_error(failures)
+    raise InvalidInput(
+        f"{request.database} belongs to the member {request.member_id}, which is not at {', '.join(endpoints)}.",
+        remedy="Add the client URL of that member to endpoints, or correct data_dir.",
+    )
+
+
+def _keeping_url(access: ClusterAccess, url: str) -> ClusterAccess:
+    """Keep the gate from replacing ``localhost`` in the URL by an address that the certificate may lack."""
+    gate_url = local_url({"ETCD_LISTEN_CLIENT_URLS": url})
+    return dataclasses.replace(access, connect=lambda other: access.connect(url if other == gate_url else other))
+
+
 def _member_name(member_id: str, servers: Servers, request: DefragmentRequest) -> str:
     """Return a member's name from the member list, or its ID if the name is not available."""
     with contextlib.suppress(ClientError):
@@ -104,6 +137,7 @@ def _defragment_after_gate(
         gate.wait({"ETCD_LISTEN_CLIENT_URLS": request.url}, result.member_id)
         gate.confirm_lock()
         with contextlib.closing(access.connect(request.url)) as own, ThreadPoolExecutor(1) as pool:
+            require_same_member(own, result.member_id)
             running = pool.submit(own.defragment, timeout=_TIMEOUT_SECONDS)
             while not running.done():
                 access.lock.renew()

@@ -20,7 +20,7 @@ from .._cluster.lock import LOCK_HELD_REMEDY
 from .._cluster.quorum import GateDecision, evaluate_quorum_gate, tolerates_restart
 from .._cluster.skipped_checks import judge_start_obstacles
 from .._core.errors import ClientError, NoSpace, PermissionDenied, Problem, Refused, Unauthenticated, host_problem
-from .._core.model import Member, ObservedEndpoint
+from .._core.model import Member, ObservedEndpoint, ProxyEndpoint
 from .._machine.waiting import Waiting, poll_until
 from .context import CHECK_TIMEOUT_SECONDS, ClusterAccess, GateRequest, Servers, UpdateResult
 
@@ -317,7 +317,7 @@ class Gate:
         healthy = {
             endpoint.status.member_id if endpoint.status else owners.get(endpoint.endpoint, ""): endpoint
             for endpoint in observed
-            if endpoint.healthy
+            if endpoint.healthy and not isinstance(endpoint, ProxyEndpoint)
         }
         peers = {link: member.id for member in members if member.id in healthy for link in member.peer_urls}
         servers = combine_endpoints([local])

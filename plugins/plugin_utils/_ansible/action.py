@@ -25,6 +25,7 @@ from ...module_utils._machine.files import read_text
 from .compat import CORE
 from .host_tool_builder import build_archive, tool_checksum
 from .injected_facts import is_in_own_role, refuse_injected_facts
+from .login_options import check_login_options
 from .output import show, show_detail
 from .progress import ProgressReporter, describe_module_call, describe_module_result
 from .results import escape_control_characters, filter_result, read_refusals
@@ -86,12 +87,16 @@ class Action(ActionBase):
 
         :param module: the module's short name, such as ``server``.
         :param variables: the task's variables.
-        :raises InvalidInput: the module's output proves that the host's Python is too old.
+        :raises InvalidInput: the login options conflict, or the module's output proves that the host's Python is too
+            old.
         """
+        login_warnings = check_login_options(module, options)
         options = {**options, **host_tool_options(module, options)}
         began = time.monotonic()
         with self._progress.activity(lambda: describe_module_call(module, options)):
             result = filter_result(module, self._execute(module, options, variables))
+        if login_warnings:
+            result["warnings"] = [*result.get("warnings", ()), *login_warnings]
         outcome = describe_module_result(module, options, result, time.monotonic() - began)
         show_detail(f"{variables.get('inventory_hostname')}: {outcome}")
         if "refusals" in result:

@@ -19,12 +19,14 @@ _CONNECTION = {
     "ca_path": "etcd_connect_ca_path",
     "client_cert": "etcd_connect_client_cert",
     "client_key": "etcd_connect_client_key",
+    "login_user and login_password": "etcd_auth_user and etcd_auth_password",
     "not user.": "not etcd_auth_user.",
     "Log in with a user and its password.": "Set etcd_auth_user and etcd_auth_password.",
     "the user and password of the login": "etcd_auth_user and etcd_auth_password",
 }
 _MEMBERSHIP = {
     "set allow_downtime to true": "add -e etcd_allow_downtime=true",
+    "host, or add other URLs of these members to endpoints.": "host.",
     "wait_timeout": "etcd_gate_timeout",
     "Use endpoints of a single cluster.": "Run quorum.etcd.status, which shows the cluster of each host.",
     "and use client URLs of voters as endpoints": "for example with quorum.etcd.site",
@@ -48,11 +50,15 @@ PHRASES_BY_MODULE: t.Mapping[str, Phrases] = {
     "certificate_files": {
         "Set become: true, or leave owner and group out.": "Add --become, or correct etcd_user and etcd_group."
     },
-    "defragment": {"Run this on the member's host, and set data_dir to its": "Set etcd_data_dir to the member's data"},
+    "defragment": {
+        "Run this on the member's host, and set data_dir to its": "Set etcd_data_dir to the member's data",
+        "Add the client URL of that member to endpoints, or correct data_dir.": "Correct etcd_data_dir.",
+    },
     "discovery_token": {
         "ca_path": "etcd_discovery_ca_path",
         "client_cert": "etcd_discovery_client_cert",
         "client_key": "etcd_discovery_client_key",
+        "login_user and login_password": "etcd_discovery_user and etcd_discovery_password",
         "not user.": "not etcd_discovery_user.",
         "Log in with a user and its password.": "Set etcd_discovery_user and etcd_discovery_password.",
         "the user and password of the login": "etcd_discovery_user and etcd_discovery_password",

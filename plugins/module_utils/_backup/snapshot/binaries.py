@@ -48,6 +48,8 @@ _DIAL_TIMEOUT = "15s"  # also limits the login, which the command timeout does n
 _ENGINE_STALL_SECONDS = 60.0  # a container engine answers much sooner, unless it hangs
 _MAX_UNUSED_SECONDS = DAY_SECONDS  # copied binaries that were not used for this long are removed
 _VERSION_LINE = re.compile(r"etcd Version: (\S+)")
+# etcdctl ends with "context deadline exceeded" after a failed TLS handshake, and logs the cause only in a warning.
+_TLS_FAILURE = re.compile(r'(?:x509|remote error: tls): [^"\\\n]+')
 _SANDBOXED = "QUORUM_SANDBOXED"  # a variable that the backup units set
 _NEW_USER, _NEW_NETWORK = 0x10000000, 0x40000000  # for unshare(2)
 _USUAL_PATH = "/usr/local/bin:/usr/bin:/bin"
@@ -79,7 +81,13 @@ class Binaries:
     :param data_dir: the data directory of the member that etcdctl connects to, or an empty string if it is unknown.
     :param image: the name of the container image that the binaries were copied from, if any.
     :param owner: the user ID and group ID with which etcd and etcdutl run, see ``find_owner``.
+    :ivar expected_cluster_id: the cluster that the member must belong to, or an empty string for any cluster.
+    :ivar member_urls: by member ID, the client URLs to use instead of all advertised URLs. etcdctl waits for its whole
+        timeout at each URL that this host cannot reach.
     """
+
+    expected_cluster_id = ""
+    member_urls: t.Mapping[str, str] | None = None
 
     def __init__(
         self,
@@ -112,6 +120,9 @@ class Binaries:
         :raises SnapshotError: etcdctl printed no JSON, cannot be run, or makes no progress.
         """
         code, out, problem = self._run("etcdctl", _COMMAND_TIMEOUT_OPTION, "-w", "json", *words, endpoint=endpoint)
+        tls_failure = _TLS_FAILURE.search(problem)
+        if code and tls_failure and not endpoint and out.strip() in ("", "null", "[]") and "--cluster" not in words:
+            raise SnapshotError(f"The TLS connection to {self.endpoint} failed: {tls_failure[0]}.")
         try:
             return json.loads(out)
         except ValueError:

@@ -21,6 +21,7 @@ import tempfile
 import time
 import typing as t
 
+from ..._core.errors import not_a_member_error, other_cluster_error
 from ..._data_directory.restore_note import read_restore_note
 from ..._machine.files import require_free_space
 from .binaries import Binaries
@@ -45,7 +46,8 @@ class Cluster:
     is the number of voters. ``member``, ``version`` and ``size`` (of the database, in bytes) describe the member that
     was asked.
 
-    :raises SnapshotError: the member does not answer, or has no quorum.
+    :raises SnapshotError: the member does not answer or has no quorum, or the endpoint is a gRPC proxy.
+    :raises OtherCluster: the member is not in the expected cluster.
     """
 
     def __init__(self, programs: Binaries) -> None:
@@ -60,8 +62,12 @@ class Cluster:
         self._own = int(status["Status"]["header"]["member_id"])
         self._leader = int(status["Status"].get("leader", 0))
         listed = programs.run_etcdctl("member", "list")  # needs a quorum
+        if not all(member.get("ID") for member in listed["members"]):
+            raise SnapshotError(str(not_a_member_error(programs.endpoint, "a gRPC proxy")))
         note = read_restore_note(programs.data_dir)
         self.ids = (format(int(listed["header"]["cluster_id"]), "x"), *note.former_ids)
+        if programs.expected_cluster_id not in ("", self.ids[0]):
+            raise other_cluster_error(programs.endpoint, self.ids[0], programs.expected_cluster_id)
         self.branches = note.branches
         self._members = listed["members"]
         self.urls = {str(member["name"]): tuple(member["peerURLs"]) for member in self._members if member.get("name")}
@@ -99,19 +105,33 @@ class Cluster:
 
     def _find_healthy_voters(self) -> dict[int, str]:
         """Return a client URL by member ID for each voter that ``etcdctl endpoint health`` reports as healthy."""
-        answers = {entry["endpoint"]: entry for entry in self._programs.run_etcdctl("endpoint", "health", "--cluster")}
+        answers = {entry["endpoint"]: entry for entry in self._ask_members("health")}
         return {
             int(entry["ID"]): url
             for entry in self._members
-            for url in entry.get("clientURLs", ())
+            for url in self._client_urls(entry)
             if not entry.get("isLearner")
             and (int(entry["ID"]) == self._own or (url in answers and _is_healthy(answers[url])))
         }
 
+    def _client_urls(self, member: t.Mapping[str, t.Any]) -> t.Sequence[str]:
+        """Return the URLs at which to query an entry of etcdctl's member list."""
+        if self._programs.member_urls:
+            url = self._programs.member_urls.get(format(int(member["ID"]), "x"))
+            return [url] if url else []
+        return list(member.get("clientURLs", ()))
+
+    def _ask_members(self, command: str, *options: str) -> t.Any:
+        """Run a subcommand of ``etcdctl endpoint`` for all members, and return its parsed output."""
+        if self._programs.member_urls:
+            urls = ",".join(self._programs.member_urls.values())
+            return self._programs.run_etcdctl("endpoint", command, *options, endpoint=urls)
+        return self._programs.run_etcdctl("endpoint", command, "--cluster", *options)
+
     def hashes(self, revision: int) -> dict[str, Hash]:
         """Return the HashKV at a revision of every member that answers in time, by endpoint."""
         try:
-            answers = self._programs.run_etcdctl("endpoint", "hashkv", "--cluster", f"--rev={revision}") or ()
+            answers = self._ask_members("hashkv", f"--rev={revision}") or ()
         except SnapshotError:
             # With a login, etcdctl gives up at the first member that is down or is a standby member.
             answers = []

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ..._client.access import require_access
 from ..._client.client import Client
 from ..._client.cluster import check_endpoints
 from ..._client.key_range import KeyRange
@@ -25,7 +26,8 @@ def usage_of_cluster(clients: t.Sequence[Client]) -> Result:
     """Return the module's result for a running cluster, by reading all current keys from one member."""
     client = _choose_client(clients)
     status = client.status()
-    read = reader_at_one_revision([client], serializable=True)
+    # A gRPC proxy answers serializable reads from its cache.
+    read = reader_at_one_revision([client], serializable=not client.is_proxy())
     summary = Summary(usage_from_api(walk(read, KeyRange.of_prefix(b""))))
     free = status.db_size - status.db_size_in_use
     return build_usage_result(summary, client.count_leases(), status.db_size, free, without=_SNAPSHOT_ONLY_FIELDS)
@@ -34,12 +36,17 @@ def usage_of_cluster(clients: t.Sequence[Client]) -> Result:
 def _choose_client(clients: t.Sequence[Client]) -> Client:
     """Return the client of a healthy follower, or of the leader if no follower is healthy."""
     healthy = []
-    for client, observed in zip(clients, check_endpoints(clients)):
+    answers = check_endpoints(clients)
+    for client, observed in zip(clients, answers):
         status = observed.status
         if observed.healthy and status is not None and not status.is_learner:
             healthy.append((status.member_id == status.leader_id, client))
     if not healthy:
-        raise Unavailable("No server is healthy.", remedy="Check the cluster, or read a snapshot.")
+        require_access(clients)
+        problems = [answer.problem for answer in answers if answer.problem]
+        raise Unavailable(
+            " ".join(["No server is healthy.", *problems]), remedy="Check the cluster, or read a snapshot."
+        )
     return min(healthy, key=lambda pair: pair[0])[1]
 
 

@@ -77,7 +77,7 @@ def test_a_wait_ends_when_the_cluster_is_ready(cluster: FakeCluster, monkeypatch
     clock = FakeMonotonicClock(on_sleep=start)
     monkeypatch.setattr(waiting, "time", clock)
     cluster_client = ClusterClient(["http://n1.example:2379"], cluster.connect)
-    assert cluster_info.observe_and_wait(cluster_client.observe, "complete", 60)["complete"]
+    assert cluster_info.observe_and_wait(cluster_client, "complete", 60)["complete"]
     assert clock.now == 3 * cluster_info.POLL_INTERVAL_SECONDS
 
 
@@ -93,7 +93,7 @@ def test_a_wait_fails_at_its_timeout(
     monkeypatch.setattr(waiting, "time", clock)
     cluster_client = ClusterClient(["http://n1.example:2379"], cluster.connect)
     with pytest.raises(QuorumError, match=reported) as failed:
-        cluster_info.observe_and_wait(cluster_client.observe, wait_for, 2)
+        cluster_info.observe_and_wait(cluster_client, wait_for, 2)
     assert 2 <= clock.now < 3
     assert "There is no quorum" in str(failed.value)
     assert failed.value.details["members"], "what was seen last comes with it"

@@ -23,7 +23,7 @@ def test_the_metrics_of_the_schedule_have_the_snapshot(
 ) -> None:
     """One that cannot be reported is a backup all the same."""
     taken = Snapshot("/srv/a.db", "a", "c1", "n1", "3.6.16", 7, 500, 3)
-    monkeypatch.setattr(snapshot, "module_binaries", lambda _params: Binaries("/nowhere"))
+    monkeypatch.setattr(snapshot, "connected_binaries", lambda _params: Binaries("/nowhere"))
     monkeypatch.setattr(on_demand, "take_and_prune", lambda *_arguments, **_options: (taken, []))
     (tmp_path / "backup.json").write_text(
         json.dumps({"cluster": "a", "service": "etcd", "metrics": str(tmp_path), "every": 60})
@@ -36,7 +36,7 @@ def test_the_metrics_of_the_schedule_have_the_snapshot(
     module: t.Any = types.SimpleNamespace(
         check_mode=False,
         no_log_values=set(),
-        params={**params, **dict.fromkeys(("keep", "moment", "fetch")), "restic": {}},
+        params={**params, **dict.fromkeys(("keep", "moment", "fetch", "cluster_id")), "restic": {}},
         warn=warnings.append,
     )
     assert snapshot.run(module)["snapshot"]["path"] == taken.path
@@ -50,11 +50,11 @@ def test_a_snapshot_that_is_not_in_the_repository_is_copied_all_the_same(
     for name in ("a.db", "a.db.json"):
         (tmp_path / name).touch()
     (tmp_path / "fetched").mkdir()
-    monkeypatch.setattr(snapshot, "module_binaries", lambda _params: Binaries("/nowhere"))
+    monkeypatch.setattr(snapshot, "connected_binaries", lambda _params: Binaries("/nowhere"))
     monkeypatch.setattr(on_demand, "take_and_prune", lambda *_arguments, **_options: (taken, []))
     params = {"path": str(tmp_path), "cluster": "a", "fetch": str(tmp_path / "fetched"), "prove": True}
     restic = {"RESTIC_REPOSITORY_FILE": str(tmp_path / "none")}
-    unset = dict.fromkeys(("keep", "moment", "config_dir", "new_repository"))
+    unset = dict.fromkeys(("keep", "moment", "cluster_id", "config_dir", "new_repository"))
     module: t.Any = types.SimpleNamespace(
         check_mode=False, params={**params, **unset, "restic": restic}, no_log_values=set(), warn=str
     )

@@ -147,7 +147,8 @@ def test_health_is_known_without_credentials() -> None:
     cluster.users = {"root": "p"}
     now = health_of(cluster)
     assert (now.rows, now.has_quorum, now.healthy, now.version) == ((), True, True, "3.6.0")
-    assert ["user name is empty" in problem for problem in now.problems] == [True]
+    assert ["user name is empty" in problem for problem in now.problems] == [False, True]
+    assert not now.complete
 
 
 def test_one_healthy_voter_proves_a_quorum_if_the_others_were_not_checked() -> None:

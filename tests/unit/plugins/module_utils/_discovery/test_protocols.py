@@ -32,8 +32,7 @@ def options(protocol: str, endpoints: list[str]) -> dict[str, t.Any]:
     ("protocol", "endpoints", "connection", "known"),
     [
         ("v3", ["h:1", "https://[::1]:2379/"], Connection(), ("http://h:1", "https://[::1]:2379")),
-        ("v2", ["h:1", "https://[::1]:2379/"], Connection(), ("http://h:1", "https://[::1]:2379")),
-        ("v2", ["h:1"], Connection(ca_path="ca"), ("https://h:1",)),
+        ("v2", ["http://h:1", "https://[::1]:2379"], Connection(), ("http://h:1", "https://[::1]:2379")),
         ("public", ["https://discovery.example/"], Connection(), ("https://discovery.example",)),
     ],
 )

@@ -1,0 +1,48 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Interpret the connection options in the same way for all modules and plugins. This module does no I/O."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._core.address import without_credentials
+
+
+def normalize_endpoint(endpoint: str, *, uses_tls: bool) -> str:
+    """Return an endpoint as a URL without a trailing slash. Like etcdctl, this accepts ``HOST:PORT``."""
+    endpoint = endpoint.strip()
+    if "://" not in endpoint:
+        endpoint = f"{'https' if uses_tls else 'http'}://{endpoint}"
+    scheme, separator, rest = endpoint.partition("://")
+    return scheme.lower() + separator + rest.rstrip("/")
+
+
+def endpoints_from_params(params: t.Mapping[str, t.Any]) -> list[str]:
+    """Return the distinct URLs in the option ``endpoints``, without validating them: not every task connects."""
+    endpoints = _split_endpoints(",".join(str(entry) for entry in params["endpoints"] or () if entry))
+    if params.get("protocol") == "public":
+        return endpoints  # a discovery service on the internet must not get http:// by default
+    uses_tls = bool(params["ca_path"] or params["client_cert"])
+    return list(dict.fromkeys(normalize_endpoint(endpoint, uses_tls=uses_tls) for endpoint in endpoints))
+
+
+def _split_endpoints(text: str) -> list[str]:
+    """Split a comma-separated list. A list with credentials becomes one masked endpoint, which clients reject."""
+    endpoints = [entry.strip() for entry in text.split(",") if entry.strip()]
+    if all(without_credentials(entry) == entry for entry in (text, *endpoints)):
+        return endpoints
+    # A password may contain commas, so anything before the last "@" may be a part of the password.
+    address = text.rpartition("@")[2].partition(",")[0]
+    return [f"********@{address}"]
+
+
+def login_from_environment(environment: t.Mapping[str, str]) -> dict[str, str]:
+    """Return the options ``user`` and ``password``, as far as ``ETCDCTL_USER`` and ``ETCDCTL_PASSWORD`` set them."""
+    user, colon, password = environment.get("ETCDCTL_USER", "").partition(":")
+    login = {"user": user} if user else {}
+    if colon or "ETCDCTL_PASSWORD" in environment:
+        login["password"] = environment.get("ETCDCTL_PASSWORD", password)
+    return login

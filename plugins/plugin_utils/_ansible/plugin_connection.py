@@ -1,0 +1,58 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Connect the lookup and the inventory plugin to etcd with the options of the modules."""
+
+from __future__ import annotations
+
+import functools
+import multiprocessing
+import os
+import typing as t
+
+from ansible.utils.display import Display
+
+from ...module_utils._client.auto import AutoTransport
+from ...module_utils._client.client import Client
+from ...module_utils._client.keys import open_clients
+from ...module_utils._client.options import endpoints_from_params, login_from_environment
+from ...module_utils._client.transport import TransportFactory
+from ...module_utils._module_support.argspec import connection_from_params
+from .grpc_process import GrpcProcessTransport
+
+_TRANSPORTS_BEFORE_FORK: dict[str, str | TransportFactory] = {
+    "auto": functools.partial(AutoTransport, create_grpc=GrpcProcessTransport),
+    "gateway": "gateway",
+    "grpc": GrpcProcessTransport,
+}
+# Mostly the options of the lookup community.general.etcd3.
+_REPLACEMENTS = {
+    "ca_cert": "ca_path",
+    "cert_cert": "client_cert",
+    "cert_key": "client_key",
+    "endpoint": "endpoints",
+    "host": "endpoints",
+    "port": "endpoints",
+}
+
+
+def open_plugin_clients(options: t.Mapping[str, t.Any]) -> t.ContextManager[list[Client]]:
+    """Provide a client for each endpoint in a plugin's options.
+
+    :raises InvalidInput: a connection option is not valid.
+    """
+    given_login = {name: str(options[name]) for name in ("user", "password") if options[name] is not None}
+    params = {**options, "password": "", **login_from_environment(os.environ), **given_login}
+    transport = params["transport"]
+    # Ansible's main process reads the inventory, and evaluates the lookups in some keywords, such as a play's name.
+    if multiprocessing.parent_process() is None:
+        transport = _TRANSPORTS_BEFORE_FORK[transport]
+    return open_clients(endpoints_from_params(params), connection_from_params(params), transport)
+
+
+def warn_about_unknown_options(plugin: str, given: t.Iterable[str], known: t.Iterable[str]) -> None:
+    """Warn about each option that a plugin ignores. The values are not shown, because they may be secrets."""
+    for name in sorted(set(map(str, given)) - {*known, "login_user", "login_password"}):
+        advice = f" Use {_REPLACEMENTS[name]} instead." if name in _REPLACEMENTS else ""
+        Display().warning(f"{plugin} ignores the unknown option {name}.{advice}")

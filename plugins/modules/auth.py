@@ -53,7 +53,7 @@ options:
   users:
     description:
       - The users to manage, with their permissions. Each user has exactly one role, which has the same name as the user
-        and holds these permissions.
+        and holds these permissions. An existing user loses all other roles, which diff mode shows.
       - Users that are not listed are not changed.
       - While authentication is disabled, etcd cannot check passwords, so the passwords of existing users are not
         changed.
@@ -96,6 +96,7 @@ options:
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
+  - module: quorum.etcd.auth_info
   - module: quorum.etcd.user
   - module: quorum.etcd.role
 """

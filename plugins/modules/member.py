@@ -29,7 +29,8 @@ attributes:
       - Does not wait. Assumes that a learner will start and catch up.
       - Warns if etcd may reject a new member because a voter is not healthy.
       - Does not know what earlier tasks would have changed, so the promotion of a learner that has not been added
-        fails. The examples show how to skip the promotion in that case.
+        fails. The examples show how to skip the promotion in that case. A promotion by O(name) also fails if the
+        learner has never started.
   diff_mode:
     support: full
   idempotent:
@@ -140,7 +141,7 @@ EXAMPLES = r"""
     endpoints: http://192.0.2.11:2379
     name: infra4
     state: voter
-  when: joining.member.started or not ansible_check_mode  # check mode has not added or started the member
+  when: joining.member.id != ""  # in check mode, a new member has no ID and cannot be promoted
 
 - name: Remove a failed member
   quorum.etcd.member:

@@ -75,7 +75,7 @@ class KeyRange(t.NamedTuple):
     def has_notation(self) -> bool:
         """Whether ``parse`` returns this range for its string, which binary keys or commas in keys can prevent."""
         try:
-            return self.parse(str(self)) == self
+            return self.parse(str(self)) == (self.first or _OPEN, self.end)
         except InvalidInput:
             return False
 

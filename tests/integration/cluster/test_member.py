@@ -45,7 +45,7 @@ def test_a_learner_is_promoted_and_the_leader_is_removed(clusters: Clusters, ver
     added = run("member", first.client_url, **entry)
     assert (added["changed"], added["member"]["is_learner"], added["member"]["started"]) == (True, True, False)
     start(cluster, joining)
-    promoted = run("member", first.client_url, **entry, state="voter")
+    promoted = run("member", first.client_url, name="n2", state="voter", transport="grpc")
     assert (promoted["changed"], promoted["member"]["is_learner"], promoted["member"]["name"]) == (True, False, "n2")
     assert run("member", first.client_url, **entry, state="voter")["changed"] is False
     # Repeat a play that adds a learner and then promotes it.
@@ -71,7 +71,7 @@ def test_a_learner_is_promoted_and_the_leader_is_removed(clusters: Clusters, ver
     busy = run("member", first.client_url, id=gone, state="absent", wait_timeout=1)
     assert "holder-of-the-lock" in busy["msg"]
     other.release()
-    removed = run("member", first.client_url, id=gone, state="absent")
+    removed = run("member", first.client_url, name=leader.name, state="absent", transport="grpc")
     assert (removed["changed"], [one["name"] for one in removed["members"]]) == (True, [stays.name])
     assert leader.wait_for_exit() == 0
 
@@ -182,3 +182,16 @@ def test_debians_old_etcd_adds_voters_directly(clusters: Clusters) -> None:
     start(cluster, joining)
     cluster.wait_healthy()
     assert run("member", first, peer_urls=[joining.peer_url], state="voter")["changed"] is False
+
+
+@pytest.mark.other_programs
+def test_the_addition_of_a_second_voter_can_be_repeated_before_its_start(clusters: Clusters) -> None:
+    cluster = clusters(ETCD_3_4).bootstrap(1)
+    (endpoint,) = cluster.endpoints
+    options = {"name": "n2", "peer_urls": [cluster.add_server("n2").peer_url], "state": "voter"}
+    assert run("member", endpoint, **options)["changed"]
+    eventually(lambda: not cluster.client().status().leader_id)
+    repeated = run("member", endpoint, **options)
+    assert repeated["changed"] is False
+    cluster.servers["n2"].start(ETCD_INITIAL_CLUSTER=repeated["initial_cluster"], ETCD_INITIAL_CLUSTER_STATE="existing")
+    cluster.wait_healthy()

@@ -12,6 +12,7 @@ from __future__ import annotations
 import itertools
 import json
 import re
+import subprocess
 import types
 import typing as t
 from pathlib import Path
@@ -23,10 +24,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.accounts import Accounts
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.authentication import converge_authentication
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import PermissionDenied, Unauthenticated
-from ansible_collections.quorum.etcd.plugins.modules import auth, role, user
+from ansible_collections.quorum.etcd.plugins.modules import auth, auth_info, role, user
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.module_calls import Answer
-from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
@@ -137,6 +138,12 @@ def test_each_change_is_idempotent_with_each_version_and_transport(
     assert changed(role, name="web", permissions={"read": ["/log"]}, append=True, **login)
     shown = call(role, endpoint, name="web", **login)["permissions"]
     assert shown == {"read": ["/web/*", "[/a, /c)"], "readwrite": ["/log"]}
+    accounts = call(auth_info, endpoint, transport=transport, **login)
+    assert accounts["enabled"]
+    assert accounts["users"] == [{"name": name, "roles": [name]} for name in ("app", "root", "web")]
+    assert accounts["roles"][-1] == {"name": "web", "permissions": shown}
+    assert not any(changed(role, **listed, **login) for listed in accounts["roles"])
+    assert not changed(user, **accounts["users"][-1], **login)
     assert changed(role, name="web", permissions={"read": ["*"]}, **login)
 
     assert changed(user, name="web", roles=["app"], append=True, **login)
@@ -198,3 +205,16 @@ def test_a_certificate_with_a_common_name_neither_locks_out_root_nor_loses_its_r
     assert ask(user, transport="grpc", name="root", password="new-secret")["changed"]
     assert eventually(lambda: not ask(auth, password="new-secret", **nameless).get("failed"))
     assert ask(auth, password="secret", **nameless)["failed"]
+
+
+def test_permissions_can_be_copied_from_etcdctl(clusters: Clusters, call: Call) -> None:
+    (endpoint,) = clusters(ETCD_3_6).bootstrap(1).endpoints
+    assert call(role, endpoint, name="r", permissions={"read": ["/k", "/app/*", "[/a, /c)", "[/m, )", "*"]})["changed"]
+    command = [str(release(ETCD_3_6) / "etcdctl"), f"--endpoints={endpoint}", "role", "get", "r"]
+    printed = re.findall(r"\t(.*)", subprocess.run(command, capture_output=True, text=True, check=True).stdout)
+    assert call(role, endpoint, name="r", permissions={"read": printed})["changed"] is False
+
+
+def test_a_password_that_is_too_long_has_a_remedy(clusters: Clusters, call: Call) -> None:
+    (endpoint,) = clusters(ETCD_3_6).bootstrap(1).endpoints
+    assert "72" in call(user, endpoint, name="u", password="p" * 80)["remedy"]

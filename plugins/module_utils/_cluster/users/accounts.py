@@ -22,6 +22,9 @@ from ..._client.transport import Connection, common_name
 from ..._core.errors import ClientError, InvalidInput, NotFound, Refused, Rejected
 from .changes import ROOT, Call, Permissions, User, role_calls, user_calls
 
+# Newer versions of etcd report this spelling of "all keys" for the role root, whatever the role was granted.
+_BUILT_IN_ROOT_PERMISSIONS = {KeyRange(b"", b"\0"): "readwrite"}
+
 
 class Accounts:
     """The users and roles of a cluster. Every method may raise a ``ClientError``.
@@ -68,13 +71,16 @@ class Accounts:
         answer = self._read("RoleGet", {"role": role})
         if answer is None:
             return None
-        return {
+        permissions = {
             # etcd omits fields that are zero or empty from its JSON.
             KeyRange(*(base64.b64decode(permission.get(name, "")) for name in ("key", "range_end"))): str(
                 permission.get("permType", "READ")
             ).lower()
             for permission in answer.get("perm", ())
         }
+        if role == ROOT and permissions == _BUILT_IN_ROOT_PERMISSIONS:
+            return {KeyRange.of_prefix(b""): "readwrite"}
+        return permissions
 
     def change_role(self, role: str, observed: Permissions | None, desired: Permissions | None) -> None:
         """Create, update or delete a role so that it has the desired permissions. ``None`` means no such role."""

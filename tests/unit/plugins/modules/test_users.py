@@ -176,3 +176,10 @@ def test_auth_info_lists_users_and_roles(call: Call, cluster: ClusterWithUsers) 
     assert call(auth_info)["failed"]
     cluster.switch(on=False)
     assert call(auth_info, _ansible_check_mode=True)["enabled"] is False
+
+
+def test_the_built_in_permission_of_root_can_be_passed_back(call: Call, cluster: ClusterWithUsers) -> None:
+    cluster.permissions["root"] = [{"permType": "READWRITE", "range_end": "AA=="}]
+    listed = call(auth_info, **ROOT)["roles"][-1]
+    assert listed == {"name": "root", "permissions": {"readwrite": ["*"]}}
+    assert call(role, **listed, **ROOT)["changed"] is False

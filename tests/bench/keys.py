@@ -2,14 +2,16 @@
 # Copyright (c) 2026, the quorum.etcd authors
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compare the time and memory that the modules and etcdctl need for a million keys, on loopback.
+"""Compare the time and memory that the modules and etcdctl need for many keys, on loopback.
 
-tests/bench/keys.py
+tests/bench/keys.py [--only-writes] [--loop-keys NUMBER]
 """
 
 from __future__ import annotations
 
+import argparse
 import base64
+import contextlib
 import json
 import os
 import subprocess
@@ -17,6 +19,8 @@ import sys
 import tempfile
 import typing as t
 from pathlib import Path
+
+import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / ".cache"))
@@ -43,25 +47,26 @@ with tempfile.TemporaryFile() as output:
     if status:
         output.seek(0)
         sys.exit(print(output.read(2000).decode(errors="replace")) or 1)
-    print(time.monotonic() - began, usage.ru_maxrss)
+    print(time.monotonic() - began, usage.ru_maxrss, usage.ru_utime + usage.ru_stime)
 """
 
 
 class Cost(t.NamedTuple):
     seconds: float
     mebibytes: float
+    cpu_seconds: float
 
 
 def run(*command: str) -> Cost:
-    """Run a program, and return its duration and peak memory."""
+    """Run a program, and return its duration, peak memory and CPU time."""
     environment = {**os.environ, "PYTHONPATH": str(ROOT / ".cache")}
     launched = subprocess.run(
         [sys.executable, "-S", "-c", _LAUNCH, *command], env=environment, stdout=subprocess.PIPE, text=True, check=False
     )
     if launched.returncode:
         raise SystemExit(f"{command[0]} failed: {launched.stdout[-2000:]}")
-    seconds, kibibytes = launched.stdout.split()
-    return Cost(float(seconds), int(kibibytes) / 1024)
+    seconds, kibibytes, cpu_seconds = launched.stdout.split()
+    return Cost(float(seconds), int(kibibytes) / 1024, float(cpu_seconds))
 
 
 def module(name: str, url: str, **options: t.Any) -> Cost:
@@ -116,19 +121,64 @@ def measure_keys(url: str) -> None:
     deleted = module("kv", url, key="/m/01", state="absent", prefix=True)
     steps = [run(*etcdctl, "del", "--prefix", f"/m/02{digit}") for digit in range(10)]
     seconds, memory = sum(step.seconds for step in steps), max(step.mebibytes for step in steps)
-    report("delete 100,000", deleted, "etcdctl in ten steps", Cost(seconds, memory))
+    cpu_seconds = sum(step.cpu_seconds for step in steps)
+    report("delete 100,000", deleted, "etcdctl in ten steps", Cost(seconds, memory, cpu_seconds))
+
+
+def run_task(directory: Path, task: t.Mapping[str, t.Any]) -> Cost:
+    """Measure a playbook with a single task, including the start of Ansible."""
+    variables = {"ansible_pipelining": True, "ansible_python_interpreter": sys.executable}
+    playbook = directory / "task.yml"
+    playbook.write_text(
+        yaml.safe_dump([{"hosts": "localhost", "gather_facts": False, "vars": variables, "tasks": [task]}])
+    )
+    ansible = str(Path(sys.executable).with_name("ansible-playbook"))
+    return run("env", f"ANSIBLE_COLLECTIONS_PATH={ROOT / '.cache'}", ansible, str(playbook))
+
+
+def measure_writes(cluster: Cluster, loop_keys: int) -> bool:
+    """Measure tasks that write keys, and return whether the CPU times of ``data`` meet their targets."""
+    (url,) = cluster.endpoints
+
+    def measure(label: str, count: int, task: t.Mapping[str, t.Any]) -> float:
+        cost = run_task(cluster.directory, task)
+        if cluster.client().delete(b"/w/", prefix=True) != count:
+            raise SystemExit(f"{label} has not written {count} keys.")
+        print(f"{label:20} {count:6,} keys {cost.seconds:6.1f} s, {cost.cpu_seconds:6.2f} CPU s", flush=True)
+        return cost.cpu_seconds
+
+    def measure_data(count: int) -> float:
+        data = {f"/w/{number}": f"value {number}" for number in range(count)}
+        return measure("kv with data", count, {"quorum.etcd.kv": {"endpoints": url, "data": data}})
+
+    single_write = {"quorum.etcd.kv": {"endpoints": url, "key": "/w/0", "value": "value 0"}}
+    measure("warm-up", 1, single_write)
+    single = measure("kv with key", 1, single_write)
+    thousand, ten_thousand = measure_data(1000), measure_data(10_000)
+    put = [str(release(VERSION) / "etcdctl"), f"--endpoints={url}", "put", "/w/{{ item }}", "value {{ item }}"]
+    loop = {"ansible.builtin.command": {"argv": put}, "loop": list(range(loop_keys))}
+    measure("loop of etcdctl put", loop_keys, loop)
+    print(f"1,000 keys take {thousand / single:.1f} x the CPU time of one key (target: at most 2)")
+    print(f"10,000 keys take {ten_thousand / thousand:.1f} x the CPU time of 1,000 (target: at most 10)")
+    return thousand <= 2 * single and ten_thousand <= 10 * thousand
 
 
 def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--only-writes", action="store_true", help="skip the database with a million keys")
+    parser.add_argument("--loop-keys", type=int, default=100, help="the length of the loop over etcdctl put")
+    arguments = parser.parse_args()
     with tempfile.TemporaryDirectory(dir=ROOT / ".cache") as directory:
-        cluster = Cluster(Path(directory, "cluster"), VERSION)
-        try:
-            cluster.bootstrap(1, ETCD_MAX_TXN_OPS=str(STEP), ETCD_MAX_REQUEST_BYTES=str(8 << 20))
-            fill(cluster.client())
-            measure_walks(cluster.endpoints[0], Path(directory))
-            measure_keys(cluster.endpoints[0])
-        finally:
-            cluster.close()
+        with contextlib.closing(Cluster(Path(directory, "writes"), VERSION)) as cluster:
+            meets_targets = measure_writes(cluster.bootstrap(1, ETCD_UNSAFE_NO_FSYNC="false"), arguments.loop_keys)
+        if not arguments.only_writes:
+            with contextlib.closing(Cluster(Path(directory, "cluster"), VERSION)) as cluster:
+                cluster.bootstrap(1, ETCD_MAX_TXN_OPS=str(STEP), ETCD_MAX_REQUEST_BYTES=str(8 << 20))
+                fill(cluster.client())
+                measure_walks(cluster.endpoints[0], Path(directory))
+                measure_keys(cluster.endpoints[0])
+    if not meets_targets:
+        raise SystemExit("kv with data has missed a target.")
 
 
 if __name__ == "__main__":

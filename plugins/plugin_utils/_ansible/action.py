@@ -22,7 +22,7 @@ from ...module_utils._core.errors import InvalidInput, QuorumError
 from ...module_utils._machine import config_file_exchange
 from ...module_utils._machine.bugs import describe_bug
 from ...module_utils._machine.files import read_text
-from .compat import CORE
+from .compat import CORE, forget_missing_interpreter
 from .host_tool_builder import build_archive, tool_checksum
 from .injected_facts import is_in_own_role, refuse_injected_facts
 from .login_options import check_login_options
@@ -94,7 +94,11 @@ class Action(ActionBase):
         options = {**options, **host_tool_options(module, options)}
         began = time.monotonic()
         with self._progress.activity(lambda: describe_module_call(module, options)):
-            result = filter_result(module, self._execute(module, options, variables))
+            answer = self._execute(module, options, variables)
+            # An upgrade of the operating system removes a path such as /usr/bin/python3.11.
+            if forget_missing_interpreter(answer, variables):
+                answer = self._execute(module, options, variables)
+            result = filter_result(module, answer)
         if login_warnings:
             result["warnings"] = [*result.get("warnings", ()), *login_warnings]
         outcome = describe_module_result(module, options, result, time.monotonic() - began)

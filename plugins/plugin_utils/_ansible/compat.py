@@ -35,6 +35,7 @@ T = t.TypeVar("T")
 CORE = tuple(int(number) for number in __version__.split(".")[:2])
 _HAS_DATA_TAGGING = CORE >= (2, 19)
 _OLDEST_CORE = (2, 16)
+_COMMAND_NOT_FOUND = 127  # a shell's exit status
 
 # Ansible itself only warns about requires_ansible. This check runs at import, because older versions may run on a
 # Python that cannot import the rest of the collection.
@@ -196,6 +197,21 @@ def hide_result(result: dict[str, t.Any]) -> None:
 def hide_connection_output(connection: t.Any) -> None:
     """Keep a connection from printing what modules return with ``-vvv``. See ``hide_result``."""
     connection._play_context.no_log = True
+
+
+def forget_missing_interpreter(answer: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any]) -> bool:
+    """Drop the discovered Python from the facts if the shell could not find it, and return whether it was dropped.
+
+    The next module call then discovers Python again, and returns the new fact, which also updates a fact cache.
+    ``meta: clear_facts`` would drop all facts of all hosts instead.
+    """
+    facts = variables.get("ansible_facts") or {}
+    python = facts.get("discovered_interpreter_python")
+    printed = f"{answer.get('module_stderr')}{answer.get('module_stdout')}"
+    if answer.get("rc") != _COMMAND_NOT_FOUND or not python or python not in printed:
+        return False
+    del facts["discovered_interpreter_python"]
+    return True
 
 
 # --- Configuration and command line ---

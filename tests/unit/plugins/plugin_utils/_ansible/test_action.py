@@ -206,3 +206,16 @@ def test_a_failure_in_a_role_always_has_a_remedy(monkeypatch: pytest.MonkeyPatch
     )
     assert Returning({**failure, "remedy": "Mend it."}).run(task_vars=in_role)["remedy"] == "Mend it."
     assert Returning(failure).run(task_vars={}) == failure
+
+
+@pytest.mark.parametrize(
+    ("status", "printed", "calls"),
+    [(127, "/usr/bin/python3.11: not found", 2), (127, "sudo: not found", 1), (137, "/usr/bin/python3.11: Killed", 1)],
+)
+def test_a_module_is_run_again_only_if_the_discovered_python_is_missing(status: int, printed: str, calls: int) -> None:
+    plugin = make_plugin(run_module.ActionModule)
+    plugin._execute_module.return_value = {"failed": True, "rc": status, "module_stderr": printed}
+    plugin.call(
+        "server", {"state": "back"}, {"ansible_facts": {"discovered_interpreter_python": "/usr/bin/python3.11"}}
+    )
+    assert plugin._execute_module.call_count == calls

@@ -62,6 +62,7 @@ EXPECTED = {
     "is_vault_data": [True, False],
     "RemoteFiles": ["content", False],
     "hide_connection_output": [True, False],
+    "forget_missing_interpreter": [False, True],
     "hide_result": True,
     "read_task_outcome": ["one", "probe", "returned"],
 }

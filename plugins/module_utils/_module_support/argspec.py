@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import locale
 import math
 import os
 import typing as t
@@ -51,6 +52,8 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     characters are escaped in errors and warnings.
     """
     module = basic.AnsibleModule(supports_check_mode=True, **spec)
+    # Ansible activates the host's locale, but a full disk or a denied access is recognized by its English message.
+    locale.setlocale(locale.LC_MESSAGES, "C")
     if "endpoints" in spec["argument_spec"]:
         module.params["endpoints"] = endpoints_from_params(module.params)
     try:

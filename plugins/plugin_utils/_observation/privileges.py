@@ -6,13 +6,14 @@
 
 from __future__ import annotations
 
-import errno
-import os
 import typing as t
 
 from ...module_utils._core.model import ObservedHost, decode
 from .._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, RESTORE, USAGE
 from .._planner.refusals import Refusals
+
+# Modules report system errors in English, whereas os.strerror would use the controller's language.
+_ACCESS_DENIED = "Permission denied"
 
 
 def refuse_missing_privileges(host: str, result: t.Mapping[str, t.Any], operation: str, tags: t.Container[str]) -> None:
@@ -41,4 +42,4 @@ def _is_hidden(observed: ObservedHost) -> bool:
     if observed.local is not None:
         return False
     has_hidden_process = observed.process is not None and not observed.process.executable
-    return has_hidden_process or os.strerror(errno.EACCES) in observed.data.problem
+    return has_hidden_process or _ACCESS_DENIED in observed.data.problem

@@ -4,7 +4,10 @@
 
 from __future__ import annotations
 
+import errno
 import json
+import locale
+import os
 import typing as t
 from pathlib import Path
 
@@ -173,3 +176,16 @@ def test_a_password_in_etcdctl_user_is_split_off_and_masked(
 def test_invalid_connection_options_are_refused(validated: t.Callable[..., t.Any], options: dict[str, t.Any]) -> None:
     with pytest.raises(InvalidInput):
         connection_from_params(validated({}, **options).validated_parameters)
+
+
+def test_system_errors_are_not_translated(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    monkeypatch.setenv("LC_ALL", "C.UTF-8")
+    monkeypatch.setenv("LANGUAGE", "de")
+
+    def act(_module: AnsibleModule) -> dict[str, t.Any]:
+        return {"error": os.strerror(errno.ENOSPC), "locale": locale.setlocale(locale.LC_MESSAGES)}
+
+    with patch_module_args({}), pytest.raises(SystemExit):
+        run_module(act, ArgumentSpec({}))
+    result = json.loads(capsys.readouterr().out)
+    assert (result["error"], result["locale"]) == ("No space left on device", "C")

@@ -558,6 +558,11 @@ def tls_context(connection: Connection) -> ssl.SSLContext:
 def tls_error(problem: str, endpoint: str, reason: str) -> ClientError:
     """Build the exception for a failed TLS connection. ``problem`` is ``untrusted``, ``rejected`` or ``failed``."""
     kind, text, remedy = _TLS_ERRORS[problem]
+    if re.search("self.signed certificate(?! in certificate chain)", reason):
+        text += (
+            " Unlike etcd, OpenSSL also takes a certificate for self-signed if it has the same subject as its CA."
+            " In that case, issue a certificate with another subject."
+        )
     if problem == "untrusted" and "ETCDCTL_INSECURE_SKIP_TLS_VERIFY" in os.environ:
         text += " The variable ETCDCTL_INSECURE_SKIP_TLS_VERIFY has no effect on this collection."
     return kind(text.format(endpoint=endpoint, reason=reason), endpoint=endpoint, remedy=remedy)

@@ -34,7 +34,8 @@ _RANDOM_FAILURES = "tests/integration/random_failures"
 
 _SYSTEM_FOLDERS = sorted({path.parent.name for path in ROOT.glob("tests/system/*/test_*.py")})
 _SLICES_BY_FOLDER = {"life_cycle": 5, "mistakes": 4}
-_PREPARATIONS_BY_FOLDER = {"distributions": (("tests/lab/up", "ubuntu-like"), ("tests/lab/up", "bullseye"))}
+_FURTHER_IMAGES = ("ubuntu-like", "bullseye", "minimal-bullseye", "minimal-bookworm", "minimal-trixie")
+_PREPARATIONS_BY_FOLDER = {"distributions": tuple(("tests/lab/up", image) for image in _FURTHER_IMAGES)}
 _ENVIRONMENT_BY_FOLDER = {"alerts": RULEBOOK}
 
 

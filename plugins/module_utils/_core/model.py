@@ -635,6 +635,8 @@ class InternalObservations:
     missing_hosts_entries: t.Tuple[HostsEntry, ...] = ()
     # The IP versions, 4 or 6, with which a server may listen at an address that the host does not have.
     nonlocal_bind_versions: t.Tuple[int, ...] = ()
+    lacks_trust_store: bool = False  # the host has no CA certificates for HTTPS
+    lacks_spal: bool = False  # the host runs Amazon Linux 2023 without the repository that has Podman
     runs_dnsmasq: t.Optional[bool] = None  # only observed for the status
     record_without_fencing: t.Optional[FenceRecord] = None
     servers_at_lost_addresses: t.Tuple[ServerAtLostAddress, ...] = ()

@@ -291,6 +291,8 @@ def observe(
             record_without_fencing=None if fence else record,
             servers_at_lost_addresses=_ask_lost_addresses(record, local, uses, on_host),
             stored_members=_read_stored_members(data) if stored_members else (),
+            lacks_trust_store=_system.lacks_trust_store("/"),
+            lacks_spal=_system.lacks_spal("/"),
             nonlocal_bind_versions=_system.read_nonlocal_bind_versions("/"),
             missing_hosts_entries=_find_missing_hosts_entries(process, run)
             if verify_ports and engine and process

@@ -18,7 +18,7 @@ import typing as t
 from .._core.address import is_loopback, url_host
 from .._core.model import ObservedSystem, RunCommand
 from .._core.settings.envfile import parse
-from .files import read_text
+from .files import list_directory, read_text
 from .process import find_etcd_servers
 from .reboot import boot_id, pid_namespace, reboot_reasons
 from .routes import find_sources
@@ -37,6 +37,7 @@ _FAMILIES = {  # other distributions list one of these IDs in ID_LIKE
     "alpine": "Alpine",
     "gentoo": "Gentoo",
 }
+_AMAZON_REPOSITORIES = ("amazonlinux.repo", "kernel-livepatch.repo")  # the files of a new machine
 # Addresses reserved for documentation, which use the default route. Nothing is sent to them.
 _DOCUMENTATION_ADDRESSES = ("192.0.2.1", "2001:db8::1")
 _GLOBAL_SCOPE = "00"
@@ -87,6 +88,24 @@ def apt_candidate_version(name: str, run: RunCommand) -> str:
     _code, out, _problem = run(command, environ_update={"LC_ALL": "C"})
     match = re.search(r"^ *Candidate: (?:\d+:)?(\d+\.\d+\.\d+)", out, re.MULTILINE)
     return match.group(1) if match is not None else ""
+
+
+def lacks_trust_store(root: str) -> bool:
+    """Return whether OpenSSL finds no CA certificates in Debian's directory, and is not directed elsewhere."""
+    is_redirected = "SSL_CERT_FILE" in os.environ or "SSL_CERT_DIR" in os.environ
+    return not (is_redirected or list_directory(os.path.join(root, "etc/ssl/certs")))
+
+
+def lacks_spal(root: str) -> bool:
+    """Return whether this is Amazon Linux 2023 without SPAL, and without another repository that could replace SPAL."""
+    release = _os_release(root)
+    if (release.get("ID"), release.get("VERSION_ID")) != ("amzn", "2023"):
+        return False
+    directory = os.path.join(root, "etc/yum.repos.d")
+    files = [name for name in list_directory(directory) if name.endswith(".repo")]
+    return all(
+        name in _AMAZON_REPOSITORIES and "spal" not in read_text(os.path.join(directory, name)) for name in files
+    )
 
 
 def default_address(addresses: t.Sequence[str]) -> str:

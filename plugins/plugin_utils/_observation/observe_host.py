@@ -17,6 +17,7 @@ from .._ansible.compat import mark_unsafe
 from .._ansible.hosts import OBSERVED
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.member import current_member_version
+from .._desired.packages import choose_packages
 from .._desired.releases.etcd_releases import DEFAULT_VERSION
 from .module_options import OBSERVATION_FIELDS, server_info_options, with_secrets
 from .observer import Observer
@@ -70,6 +71,8 @@ def observe_host(
     early = {field for field in _EVALUATED_ONCE if field in request.needed_fields}
     late = {field for field in request.needed_fields if field not in early}
     spec, follows = _evaluate_spec(variables.with_overrides(changes), request.computed, late, version)
+    if "packages" in spec:
+        spec["packages"] = choose_packages(spec, server)
     return {
         **observed,
         "spec": {**evaluate_spec_fields(variables, request.computed, lambda _fields: DEFAULT_VERSION, early), **spec},

@@ -25,7 +25,7 @@ __dnsmasq_resolv_conf:
 
 # By OS family: each dependency that the module quorum.etcd.dnsmasq may report as missing, with its packages.
 __dnsmasq_families:
-  Debian: {dnsmasq: [dnsmasq-base, python3-dnspython], dnspython: [python3-dnspython]}
+  Debian: {dnsmasq: [dnsmasq-base, python3-dnspython, iproute2], dnspython: [python3-dnspython]}
   RedHat: {dnsmasq: [dnsmasq, python3-dns], dnspython: [python3-dns]}
 __dnsmasq_family: >-
   {{ __dnsmasq_families[ansible_facts['os_family']] | default(undef(hint='The role dnsmasq supports the families '

@@ -91,12 +91,16 @@ __etcd_image_repository: "{{ etcd_image | regex_replace('@.*$') | regex_replace(
 __etcd_packages:
   Debian:
     etcd: [etcd-server, etcd-client]
-    docker: [docker.io]
-    podman: [podman, netavark, aardvark-dns, iptables]
+    docker: [docker.io, ca-certificates]
+    podman: [podman, ca-certificates]
     dnspython: [python3-dnspython]
   RedHat:
     podman: [podman]
     dnspython: [python3-dns]
+# What the engines need, but their packages only recommend. apt installs the packages that the host's release has.
+__etcd_engine_additions:
+  docker: [docker-cli]
+  podman: [dbus, netavark, aardvark-dns, iptables, nftables]
 __etcd_architecture: "{{ __etcd_observed.server.system.architecture | default('') }}"
 # The official images of etcd 3.4 have a tag for each architecture. The plain tag is only for amd64.
 __etcd_official_tag: >-

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import re
 import typing as t
 from pathlib import Path
@@ -12,11 +13,13 @@ from pathlib import Path
 import pytest
 from ansible.errors import AnsibleError
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import InternalObservations, ObservedRelease
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import system
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.packages import TRUST_STORE, choose_packages
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import read_template, render_unit
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
-from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import in_checkout, played
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import in_checkout, observe, played, world
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 from ansible_collections.quorum.etcd.tests.unit.support.desired import VARIABLES
 
@@ -33,6 +36,8 @@ RED_HAT = {
     "Rocky Linux 9": 'NAME="Rocky Linux"\nVERSION_ID="9.6"\nID="rocky"\nID_LIKE="rhel centos fedora"\n',
 }
 OTHERS = {"openSUSE": 'NAME="openSUSE Leap"\nID="opensuse-leap"\nID_LIKE="suse opensuse"\n', "unknown": ""}
+DEBIAN_11 = 'VERSION_ID="11"\nID=debian\n'
+AMAZON = 'VERSION_ID="2023"\nID="amzn"\nID_LIKE="fedora"\n'
 
 TEMPLATES = ("proxy/templates/systemd.j2", "dnsmasq/templates/dnsmasq.service.j2")
 PACKAGE = {"install": "package", "release": "/usr/bin"}
@@ -42,7 +47,7 @@ PODMAN = {**DOCKER, "deployment": "podman"}
 
 def packages(tmp_path: Path, release: str) -> dict[str, list[str]]:
     """Return the packages that the role ``etcd`` can install on a host with this os-release file."""
-    (tmp_path / "etc").mkdir()
+    (tmp_path / "etc").mkdir(exist_ok=True)
     (tmp_path / "etc/os-release").write_text(release)
     server = {"system": {"os_family": system.observe(root=str(tmp_path)).os_family}}
     return t.cast(
@@ -61,7 +66,7 @@ def refused(known: t.Mapping[str, t.Any], given: t.Mapping[str, t.Any]) -> list[
 @pytest.mark.parametrize("release", DEBIAN.values(), ids=list(DEBIAN))
 def test_debian_and_its_family_have_all_packages(tmp_path: Path, release: str) -> None:
     found = packages(tmp_path, release)
-    assert (found["etcd"], found["docker"]) == (["etcd-server", "etcd-client"], ["docker.io"])
+    assert (found["etcd"], found["docker"][0]) == (["etcd-server", "etcd-client"], "docker.io")
     assert [refused(found, given) for given in (PACKAGE, DOCKER, PODMAN)] == [[], [], []]
 
 
@@ -80,6 +85,70 @@ def test_other_distributions_install_no_packages(tmp_path: Path, release: str) -
     assert refused(found, {}) == refused(found, {**DOCKER, "engine_install": False}) == []
     assert refused(found, PODMAN) == ["etcd1: etcd_container_engine_install"]
     assert refused(found, PACKAGE) == ["etcd1: etcd_install"]
+
+
+def choose_for_host(root: Path, release: str, given: t.Mapping[str, t.Any], **facts: t.Any) -> dict[str, list[str]]:
+    """Return the packages for a host that has the files below ``root``, and these observed facts."""
+    family = packages(root, release)
+    observed = dataclasses.replace(
+        observe(world())["etcd1"],
+        system=dataclasses.replace(system.observe(root=str(root)), uid=0),
+        internal=InternalObservations(
+            lacks_trust_store=system.lacks_trust_store(str(root)), lacks_spal=system.lacks_spal(str(root))
+        ),
+        **facts,
+    )
+    return choose_packages({**given, "packages": family}, observed)
+
+
+@pytest.mark.parametrize(
+    ("release", "given", "facts", "is_refused"),
+    [
+        (DEBIAN_11, PACKAGE, {}, True),
+        (DEBIAN_11, PACKAGE, {"package": "3.3.25"}, True),
+        (DEBIAN_11, PACKAGE, {"package": "3.4.23"}, False),
+        (DEBIAN_11, PACKAGE, {"releases": (ObservedRelease("/usr/bin", "3.5.16"),)}, False),
+        (DEBIAN["Debian 13"], PACKAGE, {}, False),
+        (AMAZON, PODMAN, {}, True),
+        (AMAZON, PODMAN, {"container_engines": ("podman",)}, False),
+        (RED_HAT["RHEL 9"], PODMAN, {}, False),
+        (RED_HAT["RHEL 9"], DOCKER, {"container_engines": ("docker",)}, False),
+    ],
+)
+def test_only_what_a_host_neither_has_nor_offers_is_refused(
+    tmp_path: Path, release: str, given: dict[str, t.Any], facts: dict[str, t.Any], is_refused: bool
+) -> None:
+    assert bool(refused(choose_for_host(tmp_path, release, given, **facts), given)) == is_refused
+
+
+@pytest.mark.parametrize(("name", "has_podman"), [("amazonlinux", False), ("amazonlinux-spal", True), ("own", True)])
+def test_amazon_linux_needs_another_repository_for_podman(tmp_path: Path, name: str, has_podman: bool) -> None:
+    (tmp_path / "etc/yum.repos.d").mkdir(parents=True)
+    (tmp_path / f"etc/yum.repos.d/{name}.repo").write_text(f"[{name}]\n")
+    assert ("podman" in choose_for_host(tmp_path, AMAZON, PODMAN)) == has_podman
+
+
+@pytest.mark.parametrize(
+    ("given", "is_needed"),
+    [
+        ({}, True),
+        ({"release_sources": ["https://mirror.test", "controller:///srv"]}, False),
+        ({"release_sources": 5}, False),
+        ({"release_cache": "/srv"}, False),
+        (PACKAGE, False),
+        (DOCKER, False),
+    ],
+)
+def test_ca_certificates_are_installed_only_if_a_download_needs_them(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, given: dict[str, t.Any], is_needed: bool
+) -> None:
+    for variable in ("SSL_CERT_FILE", "SSL_CERT_DIR"):
+        monkeypatch.delenv(variable, raising=False)
+    spec = {"install": "release", "release_sources": ["https://mirror.test"], **given}
+    assert (TRUST_STORE in choose_for_host(tmp_path, DEBIAN_11, spec)) == is_needed
+    (tmp_path / "etc/ssl/certs").mkdir(parents=True)
+    (tmp_path / "etc/ssl/certs/ca-certificates.crt").touch()
+    assert TRUST_STORE not in choose_for_host(tmp_path, DEBIAN_11, spec)
 
 
 def test_dnsmasq_names_the_families_that_it_supports() -> None:

@@ -429,15 +429,14 @@ def test_sources_of_images_have_the_version_that_an_empty_variable_stands_for() 
 
 
 @pytest.mark.parametrize(
-    ("engine", "pulled", "installs"),
-    [("docker", {}, False), ("docker", {"missing": "docker"}, True), ("podman", {}, True)],
+    ("pulled", "tested", "installs"),
+    [({}, {}, False), ({"missing": "docker"}, {}, True), ({}, {"rc": 0}, False), ({}, {"rc": 126}, True)],
 )
-def test_no_docker_is_installed_beside_another(engine: str, pulled: dict[str, str], installs: bool) -> None:
+def test_an_engine_that_works_gets_no_packages(pulled: dict[str, str], tested: dict[str, int], installs: bool) -> None:
     """Debian's package conflicts with docker-ce, and all containers would stop at the same time."""
     tasks = load_templates(ROLE / "tasks" / "install" / "image.yml")
     task = next(task for task in tasks if task["name"] == "Install the container engine")
-    plan = roles.plan_of(etcd_deployment=engine, etcd_container_engine_install=True)
-    templar = Templar(DataLoader(), roles.variables("etcd", __etcd_plan=plan, __etcd_pulled=pulled))
+    templar = Templar(DataLoader(), roles.variables("etcd", __etcd_pulled=pulled, __etcd_bridge_test=tested))
     conditions = task["when"] if isinstance(task["when"], list) else [task["when"]]
     assert all(templar.template(trust_as_template(f"{{{{ {condition} }}}}")) for condition in conditions) == installs
 
@@ -488,9 +487,8 @@ def test_the_default_images_fit_the_architecture(version: str, architecture: str
 
 def test_installing_a_package_removes_no_other() -> None:
     files = [path for path in ROLE.parent.rglob("tasks/**/*.yml") if "builtin.apt:" in path.read_text()]
-    options = [
-        task["ansible.builtin.apt"] for file in files for task in load_templates(file) if "builtin.apt" in str(task)
-    ]
+    tasks = [task for file in files for entry in load_templates(file) for task in entry.get("block", [entry])]
+    options = [task["ansible.builtin.apt"] for task in tasks if "name" in task.get("ansible.builtin.apt", {})]
     assert len(options) == 4
     assert all(option["fail_on_autoremove"] for option in options)
 

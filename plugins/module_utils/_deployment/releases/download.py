@@ -32,7 +32,8 @@ _REDIRECT_CODES = (301, 302, 303, 307, 308)
 _FETCH_ERRORS = (OSError, ValueError, http.client.HTTPException, UrlsError)
 _LOGIN_REMEDY = "Put a valid login into the mirror's URL in etcd_release_sources: https://USER:PASSWORD@HOST/PATH."
 _CERTIFICATE_REMEDY = (
-    "Add the source's CA to the host's trust store: on Debian, copy it to /usr/local/share/ca-certificates/NAME.crt, "
+    "Install the package ca-certificates if the host lacks it. "
+    "Add a private CA to the host's trust store: on Debian, copy it to /usr/local/share/ca-certificates/NAME.crt, "
     "and run update-ca-certificates. The source's certificate must also be current, and valid for the name in the URL."
 )
 

@@ -11,6 +11,7 @@ import typing as t
 from ....module_utils._core.choices import CONTAINER_ENGINES
 from ....module_utils._core.model import ObservedHost
 from ..._ansible.hosts import PlayHost
+from ..._desired.packages import TRUST_STORE
 from ..._planner.plan import HostPlan
 from ..._planner.planned_changes import PlannedChange
 
@@ -22,8 +23,11 @@ def list_installations(plan: HostPlan, observed: ObservedHost) -> t.Iterator[Pla
     if plan.releases and engine and spec["engine_install"]:
         if engine not in observed.container_engines:
             yield _make_package_change(engine, host)
-        elif engine == "podman":
+        elif engine == "podman" and spec["container_network"] == "bridge" and spec["packages"].get(engine):
             yield _make_package_change("for podman's networks", host, certain=False)
+    if plan.releases:
+        for package in spec["packages"].get(TRUST_STORE, ()):
+            yield _make_package_change(package, host)
     for release in plan.releases if engine or spec["install"] != "existing" else ():
         if engine:
             description = f"as the image {release['release']}"

@@ -2,6 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Install the CA certificates that the download needs
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/apt.yml"
+  vars:
+    __etcd_apt_packages: "{{ __etcd_plan.spec.packages.trust_store }}"
+  when: "'trust_store' in __etcd_plan.spec.packages"
+
 # Downloads the release archive, verifies its checksum, and unpacks it into etcd_release_dir/VERSION, which is
 # /opt/etcd/VERSION by default.
 - name: Unpack the release
@@ -14,3 +20,4 @@
     checksums: "{{ __etcd_plan.spec.release_checksums }}"
     cache: "{{ __etcd_plan.spec.release_cache | default(omit, true) }}"
   register: __etcd_task
+  when: not (ansible_check_mode and 'trust_store' in __etcd_plan.spec.packages)

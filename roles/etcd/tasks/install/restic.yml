@@ -17,12 +17,15 @@
       ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/packages.yml"
       vars:
         __etcd_packages_for: restic
-        __etcd_family_packages: {restic: [restic]}
+        __etcd_family_packages: {restic: "{{ ['restic'] + __etcd_trust_store }}"}
+        # For repositories behind HTTPS. Only Debian's minimal installations lack the package.
+        __etcd_trust_store: "{{ ['ca-certificates'] if __etcd_observed.server.system.os_family == 'Debian' else [] }}"
   rescue:
     - name: Explain how to install restic
       ansible.builtin.fail:
         msg: >-
           restic could not be installed: {{ ansible_failed_result.msg | default('see above') }}.
-          {{ 'Its package is in EPEL: enable that on the host' if __etcd_observed.server.system.os_family == 'RedHat'
-          else 'Fix this error' }}, or put the binary into /usr/local/bin. Then run again.
+          {{ 'Enable the repository EPEL on the host (on Amazon Linux 2023, SPAL)'
+          if __etcd_observed.server.system.os_family == 'RedHat' else 'Fix this error' }},
+          or put the binary into /usr/local/bin. Then run again.
       register: __etcd_task

@@ -82,6 +82,12 @@ def test_an_installation_only_announces_releases() -> None:
             ["package-install", "release-install"],
         ),
         ({"etcd_deployment": "docker", "etcd_container_engine_install": True}, ("docker",), ["release-install"]),
+        ({"etcd_deployment": "podman", "etcd_container_engine_install": True}, ("podman",), ["release-install"]),
+        (
+            {"etcd_deployment": "podman", "etcd_container_engine_install": True, "etcd_container_network": "bridge"},
+            ("podman",),
+            ["package-install", "release-install"],
+        ),
     ],
 )
 def test_installations_are_announced(given: dict[str, t.Any], engines: tuple[str, ...], codes: list[str]) -> None:
@@ -170,3 +176,10 @@ def test_a_joining_host_loses_its_proxy() -> None:
     plan = host_plan({}, has_proxy=True)
     assert [change.code for change in list_proxy_removals(with_step(plan, "join"))] == ["proxy-remove"]
     assert list(list_proxy_removals(with_step(plan, "certify"))) == []
+
+
+def test_the_ca_certificates_are_announced_only_with_a_download() -> None:
+    given = {"__etcd_family_packages": {"trust_store": ["ca-certificates"]}}
+    changes = list_installations(host_plan(given, releases=(RELEASE,)), BLANK)
+    assert [change.code for change in changes] == ["package-install", "release-install"]
+    assert list(list_installations(host_plan(given), BLANK)) == []

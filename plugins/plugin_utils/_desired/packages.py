@@ -1,0 +1,57 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Adapt the packages of an OS family to what one host has and offers. This module does no I/O."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._core.choices import CONTAINER_ENGINES
+from ...module_utils._core.model import ObservedHost
+from ...module_utils._core.version import Version
+
+TRUST_STORE = "trust_store"
+
+_OLDEST_SUPPORTED_ETCD = (3, 4)
+# A new machine has no package lists yet, so only its release tells that the package has etcd 3.3 or older.
+_RELEASES_WITH_OUTDATED_ETCD = (("debian", "11"), ("ubuntu", "20.04"), ("ubuntu", "22.04"))
+
+
+def choose_packages(spec: t.Mapping[str, t.Any], observed: ObservedHost) -> dict[str, list[str]]:
+    """Return the packages of each component that the host can get. The validation refuses all other components.
+
+    :param spec: the host's evaluated variables, in which ``packages`` has the packages of the OS family.
+    """
+    packages = dict(spec["packages"])
+    if _has_only_outdated_etcd(observed, spec.get("release")):
+        packages.pop("etcd", None)
+    if observed.internal.lacks_spal:
+        packages.pop("podman", None)
+    for engine in observed.container_engines:
+        packages.setdefault(engine, [])
+    if observed.internal.lacks_trust_store and _can_install_with_apt(observed) and _depends_on_https(spec):
+        packages[TRUST_STORE] = ["ca-certificates"]
+    return packages
+
+
+def _has_only_outdated_etcd(observed: ObservedHost, release_path: str | None) -> bool:
+    if any(release.path == release_path for release in observed.releases):
+        return False  # no package is needed
+    candidate = Version.parse_or_none(observed.package)
+    if candidate is not None:
+        return candidate[:2] < _OLDEST_SUPPORTED_ETCD
+    return (observed.system.distribution, observed.system.distribution_version) in _RELEASES_WITH_OUTDATED_ETCD
+
+
+def _can_install_with_apt(observed: ObservedHost) -> bool:
+    return observed.system.os_family == "Debian" and observed.system.uid == 0
+
+
+def _depends_on_https(spec: t.Mapping[str, t.Any]) -> bool:
+    """Return whether HTTPS is the only way to get a release. A host with another source may be air-gapped."""
+    if spec.get("install") != "release" or spec.get("deployment") in CONTAINER_ENGINES or spec.get("release_cache"):
+        return False
+    sources = spec.get("release_sources")  # not validated yet
+    return isinstance(sources, (list, tuple)) and all(str(source).startswith("https://") for source in sources)

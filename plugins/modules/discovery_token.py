@@ -34,6 +34,7 @@ options:
   protocol:
     description:
       - V(v3) stores tokens as keys in any etcd with the v3 API. Requires members of version 3.6 or newer.
+        Older members ignore the token, so each member would form a separate cluster.
       - V(v2) stores them in an etcd 3.4 or 3.5 with C(enable-v2). Requires members of version 3.4, 3.5 or 3.6.
       - V(public) uses a public discovery service, which creates the tokens itself. Members then use the V(v2) protocol.
         O(endpoints) must be the URL of the service, such as V(https://discovery.etcd.io).

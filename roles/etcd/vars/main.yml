@@ -100,7 +100,7 @@ __etcd_packages:
 # What the engines need, but their packages only recommend. apt installs the packages that the host's release has.
 __etcd_engine_additions:
   docker: [docker-cli]
-  podman: [dbus, netavark, aardvark-dns, iptables, nftables]
+  podman: [netavark, aardvark-dns, iptables, nftables]
 __etcd_architecture: "{{ __etcd_observed.server.system.architecture | default('') }}"
 # The official images of etcd 3.4 have a tag for each architecture. The plain tag is only for amd64.
 __etcd_official_tag: >-

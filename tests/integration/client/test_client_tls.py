@@ -213,3 +213,12 @@ def test_a_standby_member_on_loopback_is_verified_by_its_advertised_address(
     for transport in ("gateway", "grpc"):
         with connect_locally(transport) as client, pytest.raises(Unauthenticated):
             client.status()
+
+
+def test_a_certificate_with_the_subject_of_its_ca_is_rejected_with_that_cause(
+    clusters: Clusters, version: str, authority: Authority
+) -> None:
+    endpoint = start(clusters, version, authority.issue("server", "ours"))
+    wait(endpoint, Connection(validate_certs=False))
+    with pytest.raises(Unauthenticated, match="same subject"):
+        connect(endpoint, Connection(ca_path=authority.path)).healthy()

@@ -60,6 +60,7 @@ def minimal(suite: str, request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
     shutil.rmtree(directory, ignore_errors=True)
     with lab(["etcd1"], f"minimal-{suite}") as hosts:
         cluster = Cluster(hosts, 1, directory, {"etcd_tls": True})
+        hosts["etcd1"].write("/etc/dpkg/dpkg.cfg.d/fast", "force-unsafe-io\n")
         cluster.log_in_as("admin")
         yield cluster
 

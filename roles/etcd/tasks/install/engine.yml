@@ -14,6 +14,23 @@
       register: __etcd_task
       failed_when: false
 
+    # D-Bus comes before Podman, because a repeated run skips this file if Podman exists.
+    - name: Install D-Bus, through which Podman creates control groups
+      ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/apt.yml"
+      vars:
+        __etcd_apt_packages: [dbus]
+      when: __etcd_plan.spec.deployment == 'podman'
+
+    # The package leaves this to the next boot.
+    - name: Start D-Bus
+      ansible.builtin.systemd_service:
+        name: dbus.socket
+        state: started
+      register: __etcd_task
+      when:
+        - __etcd_plan.spec.deployment == 'podman'
+        - not ansible_check_mode
+
     # The module apt fails for a package that the host's release does not have.
     - name: List the engine's additional packages that the host offers
       ansible.builtin.command:

@@ -31,7 +31,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
     continue_records,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.collect import collect_summaries
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.dns import summarize_with_dns
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.dns import (
+    list_replacing_peer_urls,
+    summarize_with_dns,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summaries
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
@@ -362,6 +365,24 @@ def test_the_summary_is_not_held_back_if_all_hosts_have_failed() -> None:
     run = Run().register("__etcd_plan", REFUSED, *HOSTS)
     expected = run.text()
     assert summarize_plays(run, {}) == [expected, ""]
+
+
+@pytest.mark.parametrize("replaces", [True, False])
+@pytest.mark.parametrize("is_verified", [True, False])
+def test_the_srv_records_wait_for_a_verified_replacement(replaces: bool, is_verified: bool) -> None:
+    urls, verify = ("http://etcd1.test:2380",), Work("verify the restored cluster through {}", "etcd1", 3)
+    run = Run(verify, scene=Scene().down(1, 2, 3), kind="restore", replaces_cluster=replaces, restored_peer_urls=urls)
+    run.register("__etcd_result", {"failed": not is_verified, "msg": "The data differs.", "turn": 3}, "etcd1")
+    text = summarize_plays(run, {"deferred": False, "outdated_srv": True}, operation="restore")[1]
+    published = list_replacing_peer_urls({"hostvars": run.hostvars, "ansible_play_hosts_all": run.hosts})
+    assert published == (urls if replaces and is_verified else ())
+    assert ("SRV records on ns1" in text) == is_verified
+    assert ("etcd_restore_as=replacement" in text) == (is_verified and not replaces)
+
+
+def test_a_dns_host_that_fails_after_a_restore_does_not_ask_for_another_restore() -> None:
+    text = summarize_plays(Run(*RESTARTS), {"failed": True, "msg": "It broke."}, operation="restore")[1]
+    assert ("quorum.etcd.site" in text, "again" in text) == (True, False)
 
 
 def test_a_change_to_dns_counts_as_a_change() -> None:

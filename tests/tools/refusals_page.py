@@ -21,7 +21,7 @@ INTRODUCTION = """\
 # Refusals
 
 A refusal is a failed preflight check. If a requested change could lose data, the quorum or a member, the playbook
-stops before it changes the cluster. It reports all reasons together, each with a code in brackets and a remedy:
+stops before it changes any server. It reports all reasons together, each with a code in brackets and a remedy:
 
 ```text
 cluster etcd: nothing was changed:
@@ -30,6 +30,10 @@ cluster etcd: nothing was changed:
 ```
 
 **Follow the remedy after `→`, which is specific to your case.** This page explains the cause of each refusal.
+
+With [DNS hosts](../guides/dns.md), the playbook sets up DNS before it checks the cluster. A refused run may therefore
+have changed DNS, which its summary lists as `DNS done`.
+[Separate checks](../explanations/name-resolution.md#changes-that-would-break-name-resolution) guard these changes.
 
 Each host also checks its own state immediately before its step. If a host refuses, that step has changed nothing, and
 the run ends for its cluster. Earlier steps are kept, and the run's summary lists them.

@@ -1295,7 +1295,8 @@ DNS:
 
   dns-address-wrong:
     page: |
-      A changed record would point a member's name at an address at which the member does not answer.
+      A changed record would point a member's name at an address at which the member does not answer. The inventory may
+      be [outdated](../explanations/name-resolution.md#an-outdated-inventory), and have a machine that was replaced.
 
   dns-record-in-use:
     page: |

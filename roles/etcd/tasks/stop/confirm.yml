@@ -12,6 +12,7 @@
 - name: Read the confirmation of each host
   ansible.builtin.set_fact:
     __etcd_stop_confirmed: "{{ etcd_stop | bool }}"
+  register: __etcd_task
 
 - name: Ask for confirmation to stop all clusters
   ansible.builtin.pause:

@@ -8,8 +8,12 @@ from __future__ import annotations
 
 from ansible.errors import AnsibleError
 
+from ..module_utils._core.errors import QuorumError
 from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.compat import raw_variables
+from ..plugin_utils._ansible.hosts import OBSERVED, KnownHost, known_hosts
 from ..plugin_utils._ansible.output import show
+from ..plugin_utils._ansible.task_variables import TaskVariables, make_variables_getter
 from ..plugin_utils._reports.summary.collect import collect_summaries
 from ..plugin_utils._reports.summary.dns import summarize_with_dns
 from ..plugin_utils._reports.summary.text import format_summaries
@@ -35,10 +39,27 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Print the summary, and return it as ``msg``."""
         operation, check_mode = arguments["operation"], self._task.check_mode
+        inventory = self._list_unobserved_hosts(variables)
         if arguments.get("dns"):
-            result = summarize_with_dns(arguments["dns"], operation, variables, check_mode=check_mode)
+            result = summarize_with_dns(arguments["dns"], operation, variables, inventory, check_mode=check_mode)
         else:
-            result = {"msg": format_summaries(collect_summaries(operation, variables, check_mode=check_mode))}
+            result = {
+                "msg": format_summaries(collect_summaries(operation, variables, inventory, check_mode=check_mode))
+            }
         if result["msg"]:
             show(result["msg"])
         return {"changed": False, **result}
+
+    def _list_unobserved_hosts(self, variables: Result) -> tuple[KnownHost, ...]:
+        """Return the clusters' hosts that have no observation, such as the hosts outside ``--limit``."""
+        hostvars = variables["hostvars"]
+        try:
+            hosts = [
+                str(host)
+                for host in TaskVariables(self._templar, variables).get("__etcd_hosts") or ()
+                if host in hostvars
+            ]
+            unobserved = [host for host in hosts if not (raw_variables(hostvars, host).get(OBSERVED) or {}).get("spec")]
+            return known_hosts(unobserved, variables, make_variables_getter(self._task, self._templar, hostvars))
+        except (AnsibleError, QuorumError):
+            return ()  # the run has failed for the same reason, which the summary must report

@@ -90,11 +90,12 @@ PARTS = (
     ),
     _part(
         "simulation",
-        "the planner in simulated clusters",
+        "the planner and the reports in simulated clusters",
         _pytest(
             "-n2",
             "--dist=worksteal",
             "tests/unit/simulations/test_simulation.py",
+            "tests/unit/simulations/test_reports.py",
             variables=["HYPOTHESIS_PROFILE=search"],
         ),
     ),

@@ -28,6 +28,8 @@ class Work:
     :ivar phrase: what is done, with ``{}`` in the place of the host.
     :ivar effect: the member's state afterwards, or an empty string if the work leaves the server alone.
     :ivar removes: the absent host, or the member without a host, that the work removes from the cluster.
+    :ivar removed_id: the ID of the member that the work removes, on any host.
+    :ivar gives_vote: whether the host's member becomes a voter.
     """
 
     phrase: str
@@ -35,6 +37,8 @@ class Work:
     stage: int
     effect: str = ""
     removes: str = ""
+    removed_id: str = ""
+    gives_vote: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -101,7 +105,9 @@ def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:
         yield Work("install restic on {}", host, RESTIC)
     for number, own in enumerate(plan.steps):
         if own is not None:
-            yield Work(step_phrase(own.step), host, number, _find_effect(own.step), own.step.removed_label)
+            step = own.step
+            gives_vote = step.promote or step.add == "voter" or step.action == RESTORE
+            yield Work(step_phrase(step), host, number, _find_effect(step), step.removed_label, step.remove, gives_vote)
     if plan.proxy:
         yield Work("run a proxy on {}", host, PROXY)
     if plan.users:

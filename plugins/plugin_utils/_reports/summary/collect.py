@@ -9,17 +9,19 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._core.model import ObservedEndpoint, decode
+from ....module_utils._core.model import decode
 from ....module_utils._deployment.host_tool.launcher import drain_command_name
 from ..._ansible.compat import raw_variables
-from ..._ansible.hosts import OBSERVED, rescued_failure_digest
+from ..._ansible.hosts import OBSERVED, KnownHost, rescued_failure_digest
 from ..._ansible.output import playbook_command
 from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
 from ..._pipeline.site_hosts import DISCOVERY_GROUP
 from ..._pipeline.turn.reports import PLANS, read_reports
+from ..._planner.hosts.roster import Roster
 from ..._planner.plan import CONVERGE, FAILOVER
 from .failures import find_failed_result, read_failure
 from .judge import ClusterState, Failure, Progress, judge_progress, update_state
+from .observed_state import classify_members, read_latest_roster
 from .text import Summary
 from .unreachable import advise_on_unreachable_hosts
 
@@ -30,24 +32,33 @@ STOP, REBOOT, UNADOPT = "stop", "reboot", "unadopt"
 _CORRECT_THE_CAUSE = "Correct what the cause names."
 
 
-def collect_summaries(operation: str, variables: Variables, *, check_mode: bool) -> list[Summary]:
-    """Return a summary for each cluster that has a host in this batch of the play, or a host that has failed."""
+def collect_summaries(
+    operation: str, variables: Variables, inventory: t.Sequence[KnownHost] = (), *, check_mode: bool
+) -> list[Summary]:
+    """Return a summary for each cluster that has a host in this batch of the play, or a host that has failed.
+
+    :param inventory: the hosts that were not observed, including the hosts outside the play.
+    """
     hosts = read_play_hosts(variables)
     failures = {failure.host: failure for failure in list_failures(hosts, variables)}
     batch = {*map(str, variables["ansible_play_batch"]), *failures}
     summaries = []
-    for name, own in _group_by_cluster(hosts, variables["hostvars"], failures).items():
+    clusters = _group_by_cluster(hosts, variables["hostvars"], failures, inventory)
+    if operation == REBOOT:
+        clusters = _separate_discovery_service(clusters, variables["groups"].get(DISCOVERY_GROUP, ()))
+    for name, own in clusters.items():
         if batch.isdisjoint(own):
             continue
         own_failures = tuple(failures[host] for host in own if host in failures)
-        summary = _summarize(operation, name, own, own_failures, batch, check_mode=check_mode)
+        roster = read_latest_roster(name, own, inventory)
+        summary = _summarize(operation, name, own, roster, own_failures, batch, check_mode=check_mode)
         if operation == FAILOVER:  # the lost data center is expected to be unreachable
             expected = [host for host in own if _result(own[host], OBSERVED).get("unreachable")]
             summary = dataclasses.replace(
                 summary, failures=tuple(each for each in own_failures if each.host not in expected)
             )
         elif operation == CONVERGE:
-            summary = advise_on_unreachable_hosts(summary)
+            summary = advise_on_unreachable_hosts(summary, roster)
         summaries.append(dataclasses.replace(summary, command=_make_command(own, variables)))
     return [*summaries, *_summarize_lost_discovery_service(operation, variables, check_mode=check_mode)]
 
@@ -63,7 +74,7 @@ def _summarize_lost_discovery_service(operation: str, variables: Variables, *, c
         "the inventory. To keep the service, make its hosts reachable or replace them, and run again."
     )
     failures = tuple(dataclasses.replace(read_failure(host, own), remedies=(remedy,)) for host, own in hosts.items())
-    state = _read_observed_state(hosts)
+    state = ClusterState(dict.fromkeys(hosts, UNKNOWN))
     return [Summary("the discovery service", failures=failures, state=state, check_mode=check_mode)]
 
 
@@ -107,15 +118,33 @@ def _has_succeeded(host_variables: Variables, *names: str) -> bool:
     return any(result and not (result.get("failed") or result.get("unreachable")) for result in results)
 
 
-def _group_by_cluster(hosts: Hosts, hostvars: t.Any, failed: t.Container[str]) -> dict[str, dict[str, Variables]]:
+def _group_by_cluster(
+    hosts: Hosts, hostvars: t.Any, failed: t.Container[str], inventory: t.Iterable[KnownHost]
+) -> dict[str, dict[str, Variables]]:
     """Group the hosts on which the role has run by the name of their cluster."""
     clusters: dict[str, dict[str, Variables]] = {}
+    known_clusters = {known.host: known.cluster for known in inventory}
     for host, own in hosts.items():
         observed = _result(own, OBSERVED)
         if observed or host in failed or _result(own, "__etcd_returned"):
-            name = observed["spec"]["cluster"] if observed.get("spec") else hostvars[host].get("etcd_cluster_name")
+            name = observed["spec"]["cluster"] if observed.get("spec") else known_clusters.get(host)
+            name = name or hostvars[host].get("etcd_cluster_name")
             clusters.setdefault(str(name or "etcd"), {})[host] = own
     return clusters
+
+
+def _separate_discovery_service(
+    clusters: t.Mapping[str, Hosts], service_hosts: t.Container[str]
+) -> dict[str, dict[str, Variables]]:
+    """Give a discovery service its own group if it has the name of a cluster in the same play."""
+    groups: dict[str, dict[str, Variables]] = {}
+    for name, hosts in clusters.items():
+        is_shared = any(host not in service_hosts for host in hosts)
+        for host, own in hosts.items():
+            groups.setdefault(f"{name} (discovery service)" if is_shared and host in service_hosts else name, {})[
+                host
+            ] = own
+    return groups
 
 
 def _make_command(hosts: t.Collection[str], variables: Variables) -> str:
@@ -130,6 +159,7 @@ def _summarize(
     operation: str,
     cluster: str,
     hosts: Hosts,
+    roster: Roster,
     failures: tuple[Failure, ...],
     batch: t.Container[str],
     *,
@@ -144,18 +174,20 @@ def _summarize(
     # A failed host may belong to an earlier batch.
     planned = {host: own for host, own in in_batch.items() if host not in failed} or in_batch
     is_partial = len(in_batch) < len(hosts) and operation not in (STOP, REBOOT, UNADOPT)
-    observed = _read_observed_state(hosts)
+    observed = classify_members(roster)
     record = _read_record(cluster, planned)
     earlier: tuple[Work, ...] = ()
     if operation in (STOP, REBOOT, UNADOPT):
-        record, latest = PlanRecord(), _judge_single_tasks(operation, hosts, check_mode=check_mode and not failures)
-        failures = tuple(_with_server_state(failure, hosts[failure.host]) for failure in failures)
+        record = PlanRecord()
+        latest = _judge_single_tasks(operation, hosts, roster, check_mode=check_mode and not failures)
+        failures = tuple(_with_server_state(failure, hosts[failure.host], roster) for failure in failures)
     elif _is_observed_again(record, planned):
         earlier, latest = record.work_before_next_plan, Progress()
     else:
         earlier, latest = record.earlier, judge_progress(record.work, failures)
     removed = {work.removes: REMOVED for work in earlier if observed.members.get(work.removes) == UNKNOWN}
-    state = observed if check_mode else update_state(observed, latest, failures)
+    labels = {entry.member.id: entry.label for entry in roster.entries if entry.member}
+    state = observed if check_mode else update_state(observed, latest, failures, labels)
     return Summary(
         f"cluster {cluster}, for the batch with {', '.join(planned)}" if is_partial else f"cluster {cluster}",
         operation,
@@ -182,7 +214,7 @@ def _is_observed_again(record: PlanRecord, hosts: Hosts) -> bool:
     return nonces.isdisjoint(record.nonces) or bool(nonces - {None, *record.nonces})
 
 
-def _judge_single_tasks(operation: str, hosts: Hosts, *, check_mode: bool) -> Progress:
+def _judge_single_tasks(operation: str, hosts: Hosts, roster: Roster, *, check_mode: bool) -> Progress:
     """Divide the work of an operation that has one task for each host instead of a plan with turns."""
     done: list[Work] = []
     not_done: list[Work] = []
@@ -190,11 +222,13 @@ def _judge_single_tasks(operation: str, hosts: Hosts, *, check_mode: bool) -> Pr
         service = _result(own, OBSERVED).get("server", {}).get("service", {})
         step = _result(own, "__etcd_reboots").get("steps", {}).get(host)
         returned = _result(own, "__etcd_returned")
+        has_member = roster.get_entry(host).counts_as_member
         if operation == STOP and (service.get("exists") or service.get("main_pid")):
-            work, names = Work("stop {}", host, 0, STOPPED), ["__etcd_stopped_follower", "__etcd_stopped_leader"]
+            work = Work("stop {}", host, 0, STOPPED if has_member else "")
+            names = ["__etcd_stopped_follower", "__etcd_stopped_leader"]
         elif operation == REBOOT and step:
             phrase = "stop and start {} without a reboot" if step["stays"] else "reboot {}"
-            work, names = Work(phrase, host, 0, HEALTHY if _has_member(own) else ""), ["__etcd_back"]
+            work, names = Work(phrase, host, 0, HEALTHY if has_member else ""), ["__etcd_back"]
         elif operation == UNADOPT and (returned.get("changed") or returned.get("failed")):
             work, names = Work("return {} to its previous unit", host, 0, HEALTHY), ["__etcd_returned"]
         else:
@@ -203,13 +237,13 @@ def _judge_single_tasks(operation: str, hosts: Hosts, *, check_mode: bool) -> Pr
     return Progress(tuple(done), tuple(not_done))
 
 
-def _with_server_state(failure: Failure, host_variables: Variables) -> Failure:
+def _with_server_state(failure: Failure, host_variables: Variables, roster: Roster) -> Failure:
     """Return the failure of an operation without turns, with what is known about the host's server."""
     if _has_succeeded(host_variables, "__etcd_restarted"):
         return dataclasses.replace(failure, stage=0, server=HEALTHY)
     if any("log" in _result(host_variables, name) for name in ("__etcd_back", "__etcd_restarted")):
         return dataclasses.replace(failure, stage=0, server=NOT_HEALTHY)
-    if _is_left_drained(host_variables):
+    if roster.get_entry(failure.host).counts_as_member and _is_left_drained(host_variables):
         return _with_advice_to_start(failure, _result(host_variables, OBSERVED).get("spec", {}))
     names = ("__etcd_left", "__etcd_stopped_follower", "__etcd_stopped_leader", "__etcd_returned")
     has_begun = any(_result(host_variables, name) for name in names)
@@ -221,7 +255,7 @@ def _is_left_drained(host_variables: Variables) -> bool:
     reboots = [_result(host_variables, name) for name in ("__etcd_machine", "__etcd_machine_unscheduled")]
     if any(reboot.get("rebooted") for reboot in reboots) or _has_succeeded(host_variables, "__etcd_back"):
         return False
-    return _has_succeeded(host_variables, "__etcd_left") and _has_member(host_variables)
+    return _has_succeeded(host_variables, "__etcd_left")
 
 
 def _with_advice_to_start(failure: Failure, spec: Variables) -> Failure:
@@ -234,50 +268,3 @@ def _with_advice_to_start(failure: Failure, spec: Variables) -> Failure:
     return dataclasses.replace(
         failure, stage=0, server=state, remedies=(advice, *(failure.remedies or [_CORRECT_THE_CAUSE]))
     )
-
-
-def _has_member(host_variables: Variables) -> bool:
-    """Return whether the observation found a server, data or a configuration of etcd on a host."""
-    server = _result(host_variables, OBSERVED).get("server")
-    return bool(
-        server and (server["local"] or server["data"]["state"] == "initialised" or server["files"]["environment"])
-    )
-
-
-def _read_observed_state(hosts: Hosts) -> ClusterState:
-    """Return the state of the members in the hosts' latest observations. Members on other hosts are unknown."""
-    members, standbys, names = {}, set(), set()
-    endpoints = []
-    for host, own in hosts.items():
-        observed = _result(own, OBSERVED)
-        server = observed.get("server")
-        if not server:
-            members[host] = UNKNOWN
-        elif _has_member(own):
-            local = decode(ObservedEndpoint, server["local"]) if server["local"] else None
-            members[host] = _classify(local, is_running=bool(server["process"]))
-            endpoints += [local] if local else []
-            names.add(observed.get("spec", {}).get("name"))
-            if local is not None and local.status is not None and local.status.is_learner:
-                standbys.add(host)
-    listed = next((local.members for local in endpoints if local.members), ())
-    own_ids = {local.status.member_id for local in endpoints if local.status is not None}
-    others = [member for member in listed if member.id not in own_ids and member.name not in {*names, *members}]
-    unidentified_count = sum(not _result(own, OBSERVED).get("server") for own in hosts.values())
-    unidentified_count -= sum(member.name in hosts and member.name not in names for member in listed)
-    for member in others[max(unidentified_count, 0) :]:  # each host that was not observed stands for one member
-        members[member.label] = UNKNOWN
-        standbys.update([member.label] if member.is_learner else [])
-    alarms = sorted({alarm.kind for local in endpoints for alarm in local.alarms})
-    return ClusterState(members, frozenset(standbys), tuple(alarms))
-
-
-def _classify(local: ObservedEndpoint | None, *, is_running: bool) -> str:
-    """Return the state of a member from the answers of its own server."""
-    if local is None:
-        return UNKNOWN if is_running else STOPPED
-    if local.healthy:
-        return HEALTHY
-    if local.denied:
-        return UNKNOWN
-    return NOT_HEALTHY if is_running else STOPPED

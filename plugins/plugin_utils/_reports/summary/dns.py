@@ -11,7 +11,7 @@ import typing as t
 
 from ....module_utils._core.model import decode, encode
 from ..._ansible.compat import raw_variables
-from ..._ansible.hosts import OBSERVED
+from ..._ansible.hosts import OBSERVED, KnownHost
 from ..._ansible.output import playbook_command
 from ..._pipeline.changes.planned_work import PREPARATION, Work
 from ..._pipeline.dns.changes import DNS_PLAN, decode_changes
@@ -50,7 +50,9 @@ _PHRASES = {
 }
 
 
-def summarize_with_dns(position: str, operation: str, variables: Variables, *, check_mode: bool) -> dict[str, t.Any]:
+def summarize_with_dns(
+    position: str, operation: str, variables: Variables, inventory: t.Sequence[KnownHost] = (), *, check_mode: bool
+) -> dict[str, t.Any]:
     """Return the text to print now as ``msg``, and the summaries that the play for the cleanup needs as ``clusters``.
 
     :param position: the option ``dns`` of the module ``summary``.
@@ -66,7 +68,7 @@ def summarize_with_dns(position: str, operation: str, variables: Variables, *, c
         clusters, printed = _read_earlier_summaries(variables)
         text = format_summaries(_combine(clusters, _with_srv_advice(dns, clusters, variables)))
         return {"msg": "" if text == printed else text}
-    clusters = collect_summaries(operation, variables, check_mode=check_mode)
+    clusters = collect_summaries(operation, variables, inventory, check_mode=check_mode)
     if DNS_PLAN not in variables:
         return {"msg": format_summaries(clusters)}
     text = format_summaries(_combine(clusters, _with_srv_advice(dns, clusters, variables)))

@@ -12,6 +12,10 @@ import typing as t
 from ....module_utils._cluster.quorum import quorum
 from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, Work
 
+MEMBER_STATES = (HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN)
+# The states of hosts that have data, but no member.
+REMOVED_EARLIER, IN_OTHER_CLUSTER = "removed earlier", "in another cluster"
+
 
 @dataclasses.dataclass(frozen=True)
 class Failure:
@@ -45,7 +49,7 @@ class Progress:
 
 @dataclasses.dataclass(frozen=True)
 class ClusterState:
-    """What is known about a cluster's members, by host, or by member name if the run has no such host.
+    """What is known about a cluster's members, by their labels in the roster.
 
     :ivar standbys: the members without a vote.
     :ivar has_lost_member: whether the run has taken down a member since any member last proved a quorum.
@@ -59,7 +63,7 @@ class ClusterState:
     @property
     def serves(self) -> bool | None:
         """Whether the cluster has a quorum, or ``None`` if that is unknown."""
-        voters = [state for name, state in self.members.items() if name not in self.standbys and state != REMOVED]
+        voters = [state for name, state in self.members.items() if name not in self.standbys and state in MEMBER_STATES]
         healthy_count, needed_count = voters.count(HEALTHY), quorum(len(voters))
         # A member is only healthy if it has a quorum.
         if healthy_count >= needed_count or (healthy_count and not self.has_lost_member):
@@ -82,17 +86,32 @@ def judge_progress(work: t.Iterable[Work], failures: t.Iterable[Failure]) -> Pro
     return Progress(tuple(done), tuple(not_done), tuple(unknown))
 
 
-def update_state(observed: ClusterState, progress: Progress, failures: t.Iterable[Failure]) -> ClusterState:
-    """Return the state after the work and the failures of a plan that was made for the ``observed`` state."""
-    members = {**observed.members, **{work.host: work.effect for work in progress.done if work.effect}}
+def update_state(
+    observed: ClusterState, progress: Progress, failures: t.Sequence[Failure], labels: t.Mapping[str, str]
+) -> ClusterState:
+    """Return the state after the work and the failures of a plan that was made for the ``observed`` state.
+
+    :param labels: the label of each listed member, by member ID.
+    """
+    members = dict(observed.members)
+    has_started_server = any(work.effect in (HEALTHY, UNKNOWN) for work in progress.done) or any(
+        failure.server == HEALTHY for failure in failures
+    )
+    if has_started_server and not observed.serves:  # the running members may only have lacked a quorum
+        members.update((label, UNKNOWN) for label, state in observed.members.items() if state == NOT_HEALTHY)
+    for work in progress.done:
+        if work.removed_id in labels:
+            members[labels[work.removed_id]] = REMOVED
+        if work.effect:
+            members[work.host] = work.effect
     members.update((work.host, UNKNOWN) for work in progress.unknown if work.effect)
     affecting = {(work.host, work.stage) for work in progress.not_done if work.effect}
     for failure in failures:
         if failure.server and (failure.host, failure.stage) in affecting:
             members[failure.host] = failure.server
-        elif failure.is_unreachable and failure.host in members:
+        elif failure.is_unreachable and members.get(failure.host) in MEMBER_STATES:
             members[failure.host] = UNKNOWN
-    members.update((work.removes, REMOVED) for work in progress.done if work.removes)
+    standbys = observed.standbys - {work.host for work in progress.done if work.gives_vote}
     were_up = {name for name, state in observed.members.items() if state == HEALTHY}
     has_lost_member = any(members[name] in (NOT_HEALTHY, STOPPED, UNKNOWN) for name in were_up)
-    return dataclasses.replace(observed, members=members, has_lost_member=has_lost_member)
+    return dataclasses.replace(observed, members=members, standbys=standbys, has_lost_member=has_lost_member)

@@ -11,10 +11,10 @@ import re
 import textwrap
 import typing as t
 
-from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
-from ..._planner.plan import CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE
+from ..._pipeline.changes.planned_work import HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
+from ..._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE
 from ..._planner.titles import join_phrases, name_hosts
-from .judge import ClusterState, Failure, Progress
+from .judge import IN_OTHER_CLUSTER, MEMBER_STATES, REMOVED_EARLIER, ClusterState, Failure, Progress
 
 _COLUMNS = 120
 _LABEL_COLUMNS = 14
@@ -23,7 +23,7 @@ _MAX_REMEDY_LINES = 5
 _MAX_REPORT_LINES = 8
 _MAX_DISTINCT_FAILURES = 2
 _NAMES_A_RUN = re.compile(r"\bagain\b|quorum\.etcd\.")
-_STATE_ORDER = (HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN)
+_STATE_ORDER = (*MEMBER_STATES, REMOVED_EARLIER, IN_OTHER_CLUSTER)
 _SERVICE = {True: "serves clients", False: "does NOT serve clients", None: "it is unknown whether the cluster serves"}
 _RUN_NAMES = {CONVERGE: "the run", DEFRAGMENT: "the defragmentation", DESTROY: "the removal", "unadopt": "the return"}
 _AFTER_RESTORE = (
@@ -95,6 +95,9 @@ def _make_title(summary: Summary) -> str:
     errors = [failure for failure in summary.failures if not failure.is_unreachable or failure.host in _hosts(progress)]
     run = "the dry run" if summary.check_mode else _RUN_NAMES.get(summary.operation, f"the {summary.operation}")
     has_changed = bool(progress.done or summary.dns_work) and not summary.check_mode
+    has_backup = summary.operation == BACKUP and progress.done and not (progress.not_done or progress.unknown)
+    if has_backup and summary.failures:
+        return f"{run} has succeeded without {name_hosts(failure.host for failure in summary.failures)}"
     causes = [failure for failure in errors if failure.is_refusal or not failure.follows]
     if causes and all(failure.is_refusal for failure in causes):
         return f"{run} was REFUSED, and nothing {'more ' if has_changed else ''}was changed"

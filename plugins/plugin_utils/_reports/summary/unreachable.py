@@ -9,13 +9,15 @@ from __future__ import annotations
 import dataclasses
 
 from ....module_utils._core.text import format_extra_vars_option
+from ..._planner.hosts.roster import Roster
 from .judge import Failure
 from .text import Summary
 
 
-def advise_on_unreachable_hosts(summary: Summary) -> Summary:
+def advise_on_unreachable_hosts(summary: Summary, roster: Roster) -> Summary:
     """Offer the replacement of each unreachable host, and count a host whose member was removed as no failure."""
-    names = {absent.host: absent.name for absent in summary.record.absent}
+    absent = [entry for entry in roster.entries if entry.absence and roster.member_list.named_members]
+    names = {entry.host: entry.member.name if entry.member else "" for entry in absent}
     removed = list_removed_hosts(summary)
     is_serving = summary.state is not None and summary.state.serves
     failures, reminders = [], []

@@ -116,6 +116,11 @@ def test_a_restart_shows_the_changed_files_instead_of_a_digest() -> None:
     assert [change.key for change in shown_differences(Scene().set_desired(2, settings=settings))] == ["unit"]
 
 
+def test_a_rename_does_not_list_the_comment_that_repeats_the_name() -> None:
+    scene = Scene().set_desired(2, name="new", unit=f"# etcd: new\n{UNIT}")
+    assert [change.key for change in shown_differences(scene)] == ["ETCD_NAME"]
+
+
 def test_hashed_ca_files_are_shown_by_the_names_of_their_cas() -> None:
     old, new = (f"/etc/etcd/tls/ca-{digit * 12}.crt" for digit in "12")
     changes = (Change("ETCD_TRUSTED_CA_FILE", old, new), Change("ETCD_PEER_TRUSTED_CA_FILE", "/a.crt", "/b.crt"))

@@ -14,6 +14,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.planned_work import (
     FIREWALL,
     HEALTHY,
@@ -25,7 +26,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
     STOPPED,
     UNKNOWN,
     USERS,
-    AbsentMember,
     PlanRecord,
     Work,
     continue_records,
@@ -34,6 +34,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.colle
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.dns import (
     list_replacing_peer_urls,
     summarize_with_dns,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.judge import (
+    IN_OTHER_CLUSTER,
+    REMOVED_EARLIER,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summaries
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
@@ -45,7 +49,7 @@ RESTARTS = tuple(Work("restart {}", host, turn, HEALTHY) for turn, host in enume
 LEFT = {"failed": True, "left": True, "msg": "etcd2 failed earlier.", "turn": 2}
 REFUSED = {"failed": True, "msg": "…", "refusals": [{"code": "port-taken", "reason": "why", "remedy": "Do this."}]}
 UNREACHABLE = {"unreachable": True, "msg": "No route to host"}
-REMOVAL = Work("remove etcd3 from the cluster", "etcd1", 0, removes="etcd3")
+REMOVAL = Work("remove etcd3 from the cluster", "etcd1", 0, removes="etcd3", removed_id=Scene().ids[3])
 
 Result = t.Dict[str, t.Any]
 
@@ -57,6 +61,7 @@ class Run:
         self.record = PlanRecord(**{"kind": "converge", "work": work, "nonces": ("first",), **record})
         self.hostvars: dict[str, Result] = {host: {} for host in HOSTS}
         self.active, self.hosts, self.groups = list(HOSTS), list(HOSTS), {"etcd": list(HOSTS)}
+        self.inventory: list[KnownHost] = []
         self.observe(scene or Scene(), "first")
         self.register("__etcd_plans", {"number": 0, "run": "r", "records": {"etcd": encode(self.record)}}, *HOSTS)
 
@@ -80,7 +85,7 @@ class Run:
         variables.update(
             ansible_play_hosts=self.active, ansible_play_batch=[host for host in self.active if host in batch]
         )
-        return collect_summaries(operation, variables, check_mode=check_mode)
+        return collect_summaries(operation, variables, self.inventory, check_mode=check_mode)
 
     def text(self, operation: str = "converge") -> str:
         return format_summaries(self.summarize(operation))
@@ -259,6 +264,26 @@ def test_a_failed_reboot_names_the_machines_that_were_not_rebooted() -> None:
     assert conclude(run, "reboot") == (["etcd1"], ["etcd2", "etcd3"], [HEALTHY, NOT_HEALTHY, HEALTHY], True)
 
 
+def test_a_backup_succeeds_without_a_host_and_names_its_error() -> None:
+    run = Run(Work("take a snapshot on {}", "etcd1", 0))
+    title, *lines = (
+        run.register("__etcd_observed", {"failed": True, "msg": "Disk full"}, "etcd3").text("backup").splitlines()
+    )
+    assert ("succeeded" in title, "etcd3" in title, "etcd3: Disk full" in "".join(lines)) == (True, True, True)
+
+
+@pytest.mark.parametrize(("data", "state"), [({}, REMOVED_EARLIER), ({"cluster_id": "f"}, IN_OTHER_CLUSTER)])
+def test_a_host_with_other_data_is_not_a_stopped_member(data: Result, state: str) -> None:
+    run = Run(scene=Scene().down(3).unlist(3).change(3, "data", **data))
+    assert f"{state}: etcd3" in run.text()
+
+
+def test_a_reboot_summarizes_a_discovery_service_with_the_name_of_the_cluster_separately() -> None:
+    run = Run()
+    run.groups["etcd_discovery"] = ["etcd3"]
+    assert len({summary.subject for summary in run.summarize("reboot")}) == 2
+
+
 def test_a_dry_run_changes_no_state() -> None:
     (summary,) = Run(*RESTARTS, scene=Scene().down(2)).summarize(check_mode=True)
     assert summary.state is not None
@@ -319,7 +344,9 @@ def test_remedy_for_a_dead_member_or_proxy(member: str, option: str) -> None:
         remedies = [remedy for failure in run.summarize()[0].failures for remedy in failure.remedies]
         return {"failed": bool(remedies), "remedy": " ".join(remedies)}
 
-    dead = Run(absent=(AbsentMember("etcd3", member),)).register("__etcd_observed", UNREACHABLE, "etcd3")
+    scene = Scene().relist(3, name=member) if member else Scene().unlist(3)
+    dead = Run(scene=scene).register("__etcd_observed", UNREACHABLE, "etcd3")
+    dead.inventory = [KnownHost("etcd3", "etcd", "third")]
     replaced = Run(REMOVAL) if member else Run()
     replaced.hosts.remove("etcd3")
     tried(lambda: read_failures(dead), lambda: read_failures(Run()), lambda: read_failures(replaced), mentions=[option])

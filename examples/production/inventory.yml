@@ -18,6 +18,9 @@ etcd:
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true
 
+    # Members that return after a restore stop themselves, instead of forming a second cluster.
+    etcd_fencing: true
+
     etcd_auth: true
     etcd_auth_password: "{{ vault_root_password }}"
     etcd_users:

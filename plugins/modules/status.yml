@@ -213,8 +213,8 @@ RETURN:
         sample: patroni.service on db1, db2, db3; app1 (8 connections)
       fencing:
         description:
-          - For a cluster in two data centers, the reasons why members are fenced, and the problems that prevent fencing
-            from working.
+          - The reasons why members are fenced, the problems that prevent fencing from working, and the members that did
+            not rejoin after a restore or a failover.
         type: list
         elements: str
         sample: []

@@ -42,6 +42,9 @@ class Kind(t.NamedTuple):
 
 # The most urgent kind comes first.
 KINDS = {
+    "previous-cluster-running": Kind(
+        "members that a restore has left behind are running", "Keep clients away from these machines."
+    ),
     "certificate-expired": Kind(
         "a certificate has expired", "Run quorum.etcd.site, or replace the certificate if it is your own."
     ),

@@ -19,6 +19,7 @@ from ...module_utils._core.address import bracketed, is_loopback, parse_ip, pars
 from ...module_utils._core.model import Member, ObservedHost, ObservedPath
 from ...module_utils._core.settings.container_mappings import containing_volume
 from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
+from ...module_utils._core.settings.unit import has_fencing
 from ...module_utils._core.version import Version
 from .._desired.member import default_member_address
 from .._desired.settings.setting_checks import INTEGER, RESERVED_SETTINGS
@@ -106,6 +107,7 @@ def server_variables(
         "etcd_name": member.name,
         "etcd_address": address,
         "etcd_datacenter": datacenter,
+        **({"etcd_fencing": True} if has_fencing(observed.files.unit, spec.service) and not datacenter else {}),
         "etcd_listen_address": spec.listen_address,
         "etcd_client_port": client_port,
         "etcd_peer_port": peer_port,

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validate the variables for two data centers, and decide which data center is the primary and which is the standby.
+"""Validate the variables for data centers and fencing, and decide which data center is the primary.
 
 The roles come from etcd's member list and not from the inventory, so nothing has to be edited after a switchover or a
 failover. This module does no I/O.
@@ -22,6 +22,7 @@ from .spec_fields import cluster_values
 from .variables import MAX_LEARNERS, MemberSpec, ObservedHosts, Specs
 
 _MIN_STANDBY_VERSION = Version(3, 6, 0)  # earlier releases allow a single learner
+_MIN_FENCING_VERSION = Version(3, 5, 0)  # earlier releases cannot prove a quorum at their peer ports
 
 
 def datacenter_names(specs: Specs) -> tuple[str, ...]:
@@ -39,10 +40,27 @@ def check_datacenters(specs: Specs) -> t.Iterator[ValidationError]:
         yield make_validation_error("etcd_datacenter/many", names=", ".join(names))
     if len(names) > 1 and cluster_values(specs).bootstrap != "static":
         yield make_validation_error("etcd_datacenter/bootstrap", bootstrap=cluster_values(specs).bootstrap)
-    versions = [(spec.host, Version.parse_or_none(spec.version)) for spec in specs if spec.datacenter]
-    old = [f"{host}: {version}" for host, version in versions if version is not None and version < _MIN_STANDBY_VERSION]
+    old = _list_older_versions([spec for spec in specs if spec.datacenter], _MIN_STANDBY_VERSION)
     if old:
         yield make_validation_error("etcd_datacenter/version", versions=", ".join(old))
+
+
+def check_fencing(specs: Specs, absent_datacenters: t.Iterable[str] = ()) -> t.Iterator[ValidationError]:
+    """Yield the errors in ``etcd_fencing``. ``absent_datacenters`` has the data centers of the absent hosts."""
+    if any(spec.fencing is False for spec in specs) and len({*datacenter_names(specs), *absent_datacenters} - {""}) > 1:
+        yield make_validation_error("etcd_fencing/datacenters")
+    without_unit = [spec.host for spec in specs if spec.fencing and spec.deployment == "procfile"]
+    if without_unit:
+        yield make_validation_error("etcd_fencing/procfile", hosts=", ".join(without_unit))
+    old = _list_older_versions([spec for spec in specs if spec.fencing], _MIN_FENCING_VERSION)
+    if old:
+        yield make_validation_error("etcd_fencing/version", versions=", ".join(old))
+
+
+def _list_older_versions(specs: Specs, minimum: Version) -> list[str]:
+    """Return ``HOST: VERSION`` for each member whose desired version is older than ``minimum``."""
+    versions = [(spec.host, Version.parse_or_none(spec.version)) for spec in specs]
+    return [f"{host}: {version}" for host, version in versions if version is not None and version < minimum]
 
 
 def check_switchover(specs: Specs) -> tuple[ValidationError, ...]:

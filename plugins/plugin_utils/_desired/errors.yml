@@ -209,6 +209,17 @@ etcd_dns_service_name:
   problem: "{service_name!r} is not valid in a record's name."
   remedy: Use letters and digits.
 
+etcd_fencing:
+  datacenters:
+    problem: is false, but without fencing, both data centers could serve clients after a failover.
+    remedy: Remove etcd_fencing, or set it to true.
+  procfile:
+    problem: fencing needs a systemd unit, which a Procfile does not have ({hosts}).
+    remedy: Remove etcd_fencing, or set etcd_deployment to systemd, docker or podman.
+  version:
+    problem: fencing needs etcd 3.5 or newer ({versions}).
+    remedy: Upgrade first, then set etcd_fencing.
+
 etcd_failover_to:
   problem: "{value!r} is not a data center with a reachable host of this cluster."
   remedy: Use {names}.

@@ -176,7 +176,7 @@ def render_unit(spec: MemberSpec) -> str:
         if seconds
         else ""
     )
-    fence = render_template("fence.conf", config_dir=spec.config_dir, service=spec.service) if spec.datacenter else ""
+    fence = _render_fence(spec) if spec.has_fencing else ""
     needs = required_privileges(spec)
     if spec.runs_in_container:
         return _render_container_unit(spec, needs, fence, shutdown)
@@ -194,6 +194,12 @@ def render_unit(spec: MemberSpec) -> str:
         fence=fence,
         shutdown=shutdown,
     )
+
+
+def _render_fence(spec: MemberSpec) -> str:
+    """Render the lines for fencing. Another description would restart the members that have a data center."""
+    description = "Does the other data center serve?" if spec.datacenter else "Has a restore replaced this cluster?"
+    return render_template("fence.conf", config_dir=spec.config_dir, service=spec.service, description=description)
 
 
 def _render_log_dir_command(path: str, user: str, group: str) -> str:

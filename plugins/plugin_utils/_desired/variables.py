@@ -91,6 +91,7 @@ class MemberSpec:
         str, Scope.CLUSTER, Needed.STATUS, Needed.USERS, Option.SERVER_INFO, Variable("etcd_cluster_name")
     ]
     datacenter: str = ""
+    fencing: t.Annotated[bool | None, Scope.EQUAL] = None
     deployment: t.Annotated[str, Option.SERVER_INFO] = "systemd"
     bootstrap: t.Annotated[str, Scope.EQUAL, Needed.STATUS, Needed.USERS] = "static"
     install: t.Annotated[str, Needed.OBSERVATION] = "release"
@@ -212,6 +213,12 @@ class MemberSpec:
     def manages_users(self) -> bool:
         """Whether the variables ask to turn authentication on or off, manage users, or change the password."""
         return manages_users(vars(self))
+
+    @property
+    def has_fencing(self) -> bool:
+        """Whether the member's unit has fencing. A Procfile has no unit."""
+        is_wanted = bool(self.datacenter) if self.fencing is None else self.fencing
+        return is_wanted and self.deployment != "procfile"
 
     @property
     def runs_in_container(self) -> bool:

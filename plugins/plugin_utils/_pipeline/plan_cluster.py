@@ -31,7 +31,7 @@ from .._controller_state.ownership import claim_snapshot_directory
 from .._controller_state.tls.directory import Directory
 from .._controller_state.tls.secure import Secured, with_connections
 from .._controller_state.tls.trust_changes import DesiredCas
-from .._desired.datacenters import check_failover, check_switchover, datacenter_names
+from .._desired.datacenters import check_failover, check_fencing, check_switchover, datacenter_names
 from .._desired.member import desired_member
 from .._desired.releases.fallback import Answers
 from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_restore_setting
@@ -279,8 +279,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     now = dt.datetime.now(dt.timezone.utc)
     cluster = with_tls_mode_of_original(cluster, open_directory)
     cluster, authorities_note = with_own_ca_directory(cluster, open_directory, check_mode=run.check_mode)
-    if datacenter_names(cluster.specs):
-        cluster = cluster._replace(absent=tuple(with_datacenters(cluster.absent, run.variables["hostvars"])))
+    cluster = _with_absent_datacenters(cluster, run)
     others = list_other_member_names(cluster, run)
     secured, desired, cluster_plan, directory = plan_with_tls(
         cluster, open_directory, now, others, check_mode=run.check_mode
@@ -343,6 +342,18 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     if "tls-setting-ineffective" in accepted:
         return planned
     return planned._replace(warnings=warn_of_ineffective_tls_settings(cluster))
+
+
+def _with_absent_datacenters(cluster: Cluster, run: Run) -> Cluster:
+    """Return the cluster with the data centers of its absent hosts.
+
+    :raises InvalidInput: fencing is off, although absent hosts are in a second data center.
+    """
+    if not datacenter_names(cluster.specs):
+        return cluster
+    absent = tuple(with_datacenters(cluster.absent, run.variables["hostvars"]))
+    raise_if_invalid(cluster, tuple(check_fencing(cluster.specs, [host.datacenter for host in absent])))
+    return cluster._replace(absent=absent)
 
 
 def _is_open_to_anyone(cluster: Cluster) -> bool:

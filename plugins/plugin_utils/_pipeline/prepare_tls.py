@@ -24,13 +24,12 @@ from .._controller_state.tls.own import check_user_certificates
 from .._controller_state.tls.secure import Secured, plan_cluster_tls, with_connections
 from .._controller_state.tls.shared import find_ca_directory
 from .._desired.backup import check_foreign_units
-from .._desired.datacenters import datacenter_names
 from .._desired.member import desired_member
 from .._desired.spec_fields import cluster_values
 from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, next_change, server_environment
 from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_upgrade_steps
-from .._planner.datacenters.lost_members import find_lost_members
+from .._planner.lost_members import find_lost_members, list_host_addresses
 from .._planner.plan import CONVERGE, RESTORE
 from .._planner.refusals import Refusals
 from .gather_clusters import is_fully_observed, raise_if_invalid
@@ -55,7 +54,6 @@ class PreparedTls:
     def choose_certificates(self) -> Secured:
         """Return the TLS settings for the CA directory as it is now, without writing anything."""
         cluster, common = self.cluster, cluster_values(self.cluster.specs)
-        joining = map(desired_member, cluster.specs) if datacenter_names(cluster.specs) else ()
         return plan_cluster_tls(
             cluster.specs,
             cluster.observed,
@@ -64,7 +62,7 @@ class PreparedTls:
             self.now,
             complete=is_fully_observed(cluster),
             new_authority=common.tls_new_authority and not cluster.round,
-            has_lost_members=bool(find_lost_members(cluster.observed.values(), joining, common.remove)),
+            has_lost_members=_has_fenced_lost_members(cluster),
             refusals=Refusals(cluster.name, again=cluster.round > 0),
         )
 
@@ -73,6 +71,18 @@ class PreparedTls:
         # Claim the directory first, because a later run does not use CAs in a directory without an owner.
         claim(cluster_values(self.cluster.specs).tls_dir, self.cluster.owner, complete=is_fully_observed(self.cluster))
         self.directory.apply(update, self.now)
+
+
+def _has_fenced_lost_members(cluster: Cluster) -> bool:
+    """Return whether fencing must still stop lost members, which only know the CA that they had before their loss."""
+    if not any(spec.has_fencing for spec in cluster.specs):
+        return False
+    joining = list(map(desired_member, cluster.specs))
+    taken = {
+        address for each in joining for address in list_host_addresses(cluster.observed[each.host], each.peer_urls)
+    }
+    lost = find_lost_members(cluster.observed.values(), joining, cluster_values(cluster.specs).remove, taken)
+    return any(member.is_fenced for member in lost)
 
 
 def prepare_tls(cluster: Cluster, open_directory: OpenDirectory, now: dt.datetime) -> PreparedTls:

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Remember on the controller which IDs a cluster with two data centers has had.
+"""Remember on the controller which IDs a cluster with fencing has had.
 
-A data center that is cut off misses the restores in the other data center. If the user later fails over to it, the new
-cluster ID must still follow theirs, or fencing would stop the side that the user has chosen last.
+Members that are cut off miss the restores of the other members. If the user later restores the cluster from their data,
+the new ID must still follow the IDs of those restores, or fencing would stop the side that the user has chosen last.
 """
 
 from __future__ import annotations
@@ -14,7 +14,6 @@ import contextlib
 
 from ...module_utils._core.errors import QuorumError
 from .._controller_state.ownership import find_cluster_directory, read_recorded_ids, record_ids, snapshot_copy_directory
-from .._desired.datacenters import datacenter_names
 from .._desired.spec_fields import cluster_values
 from .split_by_host import Cluster
 
@@ -33,7 +32,7 @@ def remember_ids(cluster: Cluster) -> None:
 def _list_directories(cluster: Cluster) -> list[str]:
     """Return the CA directory and, unless its owner is uncertain, the directory for snapshot copies."""
     common = cluster_values(cluster.specs)
-    if not datacenter_names(cluster.specs) or not cluster.owner.ids:
+    if not any(spec.datacenter or spec.has_fencing for spec in cluster.specs) or not cluster.owner.ids:
         return []
     directories = [find_cluster_directory(common.tls_dir, cluster.owner, asks=False)[0]]
     with contextlib.suppress(QuorumError):  # a recovery must not depend on this record

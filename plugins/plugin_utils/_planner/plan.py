@@ -39,6 +39,8 @@ from .step_options import (
     VerifyOptions,
 )
 
+RECORD_CHANGE_KEY = "record of previous members"
+
 _PRIVATE_MODE = "0700"
 
 # The operations of a run. Except for CONVERGE, an operation's name is also the ``kind`` of its plan.
@@ -104,6 +106,7 @@ class Source:
     :ivar other_backup: with a ``loss``, a description of a backup that may have a later state; otherwise empty.
     :ivar is_backup_newer: whether ``other_backup`` certainly has a later state.
     :ivar wal_place: for surviving data, the observed WAL directory on ``host``; otherwise empty.
+    :ivar earlier_ip_addresses: the previous IP addresses of the names that the plays for DNS have redirected.
     """
 
     kind: str = ""
@@ -125,6 +128,7 @@ class Source:
     other_backup: str = ""
     is_backup_newer: bool = False
     wal_place: str = ""
+    earlier_ip_addresses: dict[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
 
     def __str__(self) -> str:
         return self.text
@@ -149,7 +153,8 @@ class PlanOptions:
     :ivar restore_skip_entries: the entries of the restic repository that may be unreadable.
     :ivar switchover_to: the data center that takes over in a switchover.
     :ivar failover_to: the surviving data center in a failover.
-    :ivar datacenter: the data center of the first host. If it is not empty, the members use fencing.
+    :ivar datacenter: the data center of the first host.
+    :ivar fencing: whether the members use fencing. With ``None``, they do if they have a data center.
     :ivar backup_dirs: the directory for snapshots, by host.
     :ivar destroy: the names of the clusters to destroy.
     :ivar delete_data: whether destroying a cluster deletes its data instead of moving it aside.
@@ -177,10 +182,16 @@ class PlanOptions:
     switchover_to: str = ""
     failover_to: str = ""
     datacenter: str = ""
+    fencing: bool | None = None
     backup_dirs: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     destroy: tuple[str, ...] = ()
     delete_data: bool = False
     check_mode: bool = False
+
+    @property
+    def has_fencing(self) -> bool:
+        """Whether the members use fencing after this run."""
+        return bool(self.datacenter) if self.fencing is None else self.fencing
 
 
 @dataclasses.dataclass(frozen=True)
@@ -309,7 +320,7 @@ class Plan:
     :ivar cluster_id: etcd's ID of the cluster; empty before a bootstrap. The plan must not change any other cluster.
     :ivar names: the current names, by host, of the members whose rename is postponed to a later run.
     :ivar later: forecasts of the plans for the next steps of an upgrade.
-    :ivar fence_record: the record that the members need for fencing, if the plan updates the record.
+    :ivar fence_record: the members' record of previous members, if the plan updates the record.
     """
 
     cluster: str
@@ -510,12 +521,14 @@ def find_file_changes(desired: Desired, observed: ObservedHost) -> tuple[Change,
 def _find_fencing_changes(desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
     """Yield the changes that a member's fence record and fence service need. These changes need no restart."""
     fence, record = observed.fence, desired.fence_record
-    if fence is None or record is None:
+    if record is None:
         return
-    if fence.record != record and observed.data.initialised:
-        before, after = (escape_unprintable(", ".join(each.members)) or None for each in (fence.record, record))
-        yield Change("previous members for fencing", before, after)
-    if fence.watcher in (MISSING, OUTDATED):
+    written = observed.fence_record
+    is_observable = fence is not None or written.members or record.members
+    if is_observable and written != record and observed.data.initialised:
+        before, after = (escape_unprintable(", ".join(each.members)) or None for each in (written, record))
+        yield Change(RECORD_CHANGE_KEY, before, "updated" if before == after else after)
+    if fence is not None and fence.watcher in (MISSING, OUTDATED):
         yield Change(f"{desired.service}-fence.service", fence.watcher, "running")
 
 

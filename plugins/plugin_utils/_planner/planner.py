@@ -20,6 +20,7 @@ import typing as t
 from ...module_utils._core.model import Desired, Member, ObservedHost
 from .changes.connections import check_links, with_peer_checks
 from .changes.downgrade import plan_downgrade_cancellation
+from .changes.fence_record import check_lost_members_stay_fenced, with_merged_fence_record
 from .changes.member_changes import find_member_changes
 from .changes.membership_checks import check_foreign_cluster, check_learner_limit, mark_joins_if_unknown_members
 from .changes.order import order_changes
@@ -33,15 +34,12 @@ from .checks.preflight import (
     check_servers_are_observable,
 )
 from .datacenters.failover import (
-    check_lost_members_stay_fenced,
     describe_unreached_hosts,
     draft_failover,
     has_all_votes,
     has_survivors_with_other_cluster_id,
     select_survivors,
-    with_merged_fence_record,
 )
-from .datacenters.lost_members import describe_problems
 from .datacenters.switchover import draft_switchover
 from .draft import Draft
 from .finish import finish_plan
@@ -54,6 +52,7 @@ from .hosts.cluster_identity import (
 )
 from .hosts.matching import check_copies, match_members
 from .hosts.participants import ignore_unused_servers, leave_out_standbys, postpone_renames, select_proxies
+from .lost_members import describe_problems
 from .maintenance.alarms import plan_alarm_disarming
 from .maintenance.defragment import draft_defragmentation
 from .maintenance.destroy import draft_destruction

@@ -89,8 +89,8 @@ def _compare_fencing(desired: Desired, observed: ObservedHost) -> t.Iterator[Pla
     if has_fencing(desired.unit, desired.service) == had_fencing:
         return
     if had_fencing:
-        warning = "Fencing goes off: after a failover, members that return can serve clients and cause a split brain."
+        warning = "Fencing goes off: after a restore, members that return can serve clients and cause a split brain."
         yield PlannedChange("fencing-off", "fencing", (desired.host,), "goes off", warning=warning)
     else:
-        description = "goes on, and stops the member if the other data center has taken over"
+        description = "goes on, and stops the member if a restore has replaced its cluster"
         yield PlannedChange("fencing-on", "fencing", (desired.host,), description)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...module_utils._core.former_members import LostMember, Succession
 from ...module_utils._core.lineage import Restore, WantedCluster
 
 # --- Where a step finds a snapshot ---
@@ -114,6 +115,7 @@ class PrepareOptions:
     :ivar former_end: the term and index at which the source's WAL ends, if the source is a member's data.
     :ivar has_history_file: whether the ``provide`` step records the cluster's history in a file next to the snapshot.
         ``former_ids`` and ``branches`` are then empty.
+    :ivar left_behind: the members in the record of ``succession`` that the summary warns about.
     """
 
     snapshot: PreparedSnapshot
@@ -128,6 +130,8 @@ class PrepareOptions:
     branches: tuple[str, ...]
     former_end: tuple[int, int]
     has_history_file: bool
+    succession: Succession = dataclasses.field(default_factory=Succession)
+    left_behind: tuple[LostMember, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)

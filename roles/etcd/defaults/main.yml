@@ -11,6 +11,7 @@ etcd_hosts: "{{ ansible_play_hosts_all }}"
 etcd_cluster_name: etcd
 etcd_name: "{{ inventory_hostname }}"
 etcd_datacenter: ""
+etcd_fencing:
 etcd_version: ""
 etcd_upgrade_through: []
 etcd_settings: {}

@@ -30,6 +30,13 @@ argument_specs:
           - In a new cluster, the data center of the first host is the primary. Requires etcd 3.6 or newer.
         type: str
         default: ""
+      etcd_fencing:
+        description:
+          - Whether members stop themselves if a restore has replaced their cluster while they were away.
+          - If the variable is not set, fencing is on wherever O(etcd_datacenter) is set. Two data centers need fencing.
+          - Requires etcd 3.5 or newer, and does not work with a Procfile. A change restarts the members one at a time.
+        type: bool
+        version_added: 1.5.0
       etcd_switchover_to:
         description: The standby data center that C(quorum.etcd.switchover) makes the primary.
         type: str
@@ -511,8 +518,8 @@ argument_specs:
         description:
           - The names or IDs of members to remove. Their servers are stopped and disabled, and their data is moved
             aside.
-          - With two data centers, also the names or peer addresses (C(HOST:PORT)) of members that were lost in a
-            failover, and that fencing may forget.
+          - Also the names or peer addresses (C(HOST:PORT)) of members that a restore or a failover has left behind, and
+            that the cluster may forget.
           - A name that matches no member only causes a note, so that the run can be repeated.
         type: list
         elements: str
@@ -648,6 +655,7 @@ argument_specs:
           - Whether a cluster that is restored on other machines is a V(copy) of the original, or its V(replacement).
           - A V(copy) is a drill or a staging cluster, which never takes its original's place.
           - A V(replacement) declares that the original is gone, so that its backups expire with O(etcd_backup_keep).
+            The status then reports if its members return.
           - If the variable is empty, the restored cluster counts as a copy if the original makes another backup, and
             otherwise as its replacement.
         type: str
@@ -720,6 +728,7 @@ argument_specs:
           - peer-name-unresolved
           - peer-tls-failed
           - peer-unreachable
+          - previous-cluster-running
           - processors-busy
           - proxy-down
           - release-has-bugs

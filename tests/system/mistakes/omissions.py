@@ -19,6 +19,7 @@ OMISSIONS: dict[str, tuple[str, ...]] = {
         "etcd_datacenter",
         "etcd_deployment",
         "etcd_dns_timeout",
+        "etcd_fencing",
         "etcd_gate_timeout",
         "etcd_install",
         "etcd_python_client",

@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.datacenters import lost_members as planning
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import lost_members as planning
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_system
 from ansible_collections.quorum.etcd.tests.unit.support import peer_pki
 

@@ -18,7 +18,7 @@ from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.address import addresses_overlap, is_loopback, url_host
 from ....module_utils._core.model import ObservedHost, ValidationError
 from ....module_utils._core.version import Version
-from ..datacenters import check_datacenters
+from ..datacenters import check_datacenters, check_fencing
 from ..errors import make_validation_error
 from ..field_marks import Scope
 from ..host_addresses import list_peer_names
@@ -186,6 +186,7 @@ def _check_agreement(specs: t.Sequence[MemberSpec]) -> t.Iterator[ValidationErro
     yield from check_equal_values(specs, fields_with(Scope.EQUAL))
     yield from _check_versions(specs)
     yield from check_datacenters(specs)
+    yield from check_fencing(specs)
     if len({spec.machine for spec in specs}) > 1:
         yield from _check_peer_urls(specs)
     for spec in specs if len(specs) > 1 else ():

@@ -109,6 +109,7 @@ def _encode_prepare(options: PrepareOptions) -> dict[str, t.Any]:
         "former_ids": list(options.former_ids),
         "branches": list(options.branches),
         "former_end": list(options.former_end),
+        "succession": encode(options.succession),
     }
     if options.has_history_file:
         data["former_ids_file"] = ""

@@ -6,10 +6,17 @@
 
 from __future__ import annotations
 
+import typing as t
+
+from ....module_utils._core.branches import COPY
 from ....module_utils._core.duration import time_text
-from ....module_utils._core.model import format_size
+from ....module_utils._core.former_members import LostMember
+from ....module_utils._core.model import decode, format_size
 from ..._planner.plan import BACKUP, RESTORE_KEYS, USAGE, HostPlan, Step
+from ..._planner.snapshots.succession import describe_left_behind
+from ..._planner.step_options import PrepareOptions
 from .module_calls import Result
+from .reports import LEFT_OUT_PREFIX
 
 
 def describe_outcome(cluster: str, step: Step, result: Result) -> str:
@@ -36,7 +43,28 @@ def list_reports(step: Step, result: Result, outcome: str, cluster: str) -> list
     lines = outcome.splitlines()
     if step.action == "provide" and not result.get("failed"):
         lines += str(result.get("progress") or "").splitlines()
+    if isinstance(step.options, PrepareOptions) and step.options.rehearse and not result.get("failed"):
+        lines += [f"{LEFT_OUT_PREFIX}{text}." for text in _describe_previous_members(step.options, result)]
     return [line.removeprefix(f"cluster {cluster}: ").strip() for line in lines]
+
+
+def _describe_previous_members(options: PrepareOptions, result: Result) -> t.Iterator[str]:
+    """Describe the previous members that the plan has known, or that the host has found in the snapshot."""
+    lost = {member.address: member for member in (*_decode_members(result, "lost_members"), *options.left_behind)}
+    if lost:
+        yield describe_left_behind(sorted(lost.values()))
+    others = ", ".join(str(member) for member in _decode_members(result, "other_members") if member.address not in lost)
+    if others and options.succession.relation == COPY:
+        yield f"{others}, the members of the original cluster"
+    elif others:
+        yield (
+            f"{others}, the members in the backup. This restore may be a drill, so the status does not watch them. "
+            "After a real loss, disable etcd on these machines or erase their data before they return"
+        )
+
+
+def _decode_members(result: Result, key: str) -> list[LostMember]:
+    return [decode(LostMember, member) for member in result.get(key, ())]
 
 
 def describe_failed_upgrade(plan: HostPlan, step: Step, result: Result) -> str:

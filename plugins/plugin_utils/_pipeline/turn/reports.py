@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 PLANS, TURN_RESULT = "__etcd_plans", "__etcd_result"  # the variables in which the role registers these results
+LEFT_OUT_PREFIX = "left out: "  # marks the reports about previous members, which the summary never shortens
 
 
 def read_run_id(host_variables: t.Mapping[str, t.Any]) -> str:

@@ -14,7 +14,7 @@ from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.environment import HOSTS_ENTRIES
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ..messages import Message, PlanWarning
-from ..plan import Step, Turn
+from ..plan import RECORD_CHANGE_KEY, Step, Turn
 from ..upgrades.version_checks import needs_all_voters_for_join
 from ..view import ClusterView
 from .forecast import Forecast, JoinCheck
@@ -79,7 +79,8 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
     down = [member.id for host, member in listed.items() if not view.is_healthy(host)]
     forecast = Forecast.begin(view.known_members, down)
     forecast = _add_split_brain_turn(view, forecast, changes.joins)
-    forecast = _add_start_turn(view, forecast, changes.starts, listed)
+    record_updates = _find_late_record_updates(view, changes)
+    forecast = _add_start_turn(view, forecast, [step for step in changes.starts if step not in record_updates], listed)
     # etcd adds no members while too many members are down.
     forecast = add_unhealthy_member_restarts(view, forecast, changes.restarts)
     for step in changes.early_removals:
@@ -89,11 +90,20 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
     forecast = add_healthy_member_restarts(view, forecast, urgent_restarts, leaving_ids)
     forecast = _add_peer_url_turns(view, forecast, urgent_updates)
     forecast = _add_join_turns(view, forecast, changes.joins, _make_join_check(view, listed))
+    forecast = forecast.with_turn(record_updates, "the lost members have rejoined")
     forecast = _add_peer_url_turns(view, forecast, other_updates)
     forecast = add_healthy_member_restarts(view, forecast, other_restarts, leaving_ids)
     for step in changes.late_removals:
         forecast = forecast.with_turn([step], "one member at a time").after_removal(step.remove)
     return forecast
+
+
+def _find_late_record_updates(view: ClusterView, changes: PendingChanges) -> list[Step]:
+    """Return the steps that wait for the joins, so that an interrupted run does not forget a server that still runs."""
+    if all(view.observed[step.host].data.cluster_id in ("", view.cluster_id) for step in changes.joins):
+        return []
+    syncs = [step for step in changes.starts if step.action == "sync_files"]
+    return [step for step in syncs if [change.key for change in step.changes] == [RECORD_CHANGE_KEY]]
 
 
 def _add_split_brain_turn(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step]) -> Forecast:

@@ -16,6 +16,7 @@ from ..messages import Message, PlanNote, PlanWarning
 from ..plan import Step, classify_host
 from ..refusals import make_refusal
 from ..view import ClusterView
+from .fence_record import list_forgotten_names
 from .pending_changes import PendingChanges
 
 
@@ -54,7 +55,7 @@ def find_removals(
     messages += [
         PlanNote(f"{name} (etcd_remove_members) is not a member; the members are {labels}")
         for name in view.options.remove
-        if name not in (*matched_names, *view.options.elsewhere)
+        if name not in (*matched_names, *view.options.elsewhere, *list_forgotten_names(view))
     ]
     messages += _check_names_of_hosts(view, set(view.options.remove) - matched_names, listed)
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan a failover: restore the cluster in the surviving data center, and keep the lost members fenced.
+"""Plan a failover: restore the cluster in the surviving data center.
 
 The view has the members as they are desired afterwards, so the members of the lost data center are the standbys.
 """
@@ -13,26 +13,16 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.model import Desired, FenceRecord, Member
 from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.text import escape_unprintable
 from ..draft import Draft
 from ..hosts.matching import match_members
-from ..messages import Message, PlanWarning, raise_if_refused
+from ..messages import raise_if_refused
 from ..plan import Step, Turn
 from ..refusals import make_refusal
 from ..snapshots.restore import draft_restore
 from ..step_options import StopOptions
 from ..view import ClusterView
-from .lost_members import (
-    changes_peer_tls,
-    describe_lost,
-    find_lost_in_record,
-    find_members_at_recorded_addresses,
-    forget_option,
-    merge_records,
-    prune_record,
-)
 
 
 def select_survivors(view: ClusterView) -> ClusterView:
@@ -82,51 +72,6 @@ def describe_unreached_hosts(view: ClusterView) -> t.Iterator[str]:
             f"{', '.join(hosts)}: not reached, so writes that only these hosts have are lost to the cluster, "
             "and only remain in their data directories. If they still serve clients, those writes are lost, too: "
             "stop them first"
-        )
-
-
-def with_merged_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
-    """Return the view with the same merged fence record on all desired members, and that record.
-
-    A cluster without data centers has no fencing: the view is unchanged, and the record is ``None``.
-    """
-    if not view.options.datacenter:
-        return view, None
-    merged = merge_records(view.observed.values(), view.cluster_id)
-    record = prune_record(merged, view.known_members, _list_members_after_run(view), view.options.remove)
-    return view.with_desired(dataclasses.replace(desired, fence_record=record) for desired in view.desired), record
-
-
-def _list_members_after_run(view: ClusterView) -> list[Member | Desired]:
-    """Return the members as they are after the run: the desired members, and the listed members without a host."""
-    members = view.known_members
-    on_hosts, named = match_members(view, members).values(), set(view.options.remove)
-    staying: list[Member | Desired] = [desired for desired in view.desired if desired.name not in named]
-    staying += [member for member in members if member not in on_hosts and not named & {member.id, member.name}]
-    return staying
-
-
-def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
-    """Yield warnings and refusals about the members in the fence record that have not rejoined.
-
-    Some member must keep an address that the lost members know, because they learn at these addresses that they are
-    fenced.
-    """
-    members, staying = view.known_members, _list_members_after_run(view)
-    lost = find_lost_in_record(record, [*members, *staying]) if record is not None else []
-    if not lost:
-        return
-    yield PlanWarning(describe_lost(lost))
-    labels = [member.label for member in lost]
-    known_to_lost = merge_records(view.observed.values(), view.cluster_id)
-    witnesses = find_members_at_recorded_addresses(known_to_lost, members)
-    if witnesses and not find_members_at_recorded_addresses(known_to_lost, staying):
-        option = forget_option([*view.options.remove, *labels])
-        yield make_refusal("lost-members-unfenced", ", ".join(labels), witnesses=", ".join(witnesses), option=option)
-    if any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired):
-        yield PlanWarning(
-            f"the TLS settings for peers change. If {', '.join(labels)} and this cluster no longer accept each "
-            "other's certificates, fencing keeps the lost members from starting, but cannot stop them if they run"
         )
 
 

@@ -12,6 +12,7 @@ import typing as t
 from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
 from ....module_utils._core.branches import COPY, REPLACEMENT
 from ....module_utils._core.errors import InvalidInput, Problem
+from ....module_utils._core.former_members import LostMember, Succession
 from ....module_utils._core.lineage import Restore, WantedCluster, choose_token, distance, is_related
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
@@ -39,6 +40,7 @@ from ..step_options import (
     VerifyOptions,
 )
 from ..view import ClusterView
+from .succession import describe_left_behind, find_left_behind, plan_succession
 from .v2_keys import check_v2_keys
 
 # No cluster sustains a higher write rate, so the revisions of a restored cluster are higher than all earlier revisions.
@@ -73,15 +75,18 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     preceding_id = _find_preceding_id(view)
     if preceding_id:
         peer_urls = [desired.peer_urls for desired in new.desired]
-        is_fenced = bool(view.options.datacenter)
+        is_fenced = _has_ordered_ids(view)
         token = choose_token(token, peer_urls, preceding_id, is_fenced=is_fenced, is_first_failover=is_first_failover)
     ids = {desired.host: member_id(desired.peer_urls, token) for desired in new.desired}
     new = dataclasses.replace(new, cluster_id=cluster_id(ids.values()))
     now = max(observed.clock for observed in view.observed.values())
     restore = dataclasses.replace(view.options.source.restore, cluster_id=new.cluster_id, time=now)
     verify = Step(new.desired[0].host, "verify", "writes and reads a key", options=VerifyOptions())
+    succession = plan_succession(view, new)
+    left_behind = tuple(find_left_behind(view, succession))
+    messages += [PlanWarning(f"the restore leaves out {describe_left_behind(left_behind)}")] if left_behind else []
     turns = [
-        *_make_prepare_turns(new, restore, token, _compute_revision_bump(view)),
+        *_make_prepare_turns(new, restore, token, _compute_revision_bump(view), succession, left_behind),
         _make_restart_turn(view, ids),
         Turn((verify,), "all members must have the same data"),
     ]
@@ -139,7 +144,14 @@ def make_provide_step(view: ClusterView, options: ProvideOptions) -> Step:
     return Step(source.host or view.desired[0].host, "provide", str(source), options=options)
 
 
-def _make_prepare_turns(view: ClusterView, restore: Restore, token: str, revision_bump: int) -> t.Iterator[Turn]:
+def _make_prepare_turns(
+    view: ClusterView,
+    restore: Restore,
+    token: str,
+    revision_bump: int,
+    succession: Succession,
+    left_behind: tuple[LostMember, ...],
+) -> t.Iterator[Turn]:
     """Yield an optional turn that reads the snapshot, and a turn in which each member makes its new data from it.
 
     The snapshot stays on its host, and only passes through the controller for other hosts.
@@ -183,6 +195,8 @@ def _make_prepare_turns(view: ClusterView, restore: Restore, token: str, revisio
             branches=branches,
             former_end=(source.origin.term, source.origin.index) if source.kind == "data" else (0, 0),
             has_history_file=is_restic,
+            succession=succession,
+            left_behind=left_behind,
         )
         steps.append(Step(desired.host, "prepare", "next to the current data", options=options))
     yield Turn(tuple(steps), "the snapshot is tested before any data is replaced")
@@ -222,6 +236,12 @@ def _compute_revision_bump(view: ClusterView) -> int:
     return _MIN_REVISION_BUMP + max(int(age_seconds) * _REVISIONS_PER_SECOND, ahead)
 
 
+def _has_ordered_ids(view: ClusterView) -> bool:
+    """Return whether the new ID must closely follow the previous ID, as members with fencing expect."""
+    had_fencing = any(observed.fence for observed in view.observed.values())
+    return had_fencing or view.options.has_fencing or bool(view.options.datacenter)
+
+
 def _find_preceding_id(view: ClusterView) -> str:
     """Return the cluster ID that the new ID has to follow, or an empty string if the new ID must be unrelated.
 
@@ -235,7 +255,7 @@ def _find_preceding_id(view: ClusterView) -> str:
     known_ids = [*replaced_ids, *source.cluster.identity.ids]
     if source.restore.declared == COPY or not (has_data or (is_recovery and known_ids)):
         return ""
-    if view.options.datacenter:
+    if _has_ordered_ids(view):
         return find_latest_id(view.observed.values(), known_ids)
     on_hosts = [known_id for observed in view.observed.values() for known_id in observed.data.ids]
     candidates: list[str] = [known_id for known_id in (*(replaced_ids or known_ids), *on_hosts) if known_id]

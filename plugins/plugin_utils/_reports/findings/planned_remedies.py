@@ -12,6 +12,8 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.exposure import list_open_client_urls
+from ..._planner.lost_members import list_server_addresses
+from .previous_cluster import find_returned_members
 from .releases import diagnose_releases
 
 _START_CODES = ("server-start", "server-restart")
@@ -57,6 +59,8 @@ class PlannedRemedies:
             return found not in diagnose_releases(found.subject, staying)
         if found.code == "open-to-anyone" and not any(map(self._may_stay_open, self.members)):
             return True
+        if found.code == "previous-cluster-running":
+            return self._stops_all_returned_members()
         if found.code in _CLUSTER_REMEDIES:
             return any(change["code"] in _CLUSTER_REMEDIES[found.code] for change in self.changes)
         member = next((member for member in self.members if found.subject in (member.name, member.host)), None)
@@ -76,6 +80,16 @@ class PlannedRemedies:
 
     def _has_change(self, member: PlannedMember, codes: t.Container[str]) -> bool:
         return any(change["code"] in codes and member.host in change["hosts"] for change in self.changes)
+
+    def _stops_all_returned_members(self) -> bool:
+        observed = [member.observed for member in self.members if member.observed]
+        stopped = {
+            address
+            for member in self.members
+            if member.observed and self._has_change(member, ("member-add", *_LEAVING_CODES))
+            for address in list_server_addresses(member.observed)
+        }
+        return stopped.issuperset(member.address for member in find_returned_members(observed))
 
     def _may_stay_open(self, member: PlannedMember) -> bool:
         if member.observed is None:

@@ -29,10 +29,10 @@ from ..._pipeline.cluster_history import (
     select_backups,
 )
 from ..._planner.clients.connected import NameAddresses, name_no_addresses
-from ..._planner.datacenters.lost_members import describe_lost, describe_problems, find_lost_members
 from ..._planner.hosts.member_list import find_member_list
 from ..._planner.hosts.roster import InventoryHost, Roster, RosterEntry, build_roster
 from ..._planner.hosts.split import label_clusters
+from ..._planner.lost_members import describe_problems
 from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from ..findings.access import diagnose_access
 from ..findings.backups import BackupEvidence, Repository, assess_repository, diagnose_backups, list_failed_members
@@ -43,6 +43,7 @@ from ..findings.findings import APPLIED, Server, diagnose_cluster
 from ..findings.hosts import diagnose_hosts
 from ..findings.links import FailedConnection, Peer, diagnose_links, explain_isolation, find_failed_connections
 from ..findings.machines import Machines, diagnose_machines
+from ..findings.previous_cluster import diagnose_previous_cluster, note_lost_members
 from ..findings.releases import diagnose_releases
 from ..play_roster import RosterVariables
 from .clients import summarize_clients
@@ -118,7 +119,7 @@ class ClusterStatus:
     :ivar has_no_data: all hosts were observed, and none has a server or data.
     :ivar changes: the most recent changes, the newest first.
     :ivar reboots: the hosts that need a reboot, each with the reason.
-    :ivar fencing: descriptions of the fenced members, and of what keeps fencing from working.
+    :ivar fencing: descriptions of the fenced and the lost members, and of what keeps fencing from working.
     :ivar unidentified: the hosts that serve but do not show their cluster ID, and so may be in another cluster.
     :ivar parts: the status of each cluster if the hosts are in several clusters. The combined status then has no ID,
         quorum or backup. A last part without an ID may hold the hosts whose cluster is unknown.
@@ -370,7 +371,6 @@ def _single_cluster_status(
     failures = find_failed_connections(peers)
     rows = [_with_isolation(row, peers, failures) for row in rows]
     fullest, free = max(_database_spaces(observed), key=lambda pair: pair[0].percent, default=(None, 0))
-    lost = find_lost_members(observed.values())
     evidence = BackupEvidence(
         cluster or next(filter(None, map(observed_cluster_id, observed.values())), ""),
         tuple(BackupMember(row.host, row.name, observed[row.host]) for row in rows if row.host in observed),
@@ -383,6 +383,7 @@ def _single_cluster_status(
             *_diagnose_members(name, rows, observed, performance, failures, controller),
             *diagnose_machines(name, rows, peers, observed, controller.machines),
             *diagnose_backups(name, evidence, repository),
+            *diagnose_previous_cluster(name, observed.values()),
         ],
         {member.name: controller.accepted.get(member.host, ()) for member in evidence.members},
     )
@@ -412,7 +413,7 @@ def _single_cluster_status(
         has_no_data=bool(observed) and not absent and all(map(is_empty, observed.values())),
         changes=_recent_changes(observed),
         clients=summarize_clients(observed, absent, name_addresses),
-        fencing=(*describe_problems(observed), *([describe_lost(lost)] if lost else [])),
+        fencing=(*describe_problems(observed), *note_lost_members(observed.values())),
         reboots=tuple(
             f"{host} ({'; '.join(each.system.reboot)})" for host, each in observed.items() if each.system.reboot
         ),

@@ -238,7 +238,8 @@ _PROXIES = (
 )
 
 _DATA_CENTERS = (
-    Case("etcd_datacenter", {"etcd_datacenter": "first"}),
+    Case("etcd_fencing", {"etcd_fencing": False}),
+    Case("etcd_datacenter", {"etcd_datacenter": "first", "etcd_fencing": REMOVED}),
     Case("standby-added", {"etcd_datacenter": "second"}, SPARE_HOST),
     _REMOVE_SPARE_HOST,
 )

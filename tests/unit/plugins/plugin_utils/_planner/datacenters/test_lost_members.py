@@ -14,7 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.datacenters.lost_members import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.lost_members import (
     describe_problems,
     find_lost_members,
 )

@@ -1,0 +1,83 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan the record of lost members for a cluster that has a quorum, and keep these members fenced."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._core.model import Desired, FenceRecord, Member
+from ..hosts.matching import match_members
+from ..lost_members import (
+    changes_peer_tls,
+    describe_lost,
+    find_lost_in_record,
+    find_members_at_recorded_addresses,
+    find_taken_addresses,
+    forget_option,
+    list_host_addresses,
+    merge_records,
+    prune_record,
+)
+from ..messages import Message, PlanWarning
+from ..refusals import make_refusal
+from ..view import ClusterView
+
+
+def with_merged_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
+    """Return the view with the same merged fence record on all desired members, and that record.
+
+    The record is ``None`` for a cluster that has neither fencing nor previous members.
+    """
+    merged, has_fencing = merge_records(view.observed.values(), view.cluster_id), view.options.has_fencing
+    if not has_fencing and not merged.members:
+        return view, None
+    taken = find_taken_addresses(view.observed.values(), view.cluster_id)
+    for desired in view.desired:  # A host that does not become a member is decommissioned.
+        taken |= list_host_addresses(view.observed[desired.host], desired.peer_urls)
+    staying = _list_members_after_run(view)
+    record = prune_record(merged, view.known_members, staying, view.options.remove, taken, has_fencing=has_fencing)
+    return view.with_desired(dataclasses.replace(desired, fence_record=record) for desired in view.desired), record
+
+
+def list_forgotten_names(view: ClusterView) -> list[str]:
+    """Return the values of etcd_remove_members that name lost members."""
+    lost = find_lost_in_record(merge_records(view.observed.values(), view.cluster_id), view.known_members)
+    return [name for name in view.options.remove if any(member.is_named_in([name]) for member in lost)]
+
+
+def _list_members_after_run(view: ClusterView) -> list[Member | Desired]:
+    """Return the members as they are after the run: the desired members, and the listed members without a host."""
+    members = view.known_members
+    on_hosts, named = match_members(view, members).values(), set(view.options.remove)
+    staying: list[Member | Desired] = [desired for desired in view.desired if desired.name not in named]
+    staying += [member for member in members if member not in on_hosts and not named & {member.id, member.name}]
+    return staying
+
+
+def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
+    """Yield warnings and refusals about the members in the fence record that have not rejoined.
+
+    Some member must keep an address that the fenced members know, because they learn at these addresses that they have
+    to stop.
+    """
+    members, staying = view.known_members, _list_members_after_run(view)
+    lost = find_lost_in_record(record, [*members, *staying]) if record is not None else []
+    if lost and not view.options.again:
+        yield PlanWarning(describe_lost(lost))
+    labels = [member.label for member in lost if member.is_fenced]
+    if not labels:
+        return
+    known_to_lost = merge_records(view.observed.values(), view.cluster_id)
+    witnesses = find_members_at_recorded_addresses(known_to_lost, members)
+    if witnesses and not find_members_at_recorded_addresses(known_to_lost, staying):
+        option = forget_option([*view.options.remove, *labels])
+        yield make_refusal("lost-members-unfenced", ", ".join(labels), witnesses=", ".join(witnesses), option=option)
+    if any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired):
+        yield PlanWarning(
+            f"the TLS settings for peers change. If {', '.join(labels)} and this cluster no longer accept each "
+            "other's certificates, fencing keeps the lost members from starting, but cannot stop them if they run"
+        )

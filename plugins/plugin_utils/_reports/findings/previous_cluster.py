@@ -1,0 +1,75 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Report what answers at the addresses of the members that a restore has left behind. This module does no I/O."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import typing as t
+
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.finding import finding
+from ....module_utils._core.former_members import LostMember
+from ....module_utils._core.model import ObservedHost, ServerAtLostAddress
+from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
+from ..._planner.lost_members import describe_lost, find_lost_members
+
+
+def diagnose_previous_cluster(cluster: str, observed: t.Collection[ObservedHost]) -> t.Iterator[Problem]:
+    """Yield one finding for all lost members that answer with a previous ID of the cluster."""
+    returned = find_returned_members(observed)
+    if not returned:
+        return
+    cluster_ids = ", ".join(sorted(set(returned.values())))
+    evidence = f"{', '.join(map(str, returned))}, with the cluster ID {cluster_ids}. Writes to that cluster are lost"
+    found = finding("previous-cluster-running", cluster, evidence)
+    yield dataclasses.replace(found, remedy=f"{found.remedy} {_describe_rejoin(returned)}")
+
+
+def note_lost_members(observed: t.Collection[ObservedHost]) -> t.Iterator[str]:
+    """Yield the notes about the lost members that are not known to have returned."""
+    returned, servers = find_returned_members(observed), _collect_servers(observed)
+    lost = [member for member in find_lost_members(observed) if member not in returned]
+    if lost:
+        yield describe_lost(lost)
+    for server in (servers[member.address] for member in lost if member.address in servers):
+        if server.cluster_id:
+            text = f"is in the cluster {server.cluster_id}, which is not a recorded ID of this cluster"
+        else:
+            text = f"cannot be identified ({server.rejection}). Check whether that server is the lost member"
+        yield escape_unprintable(f"the server at {server.address} {text}")
+
+
+def find_returned_members(observed: t.Collection[ObservedHost]) -> dict[LostMember, str]:
+    """Return the cluster ID of each lost member that answers as a member of a previous cluster."""
+    former_ids = {former_id for host in observed for former_id in host.fence_record.former_ids}
+    answers = {address: server.cluster_id for address, server in _collect_servers(observed).items()}
+    return {
+        member: escape_unprintable(answers[member.address])
+        for member in find_lost_members(observed)
+        if answers.get(member.address) in former_ids
+    }
+
+
+def _collect_servers(observed: t.Iterable[ObservedHost]) -> dict[str, ServerAtLostAddress]:
+    """Return one answer for each address. A lost member may reject the hosts that it does not know."""
+    servers = [server for host in observed for server in host.internal.servers_at_lost_addresses]
+    return {server.address: server for server in sorted(servers, key=lambda server: server.cluster_id)}
+
+
+def _describe_rejoin(returned: t.Iterable[LostMember]) -> str:
+    """Return how the machines join the restored cluster. The option never names a current member."""
+    names = {member.address: escape_unprintable(_choose_name(member)) for member in returned}
+    hosts = ", ".join(f"{escape_unprintable(address.rpartition(':')[0])} as {name}" for address, name in names.items())
+    option = format_extra_vars_option("etcd_replace_members", list(dict.fromkeys(names.values())))
+    return f"To let them join this cluster, list {hosts} in the inventory, and run quorum.etcd.site with {option}."
+
+
+def _choose_name(member: LostMember) -> str:
+    """Return the member's name if that name is still recorded and free, and otherwise a new name."""
+    if member.name == member.peer_address:
+        return f"returned-{re.sub(r'[^a-z0-9]+', '-', member.address).strip('-')}"
+    return f"{member.name}-returned" if member.is_replaced else member.name

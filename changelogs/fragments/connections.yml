@@ -32,3 +32,4 @@ bugfixes:
   - snapshot - make ``validate_certs=false`` work with etcdctl 3.4.
   - modules with ``endpoints`` - do not repeat a password from the URL of an endpoint in the result. ``snapshot`` now
     rejects such a URL like the other modules.
+  - modules with ``endpoints`` - fix a rare ``AssertionError`` when several members are queried over gRPC at once.

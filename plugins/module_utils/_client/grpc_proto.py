@@ -15,6 +15,7 @@ from __future__ import annotations
 import dataclasses
 import importlib
 import os
+import threading
 import typing as t
 import warnings
 
@@ -101,6 +102,7 @@ class Messages:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")
             generated = importlib.import_module("etcd3.etcdrpc.rpc_pb2")
+        self._class_lock = threading.Lock()
         self._json = importlib.import_module("google.protobuf.json_format")
         self._factory = importlib.import_module("google.protobuf.message_factory")
         self._pool = importlib.import_module("google.protobuf.descriptor_pool").DescriptorPool()
@@ -115,7 +117,8 @@ class Messages:
         """Return the gRPC path and the converters for a call such as ``Cluster/MemberList``."""
         service, name = rpc.split("/")
         described = self._pool.FindServiceByName(f"{PACKAGE}.{service}").methods_by_name[name]
-        request, response = self._class(described.input_type), self._class(described.output_type)
+        with self._class_lock:  # protobuf fails if two threads create the class of the same message
+            request, response = self._class(described.input_type), self._class(described.output_type)
 
         def encode(words: t.Mapping[str, t.Any]) -> bytes:
             """Serialize a request from the gateway's JSON format to protobuf, ignoring unknown fields."""

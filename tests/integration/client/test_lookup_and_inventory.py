@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The lookup and the inventory plugin read ``ETCDCTL_ENDPOINTS``. The target ``lookup_kv`` has the other cases."""
+"""Run the lookup and the inventory plugin in Ansible. ``test_connections.py`` and ``lookup_kv`` have more cases."""
 
 from __future__ import annotations
 
@@ -57,3 +57,15 @@ def test_the_inventory_plugin_lists_the_members_and_the_leader(cluster: Cluster)
     inventory = json.loads(run(cluster, "ansible-inventory", "-imain.etcd_members.yml", "--list"))
     assert inventory["etcd"]["hosts"] == inventory["etcd_leader"]["hosts"] == ["n1"]
     assert "127.0.0.1" in str(inventory["_meta"]["hostvars"]["n1"]["ansible_host"])
+
+
+def test_workers_can_use_grpc_after_the_main_process_has_used_it(clusters: t.Callable[..., Cluster]) -> None:
+    cluster = clusters(ETCD_3_6).bootstrap(1, ETCD_ENABLE_GRPC_GATEWAY="false")
+    cluster.client().put(b"/app/color", b"blue")
+    lookup = "{{ lookup('quorum.etcd.kv', '/app/color', timeout=30) }}"
+    play = {"name": lookup, "hosts": "etcd", "gather_facts": False, "tasks": [{"debug": {"msg": lookup}}]}
+    (cluster.directory / "play.yml").write_text(json.dumps([play]))
+    (cluster.directory / "main.etcd_members.yml").write_text("plugin: quorum.etcd.members\n")
+    output = run(cluster, "ansible-playbook", "-imain.etcd_members.yml", "play.yml")
+    assert "PLAY [blue]" in output
+    assert '"msg": "blue"' in output

@@ -16,6 +16,7 @@ from ansible.inventory.data import InventoryData
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import inventory_loader
 from ansible.template import Templar
+from ansible.utils.display import Display
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys as _keys
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
@@ -100,3 +101,12 @@ def test_paths_are_relative_to_the_inventory(
     with pytest.raises(AnsibleParserError, match=f"in {re.escape(str(tmp_path / read))} ") as refused:
         plugin.parse(InventoryData(), DataLoader(), str(path))
     assert refused.value.__cause__ is None, "Ansible prints causes, too"
+
+
+def test_only_unknown_options_cause_a_warning(tmp_path: Path) -> None:
+    path = tmp_path / "etcd_members.yml"
+    path.write_text("plugin: quorum.etcd.members\ncache: false\nlogin_user: root\nkeyed_groups: []\n")
+    plugin = inventory_loader.get("quorum.etcd.members")
+    with mock.patch.object(plugin, "_fetch_members", return_value=[]), mock.patch.object(Display(), "warning") as warn:
+        plugin.parse(InventoryData(), DataLoader(), str(path))
+    assert ["keyed_groups" in call.args[0] for call in warn.call_args_list] == [True]

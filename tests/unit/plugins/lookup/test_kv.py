@@ -11,6 +11,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import lookup_loader
 from ansible.template import Templar
+from ansible.utils.display import Display
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys as _keys
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unreachable
@@ -76,3 +77,10 @@ def test_the_login_has_the_option_names_of_the_modules(lookup: Lookup, monkeypat
     monkeypatch.setattr(_keys, "connect", recording)
     assert lookup("/a/1", login_user="app", login_password="secret") == ["1"]
     assert logins == [("app", "secret")]
+
+
+def test_only_unknown_options_cause_a_warning(lookup: Lookup, monkeypatch: pytest.MonkeyPatch) -> None:
+    warnings: list[str] = []
+    monkeypatch.setattr(Display(), "warning", warnings.append)
+    assert lookup("/a/1", pasword="secret", login_user="app", validate_certs=True, default=None) == ["1"]
+    assert [("pasword" in warning, "secret" in warning) for warning in warnings] == [(True, False)]

@@ -69,6 +69,20 @@ def test_leader_transfers_leadership_before_it_is_defragmented(cluster: FakeClus
     assert not run(cluster, tmp_path / "db").changed
 
 
+def test_only_the_owner_of_the_database_is_defragmented(cluster: FakeCluster, tmp_path: Path) -> None:
+    peers = (cluster.members["n2"].url,)
+    tried(
+        lambda: run(cluster, tmp_path / "db", member_id="a2"),
+        lambda: run(cluster, tmp_path / "db", member_id="a2", peers=peers),
+        lambda: run(cluster, tmp_path / "db", member_id="a1", check_mode=True),
+        mentions=["endpoints", "data_dir"],
+    )
+    cluster.members["n2"].up = False
+    with pytest.raises(Unreachable):
+        run(cluster, tmp_path / "db", member_id="a2", peers=peers)
+    assert cluster.defragmented == ["n2"]
+
+
 def test_check_mode_changes_nothing(cluster: FakeCluster, tmp_path: Path) -> None:
     assert run(cluster, tmp_path / "db", check_mode=True).changed
     assert (cluster.defragmented, cluster.leader) == ([], "n1")

@@ -1,0 +1,257 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run every plugin that takes ``endpoints`` over every kind of connection."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import functools
+import socket
+import subprocess
+import typing as t
+from pathlib import Path
+
+import pytest
+from ansible.plugins.loader import fragment_loader
+from ansible.utils.plugin_docs import get_docstring
+
+from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
+from ansible_collections.quorum.etcd.tests.integration.authority import Authority
+from ansible_collections.quorum.etcd.tests.integration.client.connection_cases import (
+    PASSWORD,
+    TASKS,
+    Cell,
+    Site,
+    TaskFailed,
+)
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port, release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
+
+pytestmark = pytest.mark.modules
+
+PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
+EXEMPT_PLUGINS = {
+    "modules/observe": "ignores the option, which exists for module_defaults",
+    "modules/server": "ignores the option, which exists for module_defaults",
+    "modules/server_info": "ignores the option, which exists for module_defaults",
+    "modules/reconnect": "needs an instance of the role whose members have moved: see test_reconnect.py",
+}
+
+
+class Lab:
+    """The clusters and intermediaries of the table, which start on first use."""
+
+    def __init__(self, directory: Path, stack: contextlib.ExitStack) -> None:
+        self._directory, self._stack = directory, stack
+        self.authority = Authority(directory, "ca")
+        self.other_authority = Authority(directory, "other")
+        self._certificate, self._key = self.authority.issue("server")
+
+    @functools.cached_property
+    def usual(self) -> Site:
+        return self._start_site("usual")
+
+    @functools.cached_property
+    def without_gateway(self) -> Site:
+        return self._start_site("without-gateway", ETCD_ENABLE_GRPC_GATEWAY="false")
+
+    @functools.cached_property
+    def hidden(self) -> Site:
+        return self._start_site("hidden", ETCD_ADVERTISE_CLIENT_URLS=f"https://127.0.0.1:{free_port()}")
+
+    @functools.cached_property
+    def balancer(self) -> str:
+        """The URL of ``etcd gateway``, which passes each TCP connection to the next member."""
+        return f"https://{self._start_intermediary('gateway', free_port())}"
+
+    @functools.cached_property
+    def proxy(self) -> str:
+        port = free_port()
+        address = self._start_intermediary(
+            "grpc-proxy",
+            port,
+            f"--cacert={self.authority.path}",
+            f"--cert={self._certificate}",
+            f"--key={self._key}",
+            f"--advertise-client-url=127.0.0.1:{port}",
+        )
+        return f"http://{address}"
+
+    def _start_site(self, name: str, **settings: str) -> Site:
+        cluster = Cluster(self._directory / name, ETCD_3_6, connection=Connection(ca_path=self.authority.path))
+        self._stack.callback(cluster.close)
+        settings.update(ETCD_CERT_FILE=self._certificate, ETCD_KEY_FILE=self._key)
+        settings.update(ETCD_STRICT_RECONFIG_CHECK="false")  # otherwise, a new cluster rejects learners for 5 s
+        return Site(cluster.bootstrap(3, scheme="https", healthy=True, **settings))
+
+    def _start_intermediary(self, kind: str, port: int, *flags: str) -> str:
+        endpoints = ",".join(self.usual.cluster.endpoints)
+        command = [str(release(ETCD_3_6) / "etcd"), kind, "start", f"--endpoints={endpoints}", *flags]
+        process = subprocess.Popen([*command, f"--listen-addr=127.0.0.1:{port}"], cwd=self._directory)
+        self._stack.enter_context(process)
+        self._stack.callback(process.kill)
+
+        def is_listening() -> bool:
+            assert process.poll() is None, f"etcd {kind} has exited"
+            with socket.socket() as probe:
+                return probe.connect_ex(("127.0.0.1", port)) == 0
+
+        eventually(is_listening)
+        return f"127.0.0.1:{port}"
+
+
+@pytest.fixture(scope="module")
+def lab(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[Lab]:
+    with contextlib.ExitStack() as stack:
+        yield Lab(tmp_path_factory.mktemp("connections"), stack)
+
+
+@dataclasses.dataclass(frozen=True)
+class Route:
+    """A kind of connection. The plugins in ``failing`` must fail with a message that matches ``cause``."""
+
+    site: Site
+    options: t.Mapping[str, t.Any]
+    environment: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    cause: str = ""
+    failing: t.Collection[str] = ()
+
+
+def route_to(site: Site, cause: str = "", failing: t.Collection[str] = (), **changes: t.Any) -> Route:
+    options = {
+        "endpoints": site.cluster.endpoints,
+        "ca_path": site.cluster.connection.ca_path,
+        "login_user": "root",
+        "login_password": PASSWORD,
+        "cluster_id": site.cluster_id,
+        "timeout": 30,
+    }
+    return Route(site, {**options, **changes}, cause=cause, failing=failing)
+
+
+def modules(*names: str) -> list[str]:
+    return [f"modules/{name}" for name in names]
+
+
+def addresses(site: Site) -> list[str]:
+    return [url.partition("://")[2] for url in site.cluster.endpoints]
+
+
+def spellings(lab: Lab) -> Route:
+    first, second, third = addresses(lab.usual)
+    return route_to(lab.usual, endpoints=[f" https://{first}/, {second},", "", f"HTTPS://{third}", first])
+
+
+def environment(lab: Lab) -> Route:
+    variables = {
+        "ETCDCTL_ENDPOINTS": ", ".join(addresses(lab.usual)) + ",",
+        "ETCDCTL_CACERT": lab.authority.path,
+        "ETCDCTL_USER": f"root:{PASSWORD}",
+    }
+    return Route(lab.usual, {"timeout": 30}, variables)
+
+
+def dead_endpoint(lab: Lab) -> Route:
+    """``complete`` and the verification of a restore are statements about every endpoint."""
+    dead = f"https://127.0.0.1:{free_port()}"
+    failing = modules("cluster_info", "restore")
+    return route_to(lab.usual, f"{dead} cannot be reached", failing, endpoints=[dead, *lab.usual.cluster.endpoints])
+
+
+def tcp_balancer(lab: Lab) -> Route:
+    return route_to(lab.usual, "load balancer", modules("defragment"), endpoints=lab.balancer)
+
+
+def grpc_proxy(lab: Lab) -> Route:
+    failing = modules("cluster_info", "defragment", "leader", "member", "restore", "snapshot", "switchover")
+    return route_to(lab.usual, "gRPC proxy", [*failing, "inventory/members"], endpoints=lab.proxy)
+
+
+def no_gateway(lab: Lab) -> Route:
+    return route_to(lab.without_gateway)
+
+
+def unreachable_advertised_urls(lab: Lab) -> Route:
+    failing = modules("cluster_info", "defragment", "leader", "switchover")
+    cause = "this host cannot (reach|query)|cannot be reached"
+    return route_to(lab.hidden, cause, failing, endpoints=lab.hidden.cluster.endpoints[1])
+
+
+def wrong_ca(lab: Lab) -> Route:
+    route = route_to(lab.usual, "certificate that is not trusted", TASKS, ca_path=lab.other_authority.path)
+    return dataclasses.replace(route, environment={"ETCDCTL_INSECURE_SKIP_TLS_VERIFY": "true"})
+
+
+def wrong_login(lab: Lab) -> Route:
+    return route_to(lab.usual, "invalid user ID or password", TASKS, login_password="mistyped")
+
+
+def wrong_cluster(lab: Lab) -> Route:
+    return route_to(lab.usual, f"{lab.usual.cluster_id}, not to abc", TASKS, cluster_id="abc")
+
+
+def password_in_url(lab: Lab) -> Route:
+    endpoint = f"https://root:{PASSWORD},rest@{addresses(lab.usual)[0]}"
+    return route_to(lab.usual, "password in its URL", TASKS, endpoints=endpoint)
+
+
+ROUTES = (
+    spellings,
+    environment,
+    dead_endpoint,
+    tcp_balancer,
+    grpc_proxy,
+    wrong_ca,
+    wrong_login,
+    wrong_cluster,
+    password_in_url,
+    no_gateway,
+    unreachable_advertised_urls,
+)
+
+
+def test_the_table_has_every_plugin_that_documents_endpoints() -> None:
+    documented = set()
+    for kind in ("callback", "filter", "inventory", "lookup", "modules"):
+        for path in (PLUGINS / kind).glob("*.*"):
+            documentation = get_docstring(str(path), fragment_loader, collection_name="quorum.etcd")[0] or {}
+            if "endpoints" in (documentation.get("options") or {}):
+                documented.add(f"{kind}/{path.stem}")
+    assert documented == {*TASKS, *EXEMPT_PLUGINS}
+
+
+@pytest.mark.parametrize("plugin", TASKS)
+@pytest.mark.parametrize("make_route", ROUTES)
+def test_a_plugin_gives_the_right_result_or_names_the_cause(
+    lab: Lab, make_route: t.Callable[[Lab], Route], plugin: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    route = make_route(lab)
+    for name, value in route.environment.items():
+        monkeypatch.setenv(name, value)
+    if plugin not in route.failing:
+        TASKS[plugin](Cell(route.site, route.options, tmp_path, wait_seconds=60))
+        return
+    with pytest.raises(TaskFailed, match=route.cause) as failure:
+        TASKS[plugin](Cell(route.site, route.options, tmp_path, wait_seconds=0))
+    for forbidden in (PASSWORD, "There is no quorum", "No endpoint is healthy", "No server is healthy", "Restore the"):
+        assert forbidden not in str(failure.value)
+
+
+@pytest.mark.parametrize("make_route", [grpc_proxy, wrong_login, unreachable_advertised_urls])
+def test_a_quorum_is_proven_without_seeing_all_members(
+    lab: Lab, make_route: t.Callable[[Lab], Route], tmp_path: Path
+) -> None:
+    route = make_route(lab)
+    result = Cell(route.site, route.options, tmp_path, 0).run("cluster_info", wait_for="quorum")
+    assert (result["healthy"], result["complete"]) == (True, False)
+
+
+def test_a_proven_quorum_does_not_allow_the_removal_of_a_voter(lab: Lab, tmp_path: Path) -> None:
+    route = unreachable_advertised_urls(lab)
+    member_id = route.site.member_ids["n3"]
+    with pytest.raises(TaskFailed, match=route.cause):
+        Cell(route.site, route.options, tmp_path, 0).run("member", id=member_id, state="absent", wait_timeout=0)
+    assert member_id in route.site.etcdctl("member", "list")

@@ -15,8 +15,9 @@ from ...module_utils._core.version import Version
 TRUST_STORE = "trust_store"
 
 _OLDEST_SUPPORTED_ETCD = (3, 4)
-# A new machine has no package lists yet, so only its release tells that the package has etcd 3.3 or older.
-_RELEASES_WITH_OUTDATED_ETCD = (("debian", "11"), ("ubuntu", "20.04"), ("ubuntu", "22.04"))
+# A new machine has no package lists yet, so only its release tells that it offers at most etcd 3.3 and Podman 3.
+# Podman 3 does not print images and containers in the format that the modules ask for.
+_OUTDATED_RELEASES = (("debian", "11"), ("ubuntu", "20.04"), ("ubuntu", "22.04"))
 
 
 def choose_packages(spec: t.Mapping[str, t.Any], observed: ObservedHost) -> dict[str, list[str]]:
@@ -27,7 +28,7 @@ def choose_packages(spec: t.Mapping[str, t.Any], observed: ObservedHost) -> dict
     packages = dict(spec["packages"])
     if _has_only_outdated_etcd(observed, spec.get("release")):
         packages.pop("etcd", None)
-    if observed.internal.lacks_spal:
+    if observed.internal.lacks_spal or _is_outdated_release(observed):
         packages.pop("podman", None)
     for engine in observed.container_engines:
         packages.setdefault(engine, [])
@@ -42,7 +43,11 @@ def _has_only_outdated_etcd(observed: ObservedHost, release_path: str | None) ->
     candidate = Version.parse_or_none(observed.package)
     if candidate is not None:
         return candidate[:2] < _OLDEST_SUPPORTED_ETCD
-    return (observed.system.distribution, observed.system.distribution_version) in _RELEASES_WITH_OUTDATED_ETCD
+    return _is_outdated_release(observed)
+
+
+def _is_outdated_release(observed: ObservedHost) -> bool:
+    return (observed.system.distribution, observed.system.distribution_version) in _OUTDATED_RELEASES
 
 
 def _can_install_with_apt(observed: ObservedHost) -> bool:

@@ -105,7 +105,16 @@ def use_engine(cluster: Cluster, engine: str, image_source: str) -> None:
     cluster.host("etcd1").write("/etc/containers/containers.conf", NESTED_PODMAN)
 
 
-@pytest.mark.parametrize("engine", ["docker", "podman"])
+@pytest.mark.parametrize(
+    ("suite", "engine"),
+    [
+        ("trixie", "docker"),
+        ("trixie", "podman"),
+        ("bookworm", "docker"),
+        ("bookworm", "podman"),
+        ("bullseye", "docker"),
+    ],
+)
 def test_an_engine_runs_a_member_in_a_bridge_network(minimal: Cluster, engine: str, image_source: str) -> None:
     use_engine(minimal, engine, image_source)
     check_creation(minimal)
@@ -163,10 +172,13 @@ def test_the_package_of_etcd_is_installed(minimal: Cluster, suite: str) -> None:
 
 
 @pytest.mark.parametrize("suite", ["bullseye"])
-def test_an_outdated_package_of_etcd_is_refused(minimal: Cluster) -> None:
+def test_outdated_packages_are_refused(minimal: Cluster) -> None:
+    packages = list_packages(minimal.host("etcd1"))
     run = minimal.site(fails=True, etcd_install="package")
     assert "etcd_install" in run.messages
-    assert run.changes == []
+    run = minimal.site(fails=True, etcd_deployment="podman", etcd_container_engine_install=True)
+    assert "etcd_container_engine_install" in run.messages
+    assert list_packages(minimal.host("etcd1")) == packages
 
 
 @pytest.mark.parametrize("client", ["package", "venv"])

@@ -109,6 +109,8 @@ def choose_for_host(root: Path, release: str, given: t.Mapping[str, t.Any], **fa
         (DEBIAN_11, PACKAGE, {"package": "3.4.23"}, False),
         (DEBIAN_11, PACKAGE, {"releases": (ObservedRelease("/usr/bin", "3.5.16"),)}, False),
         (DEBIAN["Debian 13"], PACKAGE, {}, False),
+        (DEBIAN_11, PODMAN, {}, True),
+        (DEBIAN_11, DOCKER, {}, False),
         (AMAZON, PODMAN, {}, True),
         (AMAZON, PODMAN, {"container_engines": ("podman",)}, False),
         (RED_HAT["RHEL 9"], PODMAN, {}, False),

@@ -430,3 +430,24 @@ def test_a_failover_is_complete_without_an_unreachable_dns_host() -> None:
 def test_the_dry_run_of_a_restore_names_the_consent(down: tuple[int, ...], needs_consent: bool) -> None:
     summaries = Run(*RESTARTS, scene=Scene().down(*down), kind="restore").summarize("restore", check_mode=True)
     assert ("etcd_allow_data_loss" in format_summaries(summaries)) is needs_consent
+
+
+@pytest.mark.parametrize(
+    ("results", "state", "names_command"),
+    [
+        ({"__etcd_restarted": {"failed": True, "msg": "no Python"}}, STOPPED, True),
+        ({"__etcd_task": UNREACHABLE}, UNKNOWN, True),
+        ({"__etcd_restarted": {"failed": True, "log": []}}, NOT_HEALTHY, False),
+        ({"__etcd_restarted": {"changed": True}, "__etcd_task": {"failed": True}}, HEALTHY, False),
+        ({"__etcd_machine": {"rebooted": True}, "__etcd_back": UNREACHABLE}, UNKNOWN, False),
+    ],
+)
+def test_a_failed_reboot_says_how_to_start_a_member_that_stays_stopped(
+    results: dict[str, Result], state: str, names_command: bool
+) -> None:
+    run = Run().register("__etcd_reboots", {"steps": {"etcd1": {"stays": False}}}, *HOSTS)
+    run.hostvars["etcd1"]["__etcd_observed"]["spec"]["service"] = "events"
+    for name, result in {"__etcd_left": {"changed": True}, **results}.items():
+        run.register(name, result, "etcd1")
+    assert conclude(run, "reboot")[2] == [state, HEALTHY, HEALTHY]
+    assert ("etcd-away-events --back" in " ".join(run.text("reboot").split())) == names_command

@@ -12,6 +12,7 @@ import textwrap
 import typing as t
 
 from ..._pipeline.changes.planned_work import HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
+from ..._pipeline.turn.reports import LEFT_OUT_PREFIX
 from ..._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE
 from ..._planner.titles import join_phrases, name_hosts
 from .judge import IN_OTHER_CLUSTER, MEMBER_STATES, REMOVED_EARLIER, ClusterState, Failure, Progress
@@ -67,6 +68,8 @@ def format_summary(summary: Summary) -> str:
     """Format one summary as a title and labelled paragraphs."""
     progress, failures = summary.progress, summary.failures
     is_complete = bool(progress.done) and not (progress.not_done or progress.unknown or summary.check_mode)
+    reports = [line for line in summary.reports if not line.startswith(LEFT_OUT_PREFIX)]
+    left_out = [line.removeprefix(LEFT_OUT_PREFIX) for line in summary.reports if line not in reports]
     lines = [
         f"summary of {summary.subject}: {_make_title(summary)}",
         *_format_work("would do" if summary.check_mode else "done", progress.done),
@@ -75,10 +78,11 @@ def format_summary(summary: Summary) -> str:
         *_format_work("maybe done", progress.unknown),
         *_format_work("DNS to do" if summary.check_mode else "DNS done", summary.dns_work),
         *_paragraphs("source", [summary.record.source]),
-        *_paragraphs("data" if summary.record.source else "result", summary.reports, _MAX_REPORT_LINES),
+        *_paragraphs("data" if summary.record.source else "result", reports, _MAX_REPORT_LINES),
         *_paragraphs("last state", [_describe_state(summary, has_changed=is_complete)]),
         *_label("members", [line.strip() for line in summary.record.members if is_complete and not failures]),
         *_paragraphs("cause", _list_causes(failures), _MAX_CAUSE_LINES),
+        *_paragraphs("left out", left_out),
         *_paragraphs("clients", _advise_applications(summary)),
         *_paragraphs("CA files", [summary.record.ca_files_advice]),
         *_paragraphs("CA next", _advise_on_ca_rotation(summary)),

@@ -13,7 +13,7 @@ import shutil
 import typing as t
 from pathlib import Path
 
-from ..harness import Cluster, Host, Server, lab_network
+from ..harness import VERSION, Cluster, Host, LabNetwork, Server, lab_network
 from . import images, nameserver
 from .client import Client
 from .machines import ANSIBLE_SETTINGS, Machines
@@ -21,20 +21,27 @@ from .machines import ANSIBLE_SETTINGS, Machines
 MEMBERS_GROUP, DNS_GROUP, DISCOVERY_GROUP = "etcd", "dns", "etcd_discovery"
 
 _DNS_PACKAGES = ("dnsmasq-base", "python3-dnspython")
+_DOCKER_PACKAGES = ("docker.io", "python3-dnspython")
+_IMAGE_DIRECTORY = "/srv/images"
 _DEAD_HOST_TIMEOUT_SECONDS = 1
 
 
 @dataclasses.dataclass(frozen=True)
 class Design:
-    """The number of machines of each kind. A cluster without DNS hosts uses a discovery service.
+    """The number of machines of each kind, and how the members run.
 
     :ivar has_dns_on_members: whether the first members are the DNS hosts.
+    :ivar is_static: whether a cluster without DNS hosts has a static bootstrap instead of a discovery service.
     """
 
     members: int
     proxies: int = 0
     dns_hosts: int = 0
     has_dns_on_members: bool = False
+    is_static: bool = False
+    has_fencing: bool = False
+    uses_docker: bool = False
+    version: str = VERSION
 
 
 class Fleet:
@@ -48,15 +55,21 @@ class Fleet:
         self.machines = machines
         self.hosts: dict[str, Host] = {}
         self._upstream = upstream
+        self._directory = directory
         self._name_counts: collections.Counter[str] = collections.Counter()
 
         names = self._create_hosts("etcd", design.members + design.proxies)
-        self.cluster = Cluster(self.hosts, len(names), directory, {"etcd_tls": True})
+        self.cluster = Cluster(self.hosts, len(names), directory, {"etcd_tls": True, "etcd_version": design.version})
+        if design.has_fencing:
+            self.cluster.variables["etcd_fencing"] = True
+        if design.uses_docker:
+            image = f"file://{_IMAGE_DIRECTORY}/{design.version}.tar"
+            self.cluster.variables.update(etcd_deployment="docker", etcd_image_sources=[image])
         self.cluster.inventory_file = directory / "inventory.json"
         self.cluster.ansible_settings.update(ANSIBLE_SETTINGS)
         if design.dns_hosts:
             self._add_dns_hosts()
-        else:
+        elif not design.is_static:
             self._add_discovery_service()
 
     def _add_dns_hosts(self) -> None:
@@ -78,12 +91,29 @@ class Fleet:
     def _create_hosts(self, prefix: str, count: int) -> list[str]:
         """Boot blank machines, and return their names, which no machine has had before."""
         names = []
-        for host in self.machines.create([self.machines.unused_address() for _number in range(count)]):
-            host.write("/etc/resolv.conf", f"nameserver {self._upstream}\n")
+        for _number in range(count):
             self._name_counts[prefix] += 1
             names.append(f"{prefix}{self._name_counts[prefix]}")
-            self.hosts[names[-1]] = host
+            self.hosts[names[-1]] = self.create_machine()
         return names
+
+    def create_machine(self) -> Host:
+        """Boot a blank machine with its own resolv.conf, which Podman would otherwise overwrite at each boot."""
+        address = self.machines.unused_address()
+        resolv_conf = self._directory / f"resolv-{address}.conf"
+        resolv_conf.write_text(f"nameserver {self._upstream}\n")
+        return self.machines.create([address], [f"{resolv_conf}:/etc/resolv.conf"])[0]
+
+    def enter(self, name: str, host: Host, groups: t.Iterable[str] = (MEMBERS_GROUP,)) -> None:
+        """Add a machine to groups of the inventory."""
+        self.hosts[name] = host
+        for group in groups:
+            self.cluster.inventory[group]["hosts"].update(self._make_entries([name]))
+
+    def delete(self, name: str) -> list[str]:
+        """Delete a host from the inventory, and return the groups that it was in."""
+        del self.hosts[name]
+        return [group for group, content in self.cluster.inventory.items() if content["hosts"].pop(name, None)]
 
     def _make_entries(self, names: t.Iterable[str]) -> dict[str, dict[str, t.Any]]:
         return {name: {"ansible_host": self.hosts[name].address} for name in names}
@@ -125,6 +155,15 @@ class Fleet:
             group["hosts"] = self._make_entries(names)
 
 
+def _make_machines(design: Design, network: LabNetwork, directory: Path) -> Machines:
+    if not design.uses_docker:
+        return Machines(network, [], images.host_image(_DNS_PACKAGES if design.dns_hosts else ()))
+    (directory / "images").mkdir()
+    images.save_etcd_image(design.version, directory / "images")
+    volumes = ["/var/lib/docker", f"{directory / 'images'}:{_IMAGE_DIRECTORY}:ro"]
+    return Machines(network, volumes, images.host_image(_DOCKER_PACKAGES))
+
+
 @contextlib.contextmanager
 def deployed_fleet(design: Design, directory: Path) -> t.Iterator[Fleet]:
     """Yield a running cluster on new machines. ``directory`` is emptied, and receives the logs."""
@@ -133,7 +172,7 @@ def deployed_fleet(design: Design, directory: Path) -> t.Iterator[Fleet]:
     with lab_network() as network:
         upstream = f"{network.prefix}.1"  # knows no names, and keeps the forwarded queries inside the lab
         with nameserver.serve(upstream, {}):
-            machines = Machines(network, [], images.host_image(_DNS_PACKAGES if design.dns_hosts else ()))
+            machines = _make_machines(design, network, directory)
             try:
                 fleet = Fleet(design, machines, upstream, directory)
                 fleet.cluster.site()

@@ -48,11 +48,12 @@ class Machines:
         """Return an address that no machine has had."""
         return next(self._addresses)
 
-    def create(self, addresses: t.Iterable[str]) -> list[Host]:
-        """Boot a new machine at each address."""
+    def create(self, addresses: t.Iterable[str], volumes: t.Sequence[str] = ()) -> list[Host]:
+        """Boot a new machine at each address, with ``volumes`` in addition to the volumes of all machines."""
         hosts = [Host(self._lab, next(self._names), address) for address in addresses]
         pairs = [f"{host.name}={host.address}" for host in hosts]
-        subprocess.run([LAB / "hosts", "add", *self._options, self._lab, *pairs], check=True)
+        options = [*self._options, *(f"--volume={volume}" for volume in volumes)]
+        subprocess.run([LAB / "hosts", "add", *options, self._lab, *pairs], check=True)
         self.running += hosts
         return hosts
 
@@ -77,6 +78,19 @@ class Machines:
         _podman("exec", _container(host), "sh", "-c", _KILL_SERVICES)
         with pytest.raises(TimeoutError if is_silent else ConnectionRefusedError):
             socket.create_connection((host.address, _SSH_PORT), _PROBE_TIMEOUT_SECONDS).close()
+
+    def isolate(self, hosts: t.Sequence[Host]) -> None:
+        """Cut machines off from all other machines and from the controller. They still reach each other."""
+        for host in hosts:
+            self._disconnect(host)
+            routes = "".join(f"ip route replace {other.address} dev eth0\n" for other in hosts if other is not host)
+            _podman("exec", _container(host), "sh", "-c", routes + _DROP_REPLIES.format(prefix=self._prefix))
+
+    def reconnect(self, hosts: t.Sequence[Host]) -> None:
+        """Undo ``isolate``."""
+        for host in hosts:
+            _podman("exec", _container(host), "ip", "route", "flush", "type", "blackhole")
+        self.running += hosts
 
     def _disconnect(self, host: Host) -> None:
         self.running.remove(host)

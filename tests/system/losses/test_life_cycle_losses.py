@@ -2,21 +2,32 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Loses each kind of machine in turn while a client writes. See "Lost machines" in docs/development/testing.md."""
+"""Loses each kind of machine, or the majority of the members. See "Lost machines" in docs/development/testing.md."""
 
 from __future__ import annotations
 
 import contextlib
 import dataclasses
 import functools
+import json
+import re
 import typing as t
 from pathlib import Path
 from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Run, Writer, restarted, soak
-from ansible_collections.quorum.etcd.tests.system.life_cycle.client import PROBE_KEY, until_available
+from ansible_collections.quorum.etcd.tests.system.harness import (
+    ROOT,
+    Cluster,
+    Host,
+    Run,
+    Writer,
+    eventually,
+    restarted,
+    soak,
+)
+from ansible_collections.quorum.etcd.tests.system.life_cycle.client import PREFIX, PROBE_KEY, Client, until_available
 from ansible_collections.quorum.etcd.tests.system.life_cycle.fleet import (
     DISCOVERY_GROUP,
     DNS_GROUP,
@@ -25,6 +36,7 @@ from ansible_collections.quorum.etcd.tests.system.life_cycle.fleet import (
     Fleet,
     deployed_fleet,
 )
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7
 
 pytestmark = soak
 
@@ -59,6 +71,37 @@ LOSSES = (
     Loss("member-with-dns", Design(members=5, dns_hosts=2, has_dns_on_members=True), DNS_GROUP, "dns-host-down"),
     Loss("separate-dns-host", Design(members=3, dns_hosts=2), DNS_GROUP, "dns-host-down"),
     Loss("only-dns-host", Design(members=3, dns_hosts=1), DNS_GROUP, "dns-host-down", allows_restarts=False),
+)
+
+
+@dataclasses.dataclass(frozen=True)
+class LostMajority:
+    """The loss of two of three machines, which come back after a restore from the survivor.
+
+    :ivar keeps_running: whether the machines are only cut off, and not without power.
+    :ivar new_hosts: the names of the blank machines that take part in the restore.
+    """
+
+    name: str
+    design: Design
+    keeps_running: bool
+    new_hosts: tuple[str, ...] = ()
+
+
+SURVIVOR, LOST_HOSTS = "etcd2", ("etcd1", "etcd3")
+STATIC = Design(members=3, is_static=True)
+WITH_DNS = Design(members=3, dns_hosts=2, has_dns_on_members=True)
+LOST_MAJORITIES = (
+    LostMajority("dns-fencing", dataclasses.replace(WITH_DNS, has_fencing=True), keeps_running=False),
+    LostMajority("dns-reused-name", WITH_DNS, keeps_running=True, new_hosts=("etcd3",)),
+    LostMajority("static", STATIC, keeps_running=False),
+    LostMajority(
+        "static-fencing-docker",
+        dataclasses.replace(STATIC, has_fencing=True, uses_docker=True, version=ETCD_3_5),
+        keeps_running=True,
+    ),
+    LostMajority("discovery", Design(members=3), keeps_running=True),
+    LostMajority("discovery-fencing", Design(members=3, has_fencing=True, version=ETCD_3_7), keeps_running=False),
 )
 
 
@@ -117,6 +160,120 @@ def test_one_run_replaces_a_dead_machine(loss: Loss, manner: str, shared_fleet: 
         writer.check()
         check_further_run_changes_nothing(fleet)
         fleet.machines.destroy([dead_machine])
+
+
+@pytest.mark.parametrize("loss", LOST_MAJORITIES, ids=lambda loss: loss.name)
+def test_a_lost_majority_comes_back_and_joins(loss: LostMajority, shared_fleet: SharedFleet) -> None:
+    shared_fleet.close()
+    with deployed_fleet(loss.design, LOG_DIRECTORY / f"majority-{loss.name}") as fleet:
+        machines, lost = fleet.machines, [fleet.hosts[name] for name in LOST_HOSTS]
+        lost_client = fleet.client(LOST_HOSTS[0])
+        acknowledged = write_key(fleet, "before-the-loss")
+
+        (machines.isolate if loss.keeps_running else machines.power_off)(lost)
+        groups = {host.address: fleet.delete(name) for name, host in zip(LOST_HOSTS, lost)}
+        for name in loss.new_hosts:
+            fleet.enter(name, fleet.create_machine())
+        summary = read_last_summary(fleet.cluster.play("quorum.etcd.restore", etcd_restore="survivors"))
+        assert all(f"{host.address}:2380" in summary for host in lost)
+        assert ("fencing" in summary) == loss.design.has_fencing
+        acknowledged |= write_key(fleet, "after-the-restore")
+        if loss.design.dns_hosts:
+            fleet.cluster.site()  # drops the names of the lost members
+
+        (machines.reconnect if loss.keeps_running else machines.power_on)(lost)
+        if loss.design.has_fencing:
+            check_servers_are_fenced(fleet, lost, may_have_run=loss.keeps_running)
+            names = {host.address: name for name, host in zip(LOST_HOSTS, lost)}
+        else:
+            names = read_names_in_remedy(fleet, lost_client)
+        acknowledged |= write_key(fleet, "after-the-return")
+        for host in lost:
+            fleet.enter(names[host.address], host, groups[host.address])
+        fleet.cluster.site(etcd_replace_members=list(names.values()))
+
+        kill_all_servers(fleet)
+        check_one_cluster_serves(fleet, acknowledged)
+        check_further_run_changes_nothing(fleet)
+
+
+def test_fencing_never_stops_the_cluster_that_is_in_use(shared_fleet: SharedFleet) -> None:
+    shared_fleet.close()
+    directory = LOG_DIRECTORY / "fencing-in-use"
+    with deployed_fleet(STATIC, directory) as fleet:
+        acknowledged = write_key(fleet, "before-fencing")
+        fleet.cluster.variables["etcd_fencing"] = True
+        fleet.cluster.site()
+
+        replaced = fleet.hosts["etcd3"]
+        fleet.machines.power_off([replaced])
+        fleet.replace("etcd3")
+        fleet.cluster.site(etcd_remove_members=["etcd3"])
+        servers = fleet.read_servers(fleet.voters)
+        fleet.machines.power_on([replaced])
+        run_drill(fleet, directory / "drill")
+        assert read_status(fleet.cluster)["fencing"] == []
+        assert fleet.read_servers(fleet.voters) == servers
+
+        fleet.cluster.site(etcd_tls_new_authority=True)
+        dead, *others = fleet.voters
+        fleet.machines.power_off(list(fleet.hosts.values()))
+        fleet.machines.power_on([fleet.hosts[name] for name in others])
+        check_hosts_accept_writes(fleet, others)
+        fleet.machines.power_on([fleet.hosts[dead]])
+        check_one_cluster_serves(fleet, acknowledged)
+
+
+def run_drill(fleet: Fleet, directory: Path) -> None:
+    """Restore a snapshot on another machine without calling it a copy, and check that no member is recorded."""
+    fleet.cluster.play("quorum.etcd.backup")
+    (snapshot,) = fleet.cluster.directory.glob(".etcd/backups/*/*.db")
+    drill = Cluster({"drill": fleet.create_machine()}, 1, directory, {"etcd_tls": True, "etcd_fencing": True})
+    summary = read_last_summary(drill.play("quorum.etcd.restore", etcd_restore=str(snapshot)))
+    assert all(f"{host.address}:2380" in summary for host in fleet.hosts.values())
+    assert json.loads(drill.hosts["drill"].run("cat /var/lib/etcd/fencing.json"))["members"] == {}
+
+
+def write_key(fleet: Fleet, name: str) -> dict[str, str]:
+    until_available(functools.partial(fleet.client(SURVIVOR).put, PREFIX + name, name))
+    return {PREFIX + name: name}
+
+
+def read_status(cluster: Cluster, *, fails: bool = False) -> dict[str, t.Any]:
+    run = cluster.play("quorum.etcd.status", fails=fails, etcd_status_fail=True)
+    statuses = [status for result in run.results for status in result.result.get("clusters", ())]
+    return dict(next(status for status in statuses if status["name"] == "etcd"))
+
+
+def check_servers_are_fenced(fleet: Fleet, lost: t.Sequence[Host], *, may_have_run: bool) -> None:
+    def read_property(name: str) -> set[str]:
+        return {host.run(f"systemctl show etcd --value --property={name}").strip() for host in lost}
+
+    eventually(lambda: read_property("ActiveState") == {"inactive"}, "fencing has stopped the lost members")
+    assert may_have_run or read_property("ActiveEnterTimestampMonotonic") == {"0"}
+    (note,) = read_status(fleet.cluster)["fencing"]
+    assert all(host.address in note for host in lost)
+
+
+def read_names_in_remedy(fleet: Fleet, lost_client: Client) -> dict[str, str]:
+    """Check that the status fails while the previous cluster serves, and return the advised name for each address."""
+    previous_id = until_available(lost_client.cluster_id)
+    findings = read_status(fleet.cluster, fails=True)["findings"]
+    (found,) = [found for found in findings if found["code"] == "previous-cluster-running"]
+    names = dict(re.findall(r"([\d.]+) as ([\w-]+)", found["remedy"]))
+    assert previous_id in found["reason"]
+    assert f"-e etcd_replace_members={','.join(names.values())}" in found["remedy"]
+    return names
+
+
+def check_one_cluster_serves(fleet: Fleet, acknowledged: t.Mapping[str, str]) -> None:
+    members = fleet.list_group(MEMBERS_GROUP)
+    check_hosts_accept_writes(fleet, members)
+    for name in members:
+        assert until_available(functools.partial(fleet.client(name).read, PREFIX)) == acknowledged
+    status = read_status(fleet.cluster)
+    assert {until_available(fleet.client(name).cluster_id) for name in members} == {status["id"]}
+    assert status["fencing"] == []
 
 
 def check_hosts_accept_writes(fleet: Fleet, names: t.Iterable[str]) -> None:

@@ -18,13 +18,19 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import Answer, LocalMember, Peer
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
+from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import address_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    FenceRecord,
+    ObservedFence,
+    ServerAtLostAddress,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.fence_record import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import observe_fencing
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.lost_addresses import ask_lost_addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context, query_peers
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
 from ansible_collections.quorum.etcd.tests.unit.support import peer_pki
 
@@ -55,7 +61,9 @@ def check_member(server: Server) -> ObservedFence:
     return observe_fencing("test", *places, server.environment, str, is_running=False, seconds=TIMEOUT_SECONDS)
 
 
-@pytest.mark.parametrize(("version", "kind"), list(zip(itertools.cycle([ETCD_3_6, ETCD_3_7]), peer_pki.KINDS)))
+@pytest.mark.parametrize(
+    ("version", "kind"), list(zip(itertools.cycle([ETCD_3_6, ETCD_3_7, ETCD_3_5]), peer_pki.KINDS))
+)
 def test_a_member_recognizes_its_successor(
     clusters: Clusters, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, version: str, kind: str
 ) -> None:
@@ -75,6 +83,19 @@ def test_a_member_recognizes_its_successor(
 
     lost.environment["ETCD_PEER_TRUSTED_CA_FILE"] = str(tmp_path / "missing")
     assert len(check_member(lost).problems) == 1
+
+
+@pytest.mark.parametrize("version", [ETCD_3_4, ETCD_3_7])
+def test_a_lost_member_is_asked_at_its_recorded_ip_address(clusters: Clusters, tmp_path: Path, version: str) -> None:
+    ca, cluster = peer_pki.PeerCa(tmp_path, "ca"), clusters(version)
+    lost = configure(cluster.add_server("lost"), ca.issue("lost"))
+    address, environment = address_of(lost.peer_url), peer_pki.as_environment(ca.issue("survivor"))
+    record = FenceRecord({"lost": "https://lost.invalid:2380"}, resolved={"lost.invalid:2380": (address,)})
+    assert ask_lost_addresses(record, (), environment, str, TIMEOUT_SECONDS) == ()
+
+    start_alone(cluster, lost)
+    expected = ServerAtLostAddress(address, cluster.client("lost").status().cluster_id)
+    assert ask_lost_addresses(record, (), environment, str, TIMEOUT_SECONDS) == (expected,)
 
 
 def test_a_stopped_member_sees_that_its_own_cluster_serves(clusters: Clusters) -> None:

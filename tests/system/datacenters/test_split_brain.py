@@ -144,8 +144,8 @@ def test_a_lost_member_is_fenced_after_a_failover_and_a_new_member(make_sides: M
 
     again = cluster.site()
     assert not again.changes
-    assert "etcd1 did not rejoin" in again.output
-    assert "etcd1 did not rejoin" in cluster.play(STATUS, "--limit=etcd3").output, "the new member knows it, too"
+    assert "etcd_remove_members=etcd1" in again.output
+    assert "etcd_remove_members=etcd1" in cluster.play(STATUS, "--limit=etcd3").output, "the new member knows it, too"
     refused = cluster.site(etcd_remove_members=["etcd2"], etcd_allow_downtime=True, fails=True)
     assert "[lost-members-unfenced]" in refused.messages
 

@@ -67,6 +67,25 @@ def test_the_creation_with_dns(tmp_path: Path) -> None:
         cluster.check()
 
 
+def test_the_loss_and_the_return_of_a_majority(tmp_path: Path) -> None:
+    with lab([*MEMBERS, "etcd4", "etcd5"]) as hosts, walk_through(list(hosts.values())) as walkthrough:
+        lost = [hosts["etcd2"], hosts["etcd3"]]
+        install_collection(walkthrough.reader)
+        walkthrough.execute(common_tasks.CREATE)
+        hosts["etcd1"].run("etcdctl put greeting hello")
+        for host in lost:
+            host.run("systemctl stop etcd")
+        walkthrough.follow(common_tasks.RESTORE_FROM_SURVIVOR)
+
+        for host in lost:
+            host.run("systemctl start --no-block etcd")
+        eventually(lambda: all(host.run("etcdctl put greeting lost", check=False) for host in lost), "a split brain")
+        walkthrough.follow(common_tasks.REJOIN)
+
+        Cluster(hosts, len(hosts), tmp_path, {}).check()
+        assert {host.run("etcdctl get greeting --print-value-only") for host in hosts.values()} == {"hello\n"}
+
+
 def choose_leader(cluster: Cluster, name: str) -> None:
     """Make a member the leader, so that rewritten samples usually keep their order of members."""
     cluster.hosts[cluster.leader].run(f"etcdctl move-leader {cluster.state()[name].id:x}", check=False)

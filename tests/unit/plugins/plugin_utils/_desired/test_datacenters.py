@@ -12,8 +12,9 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
-from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest, has_fencing
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import (
+    check_fencing,
     voting_datacenters,
     with_standby_roles,
 )
@@ -153,7 +154,30 @@ def test_only_members_in_a_data_center_have_a_fence(deployment: str) -> None:
 
 
 def test_the_sandbox_of_the_fencing_watcher_restarts_no_member() -> None:
-    fence = render_template("fence.conf", config_dir="/etc/etcd", service="etcd")
+    fence = render_template("fence.conf", config_dir="/etc/etcd", service="etcd", description="Fencing")
     released = "".join(line for line in fence.splitlines(keepends=True) if not line.startswith("  --property="))
     assert "ProtectSystem=strict" in fence
     assert digest(fence) == digest(released)
+
+
+@pytest.mark.parametrize(
+    ("datacenter", "fencing", "expected"),
+    [("", None, False), ("", True, True), ("fra", None, True), ("fra", True, True), ("fra", False, False)],
+)
+def test_fencing_follows_the_data_center_unless_it_is_set(
+    datacenter: str, fencing: bool | None, expected: bool
+) -> None:
+    member = desired_member(spec(datacenter=datacenter, fencing=fencing))
+    assert has_fencing(member.unit, "etcd") == expected
+    assert ("ETCD_MAX_LEARNERS" in member.environment) == bool(datacenter)
+    assert datacenter or "data center" not in member.unit
+
+
+def test_the_default_value_of_fencing_restarts_no_member_with_a_data_center() -> None:
+    assert desired_member(spec(datacenter="fra", fencing=True)) == desired_member(spec(datacenter="fra"))
+
+
+def test_fencing_stays_on_although_the_second_data_center_is_absent() -> None:
+    specs = [spec(datacenter="fra", fencing=False)]
+    assert [error.subject for error in check_fencing(specs, ["ams"])] == ["etcd_fencing"]
+    assert not list(check_fencing(specs, ["fra", ""]))

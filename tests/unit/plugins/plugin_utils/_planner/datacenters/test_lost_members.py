@@ -247,9 +247,13 @@ def test_a_host_without_data_has_no_record_to_correct() -> None:
     assert not any("fra1" in str(change) for change in step_of(scene.plan(datacenter="ams"), "etcd4").changes)
 
 
-def test_fencing_is_unchanged_without_a_data_center_or_without_an_observation() -> None:
-    assert after_failover().change(2, "fence", watcher="missing").plan().kind == "nothing"
-    assert after_failover().change(2, fence=None).plan(datacenter="ams").kind == "nothing"
+def test_a_cluster_without_fencing_and_without_lost_members_gets_no_record() -> None:
+    assert Scene().plan().fence_record is None
+
+
+def test_the_lost_members_stay_recorded_when_fencing_goes_off() -> None:
+    record = after_failover().plan().fence_record
+    assert record == FenceRecord({"fra1": "http://10.9.0.1:2380"}, ("9",), unfenced=("10.9.0.1:2380",))
 
 
 def test_a_restore_of_another_cluster_follows_the_cluster_on_the_hosts() -> None:

@@ -21,6 +21,7 @@ _MEMBER_LIST = re.compile(rf"{_MEMBER}(?:, {_MEMBER})+")
 _ROLLING_TURN = re.compile(rf"^  turn \d+: (?:restart|reboot|defragment) ({_MEMBER}) .*\n(?:    .*\n)*", re.MULTILINE)
 _VARYING_VALUES = {
     r"\b[0-9a-f]{12,16}\b": "ID",
+    r"(?<=etcd clients )[0-9a-f]{8}\b": "CA_ID",
     r"\d{8}T\d{6}Z|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d": "TIME",
     r"\b\d+ (?:s|min) old": "AGE",
     r"\b[\d.]+ [KMG]iB\b": "SIZE",

@@ -95,6 +95,7 @@ def test_a_sample_has_no_findings_warnings_or_progress() -> None:
     ("in_manual", "printed"),
     [
         ("token etcd-01446fb9b8bae65b", "token etcd-23a3a2698e3dfb5d"),
+        ("from 'etcd etcd clients 55be9b96'", "from 'etcd etcd clients\n              6e89c93f'"),
         ("etcd-20270101T060754Z-etcd2.db on etcd2, 28 s old", "etcd-20280202T170000Z-etcd1.db on etcd1, 3 min old"),
         ("taken at 2027-01-01\n              06:07:54 UTC", "taken at\n              2028-02-02 17:00:00 UTC"),
         ("revision 21 of etcd2, 24.0 KiB", "revision 1,023 of etcd1, 1.5 MiB"),
@@ -104,7 +105,7 @@ def test_a_sample_has_no_findings_warnings_or_progress() -> None:
             "  turn 1: reboot etcd3 (libc6)\n  turn 2: reboot etcd2 (libc6; transfers leadership first)\n",
         ),
     ],
-    ids=["id", "age", "wrapped-time", "size", "restart", "reboot"],
+    ids=["id", "ca-name", "age", "wrapped-time", "size", "restart", "reboot"],
 )
 def test_correct_runs_match(in_manual: str, printed: str) -> None:
     assert compare(in_manual, printed) == ""

@@ -243,6 +243,13 @@ def test_the_manual_lists_the_codes_of_all_changes() -> None:
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
+def test_the_table_of_alerts_matches_the_rules() -> None:
+    from ansible_collections.quorum.etcd.tests.tools.alerts_table import PAGE, page
+
+    assert PAGE.read_text() == page(), "Run tests/tools/alerts_table.py"
+
+
+@pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
 def test_the_manual_names_the_tested_versions() -> None:
     from ansible_collections.quorum.etcd.tests.tools.stages import RELEASES
 

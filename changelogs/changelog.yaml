@@ -321,7 +321,7 @@ releases:
         - dnsmasq, proxy, resolv_conf - if a change needs root privileges that the
           task lacks, say so before any change, also in check mode.
         - etcd role - a member whose name has only an IPv6 address can join while
-          it listens at ``0.0.0.0``. This was a regression in 1.3.0.
+          it listens at ``0.0.0.0``.
         - etcd role - allow a listen address that no interface has, if the sysctl
           ``ip_nonlocal_bind`` is set and the address is not in the member's peer
           URLs.
@@ -354,7 +354,7 @@ releases:
         - roles - name the role's variables instead of a module's options in remedies,
           such as ``etcd_release_dir`` instead of ``dest``.
         - server - a member with the container option ``--userns=host`` can restart
-          again if Docker runs with ``userns-remap``. This was a regression in 1.3.0.
+          again if Docker runs with ``userns-remap``.
         - server - a single member can restart without its revocation list for peers.
         - server - before a restart, do not take a wildcard such as ``*.prod.example.com``
           in a peer certificate as valid for the name ``etcd1.prod``.
@@ -374,8 +374,7 @@ releases:
         - server - remove the temporary file that a run leaves if it is killed while
           it writes ``package-guard``.
         - server_info - find out that authentication is off without a failing login,
-          which could fire etcd's alert ``etcdHighNumberOfFailedGRPCRequests``. This
-          was a regression in 1.3.0.
+          which could fire etcd's alert ``etcdHighNumberOfFailedGRPCRequests``.
         - site - go on to the clusters if all DNS hosts are unreachable.
         - site - manage running clusters while the discovery service is unreachable,
           and say how to retire the service.
@@ -384,16 +383,15 @@ releases:
         - site - no longer claim that anyone can write to a cluster without TLS if
           ``etcd_auth`` is true.
         - site - no longer refuse restarts, and ``etcd-away``, if members have different
-          addresses on the same machine. This was a regression in 1.3.0.
+          addresses on the same machine.
         - site - print the summary of a run with DNS hosts once, and include the changes
           to DNS and unreachable DNS hosts.
         - site - refuse a join with ``members-down`` if etcd would reject the join
           because a member is dead, instead of waiting for the join to fail.
         - site - replace a dead member that was the first DNS host, instead of refusing
-          nameservers that lack its name. This was a regression in 1.3.0.
+          nameservers that lack its name.
         - site - restart a container whose copy of ``/etc/hosts`` lacks the name of
-          a peer, instead of refusing both the join and the restart. This was a regression
-          in 1.3.0.
+          a peer, instead of refusing both the join and the restart.
         - site - restart members while their first nameserver is silent. Name lookups
           no longer count against the timeout of a request in any module.
         - site - say that two members tolerate no failure.
@@ -408,7 +406,7 @@ releases:
           fills the vacancy.
         - site, status - do not report that the directory of a new cluster lacks the
           CA that the members trust, and do not skip the check of the CA keys for
-          that reason. This was a regression in 1.3.0.
+          that reason.
         - site, status - no longer advise ``etcd_tls`` for the discovery service,
           which ignores that variable.
         - status - report ``peer-name-unresolved`` if the lookup of a peer's name
@@ -481,8 +479,7 @@ releases:
           ``dns-host-down``, ``nameserver-down``, ``proxy-down`` and ``discovery-service-down``,
           which ``etcd_status_fail`` counts. The playbook now also connects to the
           DNS hosts and the discovery service.
-      release_summary: This release fixes regressions of 1.3.0, most of which refused
-        configurations that work. It also keeps a cluster manageable after the loss
+      release_summary: This release keeps a cluster manageable after the loss
         of a member, a DNS host or the discovery service, and makes plans and summaries
         clearer. Read ``docs/guides/upgrading-the-collection.md`` before you upgrade,
         because some runs now have the outcome ``refused`` instead of ``failed``.

@@ -38,8 +38,6 @@ The playbooks run on the group `etcd`, and read the description of each cluster 
 
 Add `--check` for a [dry run](../explanations/plan.md#dry-run-check-mode). If Ansible does not log in as root, set
 `ansible_become: true` in the inventory, except for members that run [from a Procfile](../guides/procfile.md).
-
-`tests/tools/playbooks_page.py` generates this page.
 """
 
 

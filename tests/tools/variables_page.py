@@ -34,8 +34,6 @@ the DNS hosts nor the discovery service, and refuses members that need records f
 The playbooks warn about a variable whose name differs from a name on this page by one character, or by two swapped
 characters. `etcd_version` may begin with `v`, and a directory may end with a slash. Adding or removing either does not
 restart a member.
-
-`tests/tools/variables_page.py` generates this page from the roles' argument specifications.
 """
 
 # The sections of the page, in order: each heading has a pattern for the start of a variable's name after the role
@@ -44,8 +42,8 @@ GROUPS = {
     "etcd": {
         "The cluster": "",
         "For one run, with -e": (
-            "allow_|auth_new_|destroy|history_|inventory_file|reboot|remove_|replace_members|restore|status_|stop|"
-            "tls_new_|usage_|switchover_|failover_"
+            "allow_|destroy|history_|inventory_file|reboot|remove_|replace_members|restore|status_|stop|"
+            "skip_start_|tls_new_|usage_|switchover_|failover_"
         ),
         "Addresses and ports": "address|client_port|firewall|listen_|peer_port|verify_ports",
         "TLS": "tls",
@@ -60,7 +58,7 @@ GROUPS = {
 
 # The variables whose values a guide explains. The page links to the guide instead of repeating the values.
 GUIDES = {
-    "etcd_accepted_findings": "../guides/protection.md#accept-a-finding",
+    "etcd_accepted_findings": "../guides/protection.md#findings",
     "etcd_discovery_protocol": "../guides/discovery.md",
     "etcd_install": "../guides/releases.md#use-an-installed-binary-or-a-package",
     "etcd_proxy_kind": "../../roles/proxy/README.md",
@@ -68,6 +66,9 @@ GUIDES = {
     "etcd_restore": "../guides/disaster.md#choose-the-backup",
     "proxy_kind": "../../roles/proxy/README.md",
 }
+
+# A variable with more choices shows only its type, if a guide lists the values.
+_MAX_CHOICES = 20
 
 # Ansible's markup for options, values, code, files, modules and plugins: O(name), P(name#role)
 _MARKUP = re.compile(r"\b[CMOPV]\(([^)#]*)(?:#\w+)?\)")
@@ -97,6 +98,8 @@ def _meaning(name: str, option: dict[str, t.Any]) -> str:
 def _row(name: str, option: dict[str, t.Any]) -> str:
     kind = f"{option['type']} of {option['elements']}" if "elements" in option else option["type"]
     choices = ", ".join(f"`{choice}`" for choice in option.get("choices", []) if choice != "")
+    if name in GUIDES and len(option.get("choices", [])) > _MAX_CHOICES:
+        choices = ""
     default = option.get("default", "")
     if not isinstance(default, str):
         default = json.dumps(default)

@@ -201,8 +201,8 @@ argument_specs:
         default: ""
       etcd_auth_new_password:
         description:
-          - A new password for O(etcd_auth_user), which is set at the end of the run. Pass it with C(-e) to rotate the
-            password, and update O(etcd_auth_password) afterwards.
+          - A new password for O(etcd_auth_user), which is set at the end of the run. Define it in an Ansible Vault
+            file, and move its value to O(etcd_auth_password) afterwards.
         type: str
         default: ""
       etcd_users:

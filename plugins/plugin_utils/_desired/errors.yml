@@ -239,6 +239,9 @@ etcd_hosts:
   unknown:
     problem: "etcd_hosts has names that are not in the inventory: {hosts}. Nothing was changed."
     remedy: Correct the name, or add the host to the inventory.
+  unobserved:
+    problem: "{headline}, since {failed} could not be observed."
+    remedy: Fix the cause on {failed} and run again. To continue without a host, exclude it with --limit.
 
 etcd_image:
   version:

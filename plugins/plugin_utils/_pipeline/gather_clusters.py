@@ -27,7 +27,8 @@ from .._desired.settings.former_settings import translate_settings
 from .._desired.spec_fields import cluster_values
 from .._desired.validation.validate_cluster import check_conflicts_between_clusters
 from .._desired.variables import MemberSpec
-from .._planner.plan import CONVERGE, RESTORE, SWITCHOVER, AbsentHost
+from .._planner.hosts.roster import HAS_FAILED_EARLIER
+from .._planner.plan import BACKUP, CONVERGE, RESTORE, SWITCHOVER, AbsentHost
 from .._planner.refusals import refusal_headline
 from .._planner.upgrade_steps import list_intermediate_versions
 from .split_by_host import Cluster
@@ -53,14 +54,17 @@ def gather_cluster(
     :param evaluate: evaluates a host's variables for an etcd version and a default address.
     :param rounds: how many plans this run has made for the cluster before.
     :param fallbacks: releases to use instead of the recommended release of their minor version.
-    :raises Refused: a host of the cluster has failed in an earlier task.
+    :raises Refused: a host of the cluster has failed, except in the observation for a backup.
     """
     members = [host for host in hosts if host.known.cluster == name]
     absent = [host for host in members if host.absent]
-    failed = [host.known.host for host in absent if host.failed]
+    headline = refusal_headline(name, again=rounds > 0)
+    failed = [host.known.host for host in absent if host.absent == HAS_FAILED_EARLIER]
     if failed:
-        headline = refusal_headline(name, again=rounds > 0)
         raise make_fatal_error("etcd_hosts/failed", Refused, headline=headline, failed=", ".join(failed))
+    unobserved = [host.known.host for host in absent if host.failed]
+    if unobserved and operation != BACKUP:
+        raise make_fatal_error("etcd_hosts/unobserved", Refused, headline=headline, failed=", ".join(unobserved))
     observed = {host.known.host: host.observed for host in members if host.observed is not None}
     present = [host for host in members if host.known.host in observed]
     steps, found = build_specs(present, observed, evaluate, in_steps=operation == CONVERGE, fallbacks=fallbacks)

@@ -64,7 +64,7 @@ from .._planner.step_changes import list_step_changes
 from .._planner.text import format_members
 from .._planner.upgrade_steps import plan_upgrade_steps
 from .changes.list_changes import PlannedCluster, list_changes
-from .changes.planned_work import AbsentMember, PlanRecord, list_restored_peer_urls, list_work
+from .changes.planned_work import PlanRecord, list_restored_peer_urls, list_work
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .dns.changes import DNS_PLAN, decode_changes
@@ -460,7 +460,6 @@ def _make_cluster_plan(
         continues=bool(hosts[0].again),
         source=_describe_source(cluster.source),
         members=tuple(table),
-        absent=_list_absent_members(cluster),
         replaces_cluster=bool(restored_peer_urls) and cluster.source.restore.replaces_cluster,
         restored_peer_urls=restored_peer_urls,
     )
@@ -471,12 +470,6 @@ def _make_cluster_plan(
         if cluster.operation == CONVERGE
     }
     return ClusterPlan(text, parts, client_urls, endpoints, changes, record)
-
-
-def _list_absent_members(cluster: Cluster) -> tuple[AbsentMember, ...]:
-    """Return the absent hosts with their members, or nothing if the member list is unknown."""
-    listed = {member.name for member in listed_members(cluster.observed.values())}
-    return tuple(AbsentMember(host.host, host.name if host.name in listed else "") for host in cluster.absent if listed)
 
 
 def _describe_source(source: Source) -> str:

@@ -42,14 +42,6 @@ class Work:
 
 
 @dataclasses.dataclass(frozen=True)
-class AbsentMember:
-    """An absent host, and the name of its member, which is empty if the cluster lists no member for the host."""
-
-    host: str
-    name: str
-
-
-@dataclasses.dataclass(frozen=True)
 class PlanRecord:
     """The work of a cluster's latest plan, and of the plans before it in the same run.
 
@@ -72,7 +64,6 @@ class PlanRecord:
     continues: bool = False
     source: str = ""
     members: tuple[str, ...] = ()
-    absent: tuple[AbsentMember, ...] = ()
     ca_files_advice: str = ""
     ca_rotation_advice: str = ""
     replaces_cluster: bool = False

@@ -12,11 +12,14 @@ from ....module_utils._core.branches import COPY
 from ....module_utils._core.duration import time_text
 from ....module_utils._core.former_members import LostMember
 from ....module_utils._core.model import decode, format_size
-from ..._planner.plan import BACKUP, RESTORE_KEYS, USAGE, HostPlan, Step
+from ..._planner.plan import BACKUP, DEFRAGMENT, RESTORE_KEYS, USAGE, HostPlan, Step
 from ..._planner.snapshots.succession import describe_left_behind
 from ..._planner.step_options import PrepareOptions
 from .module_calls import Result
 from .reports import LEFT_OUT_PREFIX
+
+# How the module ``defragment`` begins the actions that affect the whole cluster.
+_NOSPACE_ACTIONS = ("discard the history", "disarm NOSPACE")
 
 
 def describe_outcome(cluster: str, step: Step, result: Result) -> str:
@@ -45,6 +48,8 @@ def list_reports(step: Step, result: Result, outcome: str, cluster: str) -> list
         lines += str(result.get("progress") or "").splitlines()
     if isinstance(step.options, PrepareOptions) and step.options.rehearse and not result.get("failed"):
         lines += [f"{LEFT_OUT_PREFIX}{text}." for text in _describe_previous_members(step.options, result)]
+    if step.action == DEFRAGMENT:
+        lines += [action for action in result.get("actions", ()) if str(action).startswith(_NOSPACE_ACTIONS)]
     return [line.removeprefix(f"cluster {cluster}: ").strip() for line in lines]
 
 

@@ -17,6 +17,7 @@ from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.text import escape_unprintable
 from ..draft import Draft
 from ..hosts.matching import match_members
+from ..hosts.roster import IS_UNREACHABLE
 from ..messages import raise_if_refused
 from ..plan import Step, Turn
 from ..refusals import make_refusal
@@ -84,5 +85,5 @@ def _check_datacenter_is_lost(view: ClusterView) -> t.Iterator[Problem]:
     if healthy:
         yield make_refusal("datacenter-not-lost/quorum", datacenter, hosts=healthy)
     for host in view.absent:
-        if host.why != "is unreachable":
+        if host.why != IS_UNREACHABLE:
             yield make_refusal("datacenter-not-lost/excluded", datacenter, hosts=host.host, why=host.why)

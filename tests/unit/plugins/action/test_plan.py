@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import dataclasses
 import datetime as dt
 import functools
@@ -40,7 +41,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import plan_cluster, plan_run, restore_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls as _secured_plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import warn_of_skipped_clusters
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import (
+    gather_cluster,
+    warn_of_skipped_clusters,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import decode_host_plan, encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
     Cluster,
@@ -202,7 +206,7 @@ def test_a_host_that_failed_stops_its_cluster(shown: dict[str, t.Any]) -> None:
     with pytest.raises(Refused) as caught:
         gather("etcd1", HOSTS, variables(theirs, active=["etcd1", "etcd2"]))
     assert "etcd3" in caught.value.message
-    assert "gather_facts: false" in caught.value.remedy
+    assert ("--limit" if shown.get("__etcd_observed") else "gather_facts: false") in caught.value.remedy
 
 
 def test_a_host_that_failed_stops_no_other_cluster() -> None:
@@ -942,6 +946,21 @@ def test_the_first_host_of_a_refused_cluster_has_the_reasons() -> None:
     assert all("etcd1" in parts[host]["msg"] and "etcd_version" not in parts[host]["msg"] for host in HOSTS[1:])
     codes = {refusal["code"] for part in parts.values() for refusal in part["refusals"]}
     assert codes == {"variable-invalid"}, "each host has them as data"
+    (refusal,) = parts["etcd1"]["refusals"]
+    assert not any(refusal[key] in str(parts[host]) for key in ("reason", "remedy") for host in HOSTS[1:])
+
+
+@pytest.mark.parametrize(
+    ("operation", "failed_task", "is_planned"),
+    [("backup", "__etcd_observed", True), ("backup", "of_the_user", False), ("converge", "__etcd_observed", False)],
+)
+def test_only_a_backup_continues_after_a_failed_observation(operation: str, failed_task: str, is_planned: bool) -> None:
+    theirs = hostvars(observe(world()))
+    theirs["etcd3"] = {failed_task: {"failed": True, "msg": "No space left on device"}}
+    made = run_of(HOSTS, variables(theirs, active=HOSTS[:2]))
+    with contextlib.nullcontext() if is_planned else pytest.raises(Refused):
+        (absent,) = gather_cluster("etcd", made.hosts, (), made.evaluate, operation=operation).absent
+        assert (absent.host, "No space left" in absent.why) == ("etcd3", True)
 
 
 def test_idle_hosts_have_no_host_plan() -> None:

@@ -31,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.run_ste
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     BackupOptions,
+    DefragmentOptions,
     RestoreKeysOptions,
     SnapshotOnHost,
 )
@@ -128,6 +129,17 @@ def test_a_failed_step_of_an_upgrade_says_where_the_cluster_is(
     result = Turn([answer]).run(task_vars=known)
     assert [re.findall(r"etcd1|3(?:\.\d+)+", line) for line in shown] == ([named] if named else [])
     assert result.get("failed", False) is bool(named)
+
+
+def test_a_defragmentation_reports_the_discarded_history_and_the_disarmed_alarm() -> None:
+    actions = [
+        "discard the history up to revision 9",
+        "defragment etcd1 (2.0 GiB)",
+        "disarm NOSPACE, writes are accepted again",
+    ]
+    step = Step("etcd1", "defragment", "x", options=DefragmentOptions(compact=True, disarm=True))
+    result = Turn([{"changed": True, "actions": actions}]).run(task_vars=variables(step))
+    assert result["reports"] == [actions[0], actions[2]]
 
 
 def test_credentials_are_passed_to_modules_that_connect() -> None:

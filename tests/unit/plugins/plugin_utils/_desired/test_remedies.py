@@ -638,6 +638,11 @@ CASES: dict[str, Case] = {
             "set `gather_facts: false`": {"raw": {"etcd3": {"__etcd_observed": {"unreachable": True}}}},
         },
     ),
+    "etcd_hosts/unobserved": Case(
+        gathered,
+        {"raw": {"etcd3": {"__etcd_observed": {"failed": True, "msg": "No space left on device"}}}},
+        {"Fix the cause": {"raw": UNSET}, "exclude it with `--limit`": {"everyone": plans.HOSTS[:2]}},
+    ),
     "etcd_hosts/incomplete": Case(
         planned, {"names": plans.HOSTS[:2]}, {"Set `etcd_hosts` to all hosts": {"names": plans.HOSTS}}
     ),

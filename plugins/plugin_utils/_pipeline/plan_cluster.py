@@ -67,7 +67,7 @@ from .changes.list_changes import PlannedCluster, list_changes
 from .changes.planned_work import PlanRecord, list_restored_peer_urls, list_work
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
-from .dns.changes import DNS_PLAN, decode_changes
+from .dns.changes import DNS_PLAN, decode_changes, read_previous_addresses
 from .dns.notes import may_change_nameservers, note_kept_nameservers
 from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
 from .inputs.backup_directory import with_own_backup_directory
@@ -225,7 +225,7 @@ def _with_restore_source(cluster: Cluster, run: Run, *, fails_over: bool) -> Clu
         source = find_source(
             setting, cluster.name, observed, "", cluster.owner, recorded_ids=list_recorded_ids(cluster)
         )
-        return cluster._replace(source=source, fails_over=True)
+        return cluster._replace(source=_with_earlier_addresses(source, run), fails_over=True)
     refuse_restore_of_several(cluster, run)
     refuse_empty_keys(cluster)
     common = cluster_values(cluster.specs)
@@ -239,7 +239,11 @@ def _with_restore_source(cluster: Cluster, run: Run, *, fails_over: bool) -> Clu
         recorded_ids=list_recorded_ids(cluster),
         backup_dirs={each.host: each.backup_dir for each in cluster.specs},
     )
-    return cluster._replace(source=source)
+    return cluster._replace(source=_with_earlier_addresses(source, run))
+
+
+def _with_earlier_addresses(source: Source, run: Run) -> Source:
+    return dataclasses.replace(source, earlier_ip_addresses=read_previous_addresses(run.variables.get(DNS_PLAN)))
 
 
 def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:

@@ -50,7 +50,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import with_connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors as _errors
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import check_foreign_units
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import check_failover, check_switchover
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import (
+    check_failover,
+    check_fencing,
+    check_switchover,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls_settings import check_tls_settings_take_effect
@@ -584,6 +588,21 @@ CASES: dict[str, Case] = {
         lambda names, **more: sides(*names, **more),
         {"names": ("fra", "ams"), "version": "3.5.35"},
         {"Upgrade first": {"names": ("", ""), "version": "3.6.16"}, "Set it after the upgrade": {"version": "3.6.16"}},
+    ),
+    "etcd_fencing/datacenters": Case(
+        lambda **more: sides("fra", "ams", **more),
+        {"fencing": False},
+        {"Remove `etcd_fencing`": {"fencing": None}, "set it to `true`": {"fencing": True}},
+    ),
+    "etcd_fencing/procfile": Case(
+        lambda **more: list(check_fencing([spec(1, **more)])),
+        {"fencing": True, "deployment": "procfile"},
+        {"Remove `etcd_fencing`": {"fencing": None}, "Use `systemd`": lambda word: {"deployment": word}},
+    ),
+    "etcd_fencing/version": Case(
+        lambda **more: sides("", **more),
+        {"fencing": True, "version": "3.4.23"},
+        {"Upgrade first": {"version": "3.5.35"}},
     ),
     "etcd_deployment/proxy": Case(
         proxy,

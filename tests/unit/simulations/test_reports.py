@@ -287,6 +287,19 @@ def test_an_older_inventory_does_not_report_the_successor_of_a_machine_as_stoppe
     assert (scenario.untruths, scenario.results) == ([], ["bootstrap", "converge", "refused"])
 
 
+@pytest.mark.parametrize(
+    ("seed", "history"),
+    [
+        (244, [("kill", 3, 14), ("bad", 6, 14), ("run", 1, 22)]),
+        (1803, [("bad", 2, 37), ("move", 5, 29), ("run", 0, 0), ("run", 4, 27), ("run", 4, 36)]),
+        (819, [("reuse_address", 4, 29), ("limited_run", 7, 21), ("run_with_full_disk", 3, 17)]),
+    ],
+    ids=["a rollback restores the quorum", "a failed restart loses the quorum", "a removed member is stopped"],
+)
+def test_the_reports_follow_the_quorum_of_two_members(seed: int, history: History) -> None:
+    assert play(2, seed, history).untruths == []
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("first_seed", range(0, SEEDS, SEEDS_PER_TEST))
 def test_the_reports_of_seeded_histories_are_true(first_seed: int) -> None:

@@ -131,6 +131,12 @@ class Roster:
         """The members that belong neither to an observed host nor to an absent host."""
         return [entry.member for entry in self.entries if entry.member and not entry.host]
 
+    @property
+    def voters(self) -> list[RosterEntry]:
+        """The entries that count for the quorum. An observed host that the list lacks may have been removed."""
+        members = [entry for entry in self.entries if entry.counts_as_member and not entry.is_learner]
+        return [entry for entry in members if entry.member or not entry.observed or not self.member_list.members]
+
     def get_entry(self, host: str) -> RosterEntry:
         """Return the entry of a host, which must be in the roster."""
         return next(entry for entry in self.entries if entry.host == host)

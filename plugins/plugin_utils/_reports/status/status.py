@@ -490,8 +490,7 @@ def _may_serve(entry: RosterEntry) -> bool:
 
 def _quorum_without_member_list(roster: Roster) -> bool | None:
     """Return the quorum status if no member returned a linearizable member list: ``None`` (unknown) or ``False``."""
-    members = [entry for entry in roster.entries if entry.counts_as_member]
-    voters = [entry for entry in members if not entry.is_learner]
-    if any(entry.observed and entry.observed.local and entry.observed.local.healthy for entry in voters):
+    members = [entry for entry in roster.entries if entry.counts_as_member and not entry.is_learner]
+    if any(entry.observed and entry.observed.local and entry.observed.local.healthy for entry in members):
         return None
-    return None if sum(map(_may_serve, voters)) >= quorum(len(voters)) else False
+    return None if sum(map(_may_serve, roster.voters)) >= quorum(len(roster.voters)) else False

@@ -114,4 +114,8 @@ def update_state(
     standbys = observed.standbys - {work.host for work in progress.done if work.gives_vote}
     were_up = {name for name, state in observed.members.items() if state == HEALTHY}
     has_lost_member = any(members[name] in (NOT_HEALTHY, STOPPED, UNKNOWN) for name in were_up)
-    return dataclasses.replace(observed, members=members, standbys=standbys, has_lost_member=has_lost_member)
+    updated = dataclasses.replace(observed, members=members, standbys=standbys, has_lost_member=has_lost_member)
+    if updated.serves is not False:
+        return updated
+    without_quorum = {name: NOT_HEALTHY if state == HEALTHY else state for name, state in members.items()}
+    return dataclasses.replace(updated, members=without_quorum)

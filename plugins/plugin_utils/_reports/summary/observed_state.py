@@ -46,9 +46,10 @@ def classify_members(roster: Roster) -> ClusterState:
         for entry in roster.entries
     }
     own = [entry.observed for entry in roster.entries if entry.observed and entry.relation is Relation.SAME]
+    voters = {entry.label for entry in roster.voters}
     return ClusterState(
         {label: state for label, state in states.items() if state},
-        frozenset(entry.label for entry in roster.entries if entry.is_learner),
+        frozenset(entry.label for entry in roster.entries if entry.counts_as_member and entry.label not in voters),
         tuple(sorted({alarm.kind for host in own if host.local is not None for alarm in host.local.alarms})),
     )
 

@@ -220,9 +220,15 @@ def test_an_edit_must_match_whole_lines_once(inventory: str) -> None:
 
 
 def test_the_edits_of_the_manual_fit_the_inventory_of_the_readme() -> None:
+    on_other_clusters = (
+        common_tasks.CREATE_WITH_DISCOVERY,
+        common_tasks.CREATE_WITH_DNS,
+        common_tasks.RESTORE_FROM_SURVIVOR,
+        common_tasks.REJOIN,
+    )
     inventory = ""
     for task in TASKS:
-        if task in (common_tasks.CREATE_WITH_DISCOVERY, common_tasks.CREATE_WITH_DNS):
+        if task in on_other_clusters:
             continue
         for step in task.read_steps():
             if isinstance(step, Edit):

@@ -25,7 +25,8 @@ REASONS = dict.fromkeys(HOSTS, "server.crt expires")
     ],
 )
 def test_only_hosts_that_leave_get_no_certificates(last: Step, leaves: bool) -> None:
-    made = with_certificates(Plan("etcd", "converge", (Turn((last,), ""),)), REASONS)
+    proxies = ("etcd1",) if last.unused else ()
+    made = with_certificates(Plan("etcd", "converge", (Turn((last,), ""),), proxies=proxies), REASONS)
     assert [step.host for step in made.turns[0].steps] == [host for host in HOSTS if host != "etcd1" or not leaves]
 
 

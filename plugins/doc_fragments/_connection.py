@@ -14,7 +14,7 @@ class ModuleDocFragment:
 options:
   endpoints:
     description:
-      - The client URLs of one or more members of the cluster.
+      - The client URLs of one or more members of the cluster, as a list or separated by commas.
       - As with C(etcdctl), V(HOST:PORT) is also accepted. Such an endpoint uses TLS if O(ca_path) or O(client_cert) is
         set.
       - If not set, the comma-separated list in the environment variable E(ETCDCTL_ENDPOINTS) is used.
@@ -40,7 +40,9 @@ options:
       - If not set, the environment variable E(ETCDCTL_KEY) is used.
     type: path
   validate_certs:
-    description: Whether to validate the servers' certificates.
+    description:
+      - Whether to validate the servers' certificates.
+      - Unlike C(etcdctl), the module ignores the variable C(ETCDCTL_INSECURE_SKIP_TLS_VERIFY).
     type: bool
     default: true
   cluster_id:

@@ -16,6 +16,8 @@ options:
     description:
       - The etcd user to log in as, if authentication is enabled. Membership changes and maintenance require the role
         V(root).
+      - With C(module_defaults) for the action group, use the names O(login_user) and O(login_password), both there and
+        in tasks. If both names are set, O(login_user) takes precedence.
       - If not set, the name in the environment variable E(ETCDCTL_USER) is used, which may have the format
         C(name:password).
     type: str

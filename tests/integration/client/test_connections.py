@@ -85,6 +85,7 @@ class Lab:
         self._stack.callback(cluster.close)
         settings.update(ETCD_CERT_FILE=self._certificate, ETCD_KEY_FILE=self._key)
         settings.update(ETCD_STRICT_RECONFIG_CHECK="false")  # otherwise, a new cluster rejects learners for 5 s
+        settings.update(ETCD_HEARTBEAT_INTERVAL="400", ETCD_ELECTION_TIMEOUT="2000")  # saves CPU time while idle
         return Site(cluster.bootstrap(3, scheme="https", healthy=True, **settings))
 
     def _start_intermediary(self, kind: str, port: int, *flags: str) -> str:
@@ -193,11 +194,6 @@ def wrong_cluster(lab: Lab) -> Route:
     return route_to(lab.usual, f"{lab.usual.cluster_id}, not to abc", TASKS, cluster_id="abc")
 
 
-def password_in_url(lab: Lab) -> Route:
-    endpoint = f"https://root:{PASSWORD},rest@{addresses(lab.usual)[0]}"
-    return route_to(lab.usual, "password in its URL", TASKS, endpoints=endpoint)
-
-
 ROUTES = (
     spellings,
     environment,
@@ -207,7 +203,6 @@ ROUTES = (
     wrong_ca,
     wrong_login,
     wrong_cluster,
-    password_in_url,
     no_gateway,
     unreachable_advertised_urls,
 )
@@ -255,3 +250,13 @@ def test_a_proven_quorum_does_not_allow_the_removal_of_a_voter(lab: Lab, tmp_pat
     with pytest.raises(TaskFailed, match=route.cause):
         Cell(route.site, route.options, tmp_path, 0).run("member", id=member_id, state="absent", wait_timeout=0)
     assert member_id in route.site.etcdctl("member", "list")
+
+
+@pytest.mark.parametrize("plugin", ["lookup/kv", "modules/kv_info", "modules/snapshot"])
+def test_a_password_in_an_endpoint_is_rejected_and_not_repeated(lab: Lab, plugin: str, tmp_path: Path) -> None:
+    route = route_to(
+        lab.usual, endpoints=f"https://root:{PASSWORD},rest@{addresses(lab.usual)[0]}", login_password="other"
+    )
+    with pytest.raises(TaskFailed, match="login_password") as failure:
+        TASKS[plugin](Cell(route.site, route.options, tmp_path, 0))
+    assert PASSWORD not in str(failure.value)

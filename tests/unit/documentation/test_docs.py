@@ -24,6 +24,7 @@ import yaml
 from ansible.module_utils.common.parameters import env_fallback
 
 from ansible_collections.quorum.etcd.plugins.doc_fragments import _connection, _login, _user
+from ansible_collections.quorum.etcd.plugins.module_utils._client.options import login_from_environment
 from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspec import connection_spec, login_spec
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -85,7 +86,10 @@ def environment_variables(option: Json) -> set[str]:
     if fallback is None:
         return set()
     function, names = fallback
-    return set(names) if function is env_fallback else set(re.findall(r'"(ETCDCTL_\w+)"', inspect.getsource(function)))
+    if function is env_fallback:
+        return set(names)
+    candidates = re.findall(r'"(ETCDCTL_\w+)"', inspect.getsource(login_from_environment))
+    return {variable for variable in candidates if names[0] in login_from_environment({variable: "name:password"})}
 
 
 SPEC: Json = {**login_spec()["argument_spec"], **connection_spec()["argument_spec"]}

@@ -121,7 +121,8 @@ class Binaries:
         """
         code, out, problem = self._run("etcdctl", _COMMAND_TIMEOUT_OPTION, "-w", "json", *words, endpoint=endpoint)
         tls_failure = _TLS_FAILURE.search(problem)
-        if code and tls_failure and not endpoint and out.strip() in ("", "null", "[]") and "--cluster" not in words:
+        asks_own_member = not endpoint and "--cluster" not in words
+        if code and tls_failure and asks_own_member:
             raise SnapshotError(f"The TLS connection to {self.endpoint} failed: {tls_failure[0]}.")
         try:
             return json.loads(out)

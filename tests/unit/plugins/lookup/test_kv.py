@@ -4,7 +4,9 @@
 
 from __future__ import annotations
 
+import sys
 import typing as t
+from pathlib import Path
 
 import pytest
 from ansible.errors import AnsibleError
@@ -84,3 +86,12 @@ def test_only_unknown_options_cause_a_warning(lookup: Lookup, monkeypatch: pytes
     monkeypatch.setattr(Display(), "warning", warnings.append)
     assert lookup("/a/1", pasword="secret", login_user="app", validate_certs=True, default=None) == ["1"]
     assert [("pasword" in warning, "secret" in warning) for warning in warnings] == [(True, False)]
+
+
+@pytest.mark.long
+def test_a_missing_grpc_library_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "grpc.py").write_text("raise ImportError")
+    monkeypatch.setattr(sys, "path", [str(tmp_path), *sys.path])
+    plugin = lookup_loader.get("quorum.etcd.kv", loader=DataLoader(), templar=Templar(DataLoader(), {}))
+    with pytest.raises(AnsibleError, match="pip install etcd3"):
+        plugin.run(["/a"], {}, endpoints="127.0.0.1:1", transport="grpc")

@@ -14,6 +14,7 @@ from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.module_binaries import module_binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspec import (
     ArgumentSpec,
     backups_spec,
@@ -55,3 +56,16 @@ def test_an_instance_provides_the_binaries_and_the_connection_but_not_the_login(
     assert (found.directory, found.endpoint) == (str(tmp_path / "release"), "https://n1:2379")
     assert found.connection["ETCDCTL_PASSWORD"] == "sesame"
     assert binaries_for(config_dir=str(tmp_path), programs="/named").directory == "/named"
+
+
+def test_etcdctl_3_4_gets_both_variables_for_unverified_tls() -> None:
+    variables = binaries_for(programs="/bin", endpoints=["https://n1:2379"], validate_certs=False).connection
+    assert (variables["ETCDCTL_INSECURE_SKIP_TLS_VERIFY"], variables["ETCDCTL_INSECURE_TRANSPORT"]) == ("true", "false")
+
+
+def test_a_certificate_error_in_the_log_of_etcdctl_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
+    log = '{"error":"x509: certificate signed by unknown authority"}\nError: context deadline exceeded'
+    monkeypatch.setattr(Binaries, "_run", lambda *_words, **_options: (1, "null", log))
+    with pytest.raises(SnapshotError, match="unknown authority"):
+        Binaries("/nowhere").run_etcdctl("endpoint", "status")
+    assert Binaries("/nowhere").run_etcdctl("endpoint", "hashkv", "--cluster") is None, "the snapshot is still kept"

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import dataclasses
 import itertools
-import typing as t
 
 import pytest
 
@@ -20,23 +19,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.health import assess_health
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.leadership import transfer_leadership
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NotAMember, Unauthenticated
-from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeTransport
+from ansible_collections.quorum.etcd.tests.unit.support.fake_proxy import FakeProxy
+from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 N1, N2, N3 = (f"http://n{number}.example:2379" for number in (1, 2, 3))
 INTERMEDIARY = "http://intermediary.example:2379"
-
-
-class Proxy(FakeTransport):
-    """A gRPC proxy in front of one member."""
-
-    def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
-        if rpc == "Cluster/MemberList":
-            return {"members": [{"name": "proxy", "clientURLs": [INTERMEDIARY]}]}
-        return super().call(rpc, request, timeout=timeout)
-
-    def get(self, path: str, *, timeout: float | None = None) -> tuple[int, str]:
-        return (404, "404 page not found\n") if path == "/version" else super().get(path, timeout=timeout)
 
 
 @pytest.mark.parametrize(
@@ -72,7 +60,7 @@ def test_a_rejection_after_a_successful_observation_can_be_retried() -> None:
 
 def test_a_proxy_proves_the_health_of_no_member() -> None:
     cluster = FakeCluster()
-    proxy = Client(Proxy(cluster, N2))
+    proxy = Client(FakeProxy(cluster, N2))
     tried(proxy.members, cluster.client("n2").members)
     now = assess_health(*ClusterClient([N2, N1], lambda url: proxy if url == N2 else cluster.connect(url)).observe())
     assert [row.name for row in now.rows if row.healthy] == ["n1", "n3"]

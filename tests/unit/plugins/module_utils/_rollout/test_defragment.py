@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout import defrag
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import ClusterAccess
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import DefragmentRequest, defragment
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import FakeLock
+from ansible_collections.quorum.etcd.tests.unit.support.fake_proxy import FakeProxy
 from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeMember, HeldLock
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
@@ -81,6 +82,18 @@ def test_only_the_owner_of_the_database_is_defragmented(cluster: FakeCluster, tm
     with pytest.raises(Unreachable):
         run(cluster, tmp_path / "db", member_id="a2", peers=peers)
     assert cluster.defragmented == ["n2"]
+
+
+def test_a_grpc_proxy_does_not_count_as_a_healthy_voter(
+    cluster: FakeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    connect, proxied = cluster.connect, cluster.members["n3"].url
+    monkeypatch.setattr(
+        cluster, "connect", lambda url: Client(FakeProxy(cluster, url)) if url == proxied else connect(url)
+    )
+    with pytest.raises(Refused, match="n3"):
+        run(cluster, tmp_path / "db")
+    assert not cluster.defragmented
 
 
 def test_check_mode_changes_nothing(cluster: FakeCluster, tmp_path: Path) -> None:

@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verif
     _compare,
     take_verified_snapshot,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import OtherCluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
@@ -233,3 +234,25 @@ def test_no_hashes_are_returned_if_no_member_answers(etcd: FakeEtcd, monkeypatch
     seen = Cluster(etcd.binaries)
     monkeypatch.setattr(etcd, "_answer", lambda _words: None)
     assert seen.hashes(7) == {}
+
+
+def test_the_cluster_that_etcdctl_reaches_must_be_the_expected_cluster() -> None:
+    programs = FakePrograms(1, {})
+    programs.expected_cluster_id = "ff"
+    assert Cluster.known_ids(programs) == ("ff",)
+    programs.expected_cluster_id = "abc"
+    with pytest.raises(OtherCluster, match=r"ff.*abc"):
+        Cluster.known_ids(programs)
+
+
+def test_the_list_of_a_grpc_proxy_is_rejected(etcd: FakeEtcd, monkeypatch: pytest.MonkeyPatch) -> None:
+    answer, listed = etcd._answer, {"members": [{"name": "proxy"}]}
+    monkeypatch.setattr(etcd, "_answer", lambda words: listed if words[0] == "member" else answer(words))
+    with pytest.raises(SnapshotError, match="gRPC proxy"):
+        Cluster(etcd.binaries)
+
+
+def test_the_second_snapshot_comes_from_a_url_that_this_host_can_reach() -> None:
+    programs = FakePrograms(1, {2: "", 9: ""})
+    programs.member_urls = {"1": "u1", "3": "u9"}
+    assert Cluster(programs).find_other_voter_url() == "u9"

@@ -527,7 +527,11 @@ def _find_fencing_changes(desired: Desired, observed: ObservedHost) -> t.Iterato
     is_observable = fence is not None or written.members or record.members
     if is_observable and written != record and observed.data.initialised:
         before, after = (escape_unprintable(", ".join(each.members)) or None for each in (written, record))
-        yield Change(RECORD_CHANGE_KEY, before, "updated" if before == after else after)
+        yield (
+            Change(RECORD_CHANGE_KEY, before, after)
+            if before != after
+            else Change(RECORD_CHANGE_KEY, "outdated", "current")
+        )
     if fence is not None and fence.watcher in (MISSING, OUTDATED):
         yield Change(f"{desired.service}-fence.service", fence.watcher, "running")
 

@@ -138,7 +138,9 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
 
     :raises PlanRefused: a check fails, or servers may be healthy although they gave no member list.
     """
-    messages = [*earlier_messages, *map(PlanWarning, describe_problems(view.observed, repairs=True))]
+    replaced = {desired.host for desired in view.desired if desired.name in view.options.replace}
+    kept = {host: observed for host, observed in view.observed.items() if host not in replaced}
+    messages = [*earlier_messages, *map(PlanWarning, describe_problems(kept, repairs=True))]
     view = ignore_unused_servers(view)
     view = with_member_list(view)
     view, found = ignore_other_clusters(view, find_hosts_with_quorum(view))

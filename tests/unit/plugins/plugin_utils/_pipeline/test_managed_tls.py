@@ -9,13 +9,15 @@ from __future__ import annotations
 import dataclasses
 import random
 import typing as t
+from unittest import mock
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedData, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import NONE, TLS, next_change
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import SecuredPlan, plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import with_tls_mode_of_original
@@ -146,3 +148,16 @@ def test_a_restore_on_empty_hosts_has_the_tls_mode_of_its_original(variables: Va
     cluster = empty_cluster(**variables)._replace(operation=RESTORE)
     directory = Directory("/missing/pki", texts=ca_texts() if has_cas else None)
     assert mode_of(with_tls_mode_of_original(cluster, lambda _path: directory)) == mode
+
+
+@pytest.mark.parametrize(
+    ("fencing", "unfenced", "keeps_ca"), [(True, (), True), (True, ("10.9.0.1:2380",), False), (False, (), False)]
+)
+def test_only_fenced_lost_members_hold_up_a_ca_rotation(
+    fencing: bool, unfenced: tuple[str, ...], keeps_ca: bool
+) -> None:
+    fence = ObservedFence(FenceRecord({"lost": "https://10.9.0.1:2380"}, unfenced=unfenced))
+    observed = {"etcd1": dataclasses.replace(blank_host(), fence=fence)}
+    with mock.patch.object(prepare_tls, "plan_cluster_tls", wraps=prepare_tls.plan_cluster_tls) as plan_tls:
+        plan(empty_cluster(fencing=fencing)._replace(observed=observed))
+    assert plan_tls.call_args.kwargs["has_lost_members"] == keeps_ca

@@ -260,3 +260,9 @@ def test_a_restore_of_another_cluster_follows_the_cluster_on_the_hosts() -> None
     host = Scene().observed["etcd1"]
     assert find_latest_id([host], ["1000000000000000"]) == host.data.cluster_id
     assert find_latest_id([], []) == "0"
+
+
+def test_a_plan_that_replaces_a_fenced_member_does_not_ask_for_that_again() -> None:
+    scene = after_failover().down(3).change(3, fence=ObservedFence(stop="ams1 serves"))
+    scene.change(3, "data", cluster_id="9", member_id="abc")
+    assert "ams1 serves" not in warned(scene.plan(fencing=True, replace=("etcd3",)))

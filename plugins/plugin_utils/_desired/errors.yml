@@ -137,7 +137,9 @@ etcd_config_dir:
 
 etcd_container_engine_install:
   problem: "{deployment} cannot be installed from the packages of this distribution."
-  remedy: Install it on the host, and set the variable to false.
+  remedy: >-
+    Install it on the host, and set the variable to false. Podman must be version 4 or newer. On Amazon Linux 2023, it
+    is in the repository SPAL, which the package spal-release enables.
 
 etcd_container_mounts:
   problem: "{mount!r} is not of the form DIRECTORY, DIRECTORY:TARGET or DIRECTORY:TARGET:OPTIONS."
@@ -250,7 +252,7 @@ etcd_image:
 
 etcd_install:
   no-package:
-    problem: only Debian and Ubuntu have a usable etcd package.
+    problem: only Debian 12, Ubuntu 24.04 and their later releases have a usable etcd package.
     remedy: Set it to release, or install etcd and set it to existing.
   proxy:
     problem: >-

@@ -472,8 +472,8 @@ def test_the_version_of_systemd_decides_whether_a_comment_continues(root: Path, 
     (root / "own.conf").write_text(f"[Service]\nEnvironmentFile=-{root}/default\n")
     shown = f"{_SHOWN['running']}EnvironmentFiles={root}/default (ignore_errors=yes)\nDropInPaths={root}/own.conf\n"
 
-    def run(command: t.Sequence[str], **_options: t.Any) -> tuple[int, str, str]:
-        return 0, f"Version={version}\n" if "Version" in command else shown, ""
+    def run(args: t.Sequence[str], **_options: t.Any) -> tuple[int, str, str]:
+        return 0, f"Version={version}\n" if "Version" in args else shown, ""
 
     assert ("ETCD_NAME" in unit(root, run).environment()) == is_set
     assert bool(unit(root, run).observed().drop_ins) == is_set

@@ -1,5 +1,7 @@
 ---
 minor_changes:
+  - etcd role - say in the summary which CA files to keep or commit, and name the next step of a CA rotation. In a CI job,
+    the plan warns that new CA keys may be lost.
   - client_certificate - name the last step of an unfinished CA rotation after issuing a certificate.
 bugfixes:
   - etcd role - tell a clone from before a CA rotation to update, instead of reporting the new CAs as an unfinished rotation.

@@ -76,7 +76,9 @@ from .inputs.plan_options import plan_options
 from .plan_data import encode_host_plan
 from .plan_users import note_unread_users, with_planned_users
 from .prepare_tls import (
+    CaAdvice,
     OpenDirectory,
+    advise_on_cas,
     prepare_tls,
     update_operator_files,
     warn_of_ineffective_tls_settings,
@@ -95,6 +97,8 @@ from .split_by_host import (
     without_turns,
     without_users_and_schedule,
 )
+
+_NO_CA_ADVICE = CaAdvice()
 
 
 class Run(t.NamedTuple):
@@ -312,10 +316,9 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     if cluster.operation == CONVERGE and any(spec.backup_every for spec in specs):
         notes += describe_omitted_v2_keys(cluster.observed, desired)
     install_only = is_install_only(run.variables)
-    if secured.unfinished and not is_fully_observed(cluster):
-        notes.append("connections between members are changed once every member is available")
-    if install_only:
-        notes.append("with --tags install the run only installs releases and changes no server")
+    notes += _note_postponed_changes(cluster, secured, install_only=install_only)
+    ca_advice = advise_on_cas(cluster, secured, directory, check_mode=run.check_mode, install_only=install_only)
+    notes += ca_advice.notes
     if any("https" in spec.connections.clients for spec in specs) and not run.check_mode:
         notes += update_operator_files(directory, cluster, desired, now)
     at_once = runs_on_all_hosts_at_once(run.variables, throttle=run.throttle)
@@ -337,12 +340,14 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     is_printed = shown.turns or changes or notes or not continues
     text = plan_text(shown, notes, changes, diff=run.diff, continues=continues) if is_printed else ""
     if install_only:
-        return _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies)
+        return _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies, ca_advice=ca_advice)
     shows_members = (cluster_plan.turns or cluster.round) and run.operation == CONVERGE
     staying = [own for own in desired if own.host not in cluster_plan.proxies and own.name not in common.remove]
     table = format_members(staying, cluster_plan.proxies) if shows_members else []
     changes += tuple(list_step_changes(shown, desired, cluster.observed))
-    planned = _make_cluster_plan(cluster, text, hosts, changes, table, proxies=cluster_plan.proxies)
+    planned = _make_cluster_plan(
+        cluster, text, hosts, changes, table, proxies=cluster_plan.proxies, ca_advice=ca_advice
+    )
     if "tls-setting-ineffective" in accepted:
         return planned
     return planned._replace(warnings=warn_of_ineffective_tls_settings(cluster))
@@ -358,6 +363,13 @@ def _with_absent_datacenters(cluster: Cluster, run: Run) -> Cluster:
     absent = tuple(with_datacenters(cluster.absent, run.variables["hostvars"]))
     raise_if_invalid(cluster, tuple(check_fencing(cluster.specs, [host.datacenter for host in absent])))
     return cluster._replace(absent=absent)
+
+
+def _note_postponed_changes(cluster: Cluster, secured: Secured, *, install_only: bool) -> t.Iterator[str]:
+    if secured.unfinished and not is_fully_observed(cluster):
+        yield "connections between members are changed once every member is available"
+    if install_only:
+        yield "with --tags install the run only installs releases and changes no server"
 
 
 def _is_open_to_anyone(cluster: Cluster) -> bool:
@@ -389,11 +401,12 @@ def plan_with_tls(
     if cluster_plan.kind == "bootstrap":
         raise_if_invalid(tls.cluster, check_tls_settings_take_effect(tls.cluster.specs))
     notes = [*tls.notes, *secured.update_notes]
-    if secured.update is not None and cluster_plan.turns and not check_mode:
+    writes_cas = secured.update is not None and bool(cluster_plan.turns)
+    if secured.update is not None and writes_cas and not check_mode:
         tls.write_cas(secured.update)
         secured, desired, cluster_plan = plan_with_present_cas()
         notes += secured.update_notes
-    secured = dataclasses.replace(secured, notes=(*notes, *secured.notes))
+    secured = dataclasses.replace(secured, notes=(*notes, *secured.notes), writes_cas=writes_cas)
     return SecuredPlan(secured, desired, cluster_plan, tls.directory)
 
 
@@ -446,6 +459,7 @@ def _make_cluster_plan(
     table: t.Sequence[str] = (),
     *,
     proxies: t.Container[str] = (),
+    ca_advice: CaAdvice = _NO_CA_ADVICE,
 ) -> ClusterPlan:
     """Return the ``ClusterPlan`` with the text, the encoded parts of hosts that are not idle, and all client URLs.
 
@@ -464,6 +478,8 @@ def _make_cluster_plan(
         continues=bool(hosts[0].again),
         source=_describe_source(cluster.source),
         members=tuple(table),
+        ca_files_advice=ca_advice.files,
+        ca_rotation_advice=ca_advice.rotation,
         replaces_cluster=bool(restored_peer_urls) and cluster.source.restore.replaces_cluster,
         restored_peer_urls=restored_peer_urls,
     )

@@ -11,11 +11,13 @@ from __future__ import annotations
 
 import dataclasses
 import datetime as dt
+import os
 import typing as t
 
 from ...module_utils._core.branches import COPY
 from ...module_utils._core.model import Desired
 from .._controller_state.ownership import claim
+from .._controller_state.tls.advice import advise_on_changed_files, advise_on_rotation, warn_of_ci_job
 from .._controller_state.tls.cluster import trusted_by_members
 from .._controller_state.tls.directory import CLIENTS, Directory, Update
 from .._controller_state.tls.evidence import is_certified
@@ -166,7 +168,36 @@ def with_own_ca_directory(cluster: Cluster, open_directory: OpenDirectory, *, ch
     )
     changes: dict[str, t.Any] = {"tls_dir": own.path, "tls_new_authority": common.tls_new_authority or own.replaces}
     specs = tuple(dataclasses.replace(member_spec, **changes) for member_spec in cluster.specs)
-    return cluster._replace(specs=specs), "" if cluster.round else own.note
+    return cluster._replace(specs=specs, has_copied_cas=own.is_copied), "" if cluster.round else own.note
+
+
+class CaAdvice(t.NamedTuple):
+    """The notes of a plan about its changes of CAs, and the summary's advice on the ``files`` and the ``rotation``."""
+
+    notes: t.Sequence[str] = ()
+    files: str = ""
+    rotation: str = ""
+
+
+def advise_on_cas(
+    cluster: Cluster, secured: Secured, directory: Directory, *, check_mode: bool, install_only: bool
+) -> CaAdvice:
+    """Return what the user must know about the CAs. Call this before ``update_operator_files`` encrypts the keys."""
+    if not secured.trusts:
+        return CaAdvice()
+    writes_cas = secured.writes_cas or cluster.has_copied_cas
+    notes = warn_of_ci_job(directory, os.environ) if writes_cas and not cluster.round else []
+    if check_mode:
+        return CaAdvice(notes)
+    serves_tls = any("https" in spec.connections.clients for spec in secured.specs)
+    encrypts_keys = serves_tls and directory.is_kept and directory.has_keys_to_encrypt()
+    return CaAdvice(
+        notes,
+        files=advise_on_changed_files(directory) if writes_cas or encrypts_keys else "",
+        rotation=advise_on_rotation(
+            secured, directory, reaches_all_members=is_fully_observed(cluster) and not install_only
+        ),
+    )
 
 
 def update_operator_files(

@@ -38,7 +38,7 @@ OPTIONS = """\
 ADDITIONS = (
     ("roles/etcd/defaults/main.yml", "---\n", "etcd_profiling: false\netcd_open_files: 65536\n"),
     ("roles/etcd/meta/argument_specs.yml", "    options: &options\n", OPTIONS),
-    (SPEC, "    peer_port: int = 2380\n", "    profiling: bool = False\n    open_files: int = 65536\n"),
+    (SPEC, '    listen_address: str = ""\n', "    profiling: bool = False\n    open_files: int = 65536\n"),
     (SPEC, '        "name": spec.name,\n', '        "enable-pprof": spec.profiling,\n'),
     (UNIT, "LimitNOFILE=65536\n{limits}", "\nLimitNOFILE={spec.open_files}"),
 )

@@ -37,7 +37,6 @@ FIELDS = (
     "config_dir",
     "data_dir",
     "user",
-    "allow_downtime",
     "skip_start_checks",
     "gate_timeout",
     "start_timeout",
@@ -61,6 +60,7 @@ def carry_out(place: Path, tasks: list[t.Any], **failures: dict[str, t.Any]) -> 
         "stays": True,
         "excused_peers": [],
         "repairs_connections": False,
+        "allow_downtime": False,
     }
     play = {
         "hosts": "all",

@@ -23,7 +23,7 @@ def check_equal_values(specs: Specs, fields: t.Iterable[str]) -> t.Iterator[Vali
 
 def make_disagreement_error(field: str, values: t.Mapping[str, object]) -> ValidationError:
     """Return the error for a field that has different values, given these values by host."""
-    differences = []
+    differences: list[str] = []
     for value, hosts in _group_hosts_by_value(values):
         shown = repr(value)
         if isinstance(value, dict):  # A misspelled option of a user may contain a password that is not masked.

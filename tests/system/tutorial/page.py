@@ -35,6 +35,11 @@ def read_sections(name: str) -> dict[str, list[str]]:
     return _find_by_heading(PAGE.with_name(name), _BASH_BLOCK)
 
 
+def read_commands(name: str) -> dict[str, list[str]]:
+    """Return the commands of a guide without their prompts, by heading."""
+    return _find_by_heading(GUIDES / name, _PROMPTED_COMMAND)
+
+
 def read_readme_commands() -> dict[str, list[str]]:
     """Return the README's commands without their prompts, by heading."""
     return _find_by_heading(README, _PROMPTED_COMMAND)

@@ -192,6 +192,7 @@ def run_restic(machine: Host, variables: t.Mapping[str, str], arguments: str, *,
 
 def test_the_steps_for_a_colleague_are_tested_in_their_order() -> None:
     steps = re.findall(r"(?m)^\d\. \[(.+?)\]", page.PAGE.with_name("secrets.md").read_text())
+    assert steps.pop(1) == "Replace all private keys"  # its commands are on the page for teams
     assert [*steps, "Change only the restic password"] == list(SECTIONS)
 
 
@@ -210,8 +211,10 @@ def test_the_old_vault_password_opens_nothing(reader: Reader, colleague: Colleag
 
 
 def test_no_old_private_key_is_accepted(reader: Reader, colleague: Colleague, machines: list[Host]) -> None:
-    rotate, retire = SECTIONS["Replace all private keys"]
+    commands = page.read_commands("teams.md")["Rotate the CA in a team"]
+    rotate, delete_previous_ca, retire = (command for command in commands if not command.startswith("git "))
     assert "replaces server.key and peer.key" in reader.run(rotate)
+    reader.run(delete_previous_ca)
     reader.run(retire)
 
     current = read_credentials(machines)

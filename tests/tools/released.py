@@ -124,7 +124,9 @@ def documentation_of(path: Path) -> tuple[Documentation, Documentation]:
         if name:
             constants = _constants(path.parents[1] / "doc_fragments" / f"{name}.py")
             options.update(yaml.safe_load(constants[part.upper() or "DOCUMENTATION"]).get("options", {}))
-    return {**documentation, "options": {**options, **documentation.get("options", {})}}, blocks.get("RETURN") or {}
+    for name, properties in documentation.get("options", {}).items():
+        options[name] = {**options.get(name, {}), **properties}  # as Ansible merges them
+    return {**documentation, "options": options}, blocks.get("RETURN") or {}
 
 
 def _options(parent: str, options: Documentation) -> t.Iterator[str]:

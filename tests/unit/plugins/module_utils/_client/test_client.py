@@ -38,7 +38,18 @@ def test_the_client_decodes_versions_status_and_members() -> None:
 
 URLS = ["http://n4.example:2380"]
 READS = {
-    *("alarms", "get", "get_prefix", "get_range", "hash_kv", "count_leases", "is_auth_enabled", "members", "read_auth"),
+    *(
+        "alarms",
+        "get",
+        "get_many",
+        "get_prefix",
+        "get_range",
+        "hash_kv",
+        "count_leases",
+        "is_auth_enabled",
+        "members",
+        "read_auth",
+    ),
 }
 CALLS: dict[str, t.Callable[[Client], t.Any]] = {
     "alarms": lambda client: client.alarms(),
@@ -50,6 +61,7 @@ CALLS: dict[str, t.Callable[[Client], t.Any]] = {
     "disarm": lambda client: client.disarm(Alarm("a1", "NOSPACE")),
     "downgrade": lambda client: client.downgrade("CANCEL"),
     "get": lambda client: client.get(b"k"),
+    "get_many": lambda client: client.get_many([b"k", b"l"]),
     "get_prefix": lambda client: client.get_prefix(b"k"),
     "get_range": lambda client: client.get_range(KeyRange(b"k")),
     "hash_kv": lambda client: client.hash_kv(),

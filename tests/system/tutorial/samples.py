@@ -25,6 +25,7 @@ _VARYING_VALUES = {
     r"\d{8}T\d{6}Z|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d": "TIME",
     r"\b\d+ (?:s|min) old": "AGE",
     r"\b[\d.]+ [KMG]iB\b": "SIZE",
+    r"\bterm \d+, index \d+": "POSITION",
     # Each attempt to take the cluster lock is a write.
     r"\brevision \d+(?:,\d{3})*": "REVISION",
 }

@@ -16,6 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedData, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import plan_cluster_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import NONE, TLS, next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import SecuredPlan, plan_with_tls
@@ -158,6 +159,6 @@ def test_only_fenced_lost_members_hold_up_a_ca_rotation(
 ) -> None:
     fence = ObservedFence(FenceRecord({"lost": "https://10.9.0.1:2380"}, unfenced=unfenced))
     observed = {"etcd1": dataclasses.replace(blank_host(), fence=fence)}
-    with mock.patch.object(prepare_tls, "plan_cluster_tls", wraps=prepare_tls.plan_cluster_tls) as plan_tls:
+    with mock.patch.object(prepare_tls, "plan_cluster_tls", wraps=plan_cluster_tls) as plan_tls:
         plan(empty_cluster(fencing=fencing)._replace(observed=observed))
     assert plan_tls.call_args.kwargs["has_lost_members"] == keeps_ca

@@ -216,6 +216,9 @@ def test_fencing_never_stops_the_cluster_that_is_in_use(shared_fleet: SharedFlee
         assert fleet.read_servers(fleet.voters) == servers
 
         fleet.cluster.site(etcd_tls_new_authority=True)
+        (Path(fleet.cluster.variables["etcd_tls_dir"]) / "previous-ca.crt").unlink()
+        fleet.cluster.site()
+
         dead, *others = fleet.voters
         fleet.machines.power_off(list(fleet.hosts.values()))
         fleet.machines.power_on([fleet.hosts[name] for name in others])

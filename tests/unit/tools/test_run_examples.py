@@ -42,7 +42,7 @@ def test_a_difference_names_the_value(result: dict[str, t.Any], name: str) -> No
 
 def test_a_conditional_value_must_be_in_some_result() -> None:
     results = [{"key": "/a", "existed": True}, {"key": "/", "deleted": [], "count": 0}]
-    assert examples.never_returned(results, "modules/kv") == ["previous", "value"]
+    assert examples.never_returned(results, "modules/kv") == ["previous", "value", "written"]
 
 
 @pytest.mark.parametrize(

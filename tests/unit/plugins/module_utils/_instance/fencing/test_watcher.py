@@ -19,7 +19,10 @@ from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.support.written_remedies import PLUGINS
 
 TEMPLATE = Path(PLUGINS, "plugin_utils/_desired/units/fence.conf").read_text(encoding="utf-8")
-UNIT = TEMPLATE.format(config_dir="/etc/etcd", service="etcd") + "ExecStart=/bin/sh -c 'etcd'\n"
+UNIT = (
+    TEMPLATE.format(config_dir="/etc/etcd", service="etcd", description="Does the other data center serve?")
+    + "ExecStart=/bin/sh -c 'etcd'\n"
+)
 INACTIVE = "ActiveState=inactive\n"
 RUNS = "ActiveState=active\nSubState=running\nMainPID=7\n"
 

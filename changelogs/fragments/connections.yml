@@ -11,8 +11,8 @@ minor_changes:
 bugfixes:
   - cluster_info - ``complete`` is false if the member list cannot be read, for example without a login. It was true
     even while a member was down. A task with ``wait_for=complete`` that relied on this now fails, and names the cause.
-  - cluster_info - ``quorum`` and ``healthy`` are true if a linearizable read succeeds, even if the host cannot reach the
-    other members. They were false before. Use ``complete`` to decide whether a member can be stopped.
+  - cluster_info - ``quorum`` and ``healthy`` are true if a linearizable read succeeds, even if the host cannot reach
+    the other members. They were false before. Use ``complete`` to decide whether a member can be stopped.
   - cluster_info - fail if a wrong certificate or ``cluster_id`` prevents the health checks. The module succeeded with
     ``quorum=false`` before. The failed result still has all return values.
   - cluster_info, members inventory plugin - do not list a gRPC proxy as a member. ``members`` is empty then, and the

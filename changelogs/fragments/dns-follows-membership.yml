@@ -8,7 +8,7 @@ bugfixes:
     a drill keeps the records, and its summary says how to switch them.
   - site - refuse an outdated inventory with ``dns-address-wrong`` if it would point a running member's name at the
     machine that the member has replaced.
-  - site - do not add a removed member to the SRV records, and do not withdraw a running member that the inventory lacks.
-    A new host gets its SRV records once it has joined.
+  - site - do not add a removed member to the SRV records, and do not withdraw a running member that the inventory
+    lacks. A new host gets its SRV records once it has joined.
   - site - refuse to give the SRV records of a running cluster to a drill that shares its domain and its DNS host.
   - site - remove the file in ``.etcd/dns`` of a DNS host that is no longer in the inventory.

@@ -10,8 +10,8 @@ minor_changes:
   - defragment playbook - say in the summary that the history was discarded, and that ``NOSPACE`` was disarmed.
 bugfixes:
   - etcd role - replace a dead machine in one run with ``etcd_remove_members`` if the new machine has its address.
-  - etcd role - respect ``etcd_discovery_size`` if ``etcd_replace_members`` names the host of a removed member. Without a
-    vacancy, the host runs a proxy.
+  - etcd role - respect ``etcd_discovery_size`` if ``etcd_replace_members`` names the host of a removed member. Without
+    a vacancy, the host runs a proxy.
   - etcd role - match hosts to members in the status and the summary as the plan does. They counted a member twice if it
     was replaced or added again with ``etcdctl``, and the summary counted unreachable hosts without a member.
   - etcd role - do not say in the summary that no server exists, or that the cluster does not serve, if ``--limit``

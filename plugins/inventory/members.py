@@ -15,7 +15,7 @@ description:
   - Each host is also in the group for its role, C(etcd_leader), C(etcd_followers) or C(etcd_learners).
   - Each host has the variables C(etcd_member_id), C(etcd_member_client_urls) and C(etcd_member_peer_urls).
     C(ansible_host) is the host of the member's first peer URL.
-  - For C(compose) or C(keyed_groups), add a second inventory source with P(ansible.builtin.constructed#inventory).
+  - For C(compose) or C(keyed_groups), add a second inventory source with C(ansible.builtin.constructed).
 extends_documentation_fragment:
   - quorum.etcd._plugin_connection
   - inventory_cache

@@ -5,6 +5,9 @@
 from __future__ import annotations
 
 import pytest
+
+pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
+
 from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding
 

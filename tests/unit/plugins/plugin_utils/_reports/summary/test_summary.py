@@ -240,9 +240,10 @@ def test_an_unreachable_host_is_no_failure_of_a_failover(operation: str, has_fai
     assert conclude(run, operation)[2:] == ([HEALTHY, HEALTHY, UNKNOWN], True)
 
 
-def test_a_run_that_reaches_the_host_again_has_no_failure() -> None:
+@pytest.mark.parametrize("operation", ["converge", "backup"])
+def test_a_run_that_reaches_the_host_again_has_no_failure(operation: str) -> None:
     def read_failures(run: Run) -> Result:
-        remedies = [remedy for failure in run.summarize()[0].failures for remedy in failure.remedies]
+        remedies = [remedy for failure in run.summarize(operation)[0].failures for remedy in failure.remedies]
         return {"failed": bool(remedies), "remedy": " ".join(remedies)}
 
     cut_off = Run().register("__etcd_observed", {"unreachable": True, "msg": "No route to host"}, "etcd3")
@@ -410,6 +411,33 @@ def test_the_srv_records_wait_for_a_verified_replacement(replaces: bool, is_veri
 def test_a_dns_host_that_fails_after_a_restore_does_not_ask_for_another_restore() -> None:
     text = summarize_plays(Run(*RESTARTS), {"failed": True, "msg": "It broke."}, operation="restore")[1]
     assert ("quorum.etcd.site" in text, "again" in text) == (True, False)
+
+
+def read_outcome(text: str) -> Result:
+    return {"failed": "FAILED" in text, "remedy": " ".join(text.split())}
+
+
+def test_remedy_for_a_dns_host_that_fails_after_a_restore() -> None:
+    broken = {"failed": True, "msg": "It broke."}
+    tried(
+        lambda: read_outcome(summarize_plays(Run(*RESTARTS), broken, operation="restore")[1]),
+        lambda: read_outcome(summarize_plays(Run(), {}, "dns-records")[1]),
+        mentions=["quorum.etcd.site"],
+    )
+
+
+def test_remedy_for_a_dns_host_that_fails_before_a_restore() -> None:
+    variables = {
+        "hostvars": {"ns1": {"__dnsmasq_result": {"failed": True, "msg": "It broke."}}},
+        "ansible_play_hosts_all": ["ns1"],
+        "ansible_play_hosts": [],
+        "__site_dns": {"dns_hosts": ["ns1"]},
+    }
+    tried(
+        lambda: read_outcome(summarize_with_dns("setup", "restore", variables, check_mode=False)["msg"]),
+        lambda: read_outcome(Run(*RESTARTS).text("restore")),
+        mentions=["-e etcd_dns_group=none"],
+    )
 
 
 def test_a_change_to_dns_counts_as_a_change() -> None:

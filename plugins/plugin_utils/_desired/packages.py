@@ -11,6 +11,7 @@ import typing as t
 from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.version import Version
+from .variables import MemberSpec
 
 TRUST_STORE = "trust_store"
 
@@ -35,6 +36,20 @@ def choose_packages(spec: t.Mapping[str, t.Any], observed: ObservedHost) -> dict
     if observed.internal.lacks_trust_store and _can_install_with_apt(observed) and _depends_on_https(spec):
         packages[TRUST_STORE] = ["ca-certificates"]
     return packages
+
+
+def may_lack_bridge_packages(spec: MemberSpec, observed: ObservedHost) -> bool:
+    """Return whether an installed Podman may need packages for the member's bridge network, and may be given them."""
+    needs_bridge = spec.deployment == "podman" and spec.container_network == "bridge"
+    may_install = spec.engine_install and bool(spec.packages.get("podman"))
+    return (
+        needs_bridge and may_install and "podman" in observed.container_engines and not _runs_in_podman_bridge(observed)
+    )
+
+
+def _runs_in_podman_bridge(observed: ObservedHost) -> bool:
+    unit = observed.files.unit or ""
+    return observed.process is not None and "podman run " in unit and "--network=bridge" in unit
 
 
 def _has_only_outdated_etcd(observed: ObservedHost, release_path: str | None) -> bool:

@@ -24,6 +24,7 @@ from .._controller_state.tls.secure import Secured, certificate_files_options
 from .._desired.field_marks import Option
 from .._desired.host_addresses import expected_addresses
 from .._desired.member import client_tls_options, desired_release
+from .._desired.packages import may_lack_bridge_packages
 from .._desired.spec_fields import cluster_values, fields_with
 from .._desired.variables import MemberSpec, connect_options, listen_address
 from .._planner.plan import (
@@ -58,6 +59,7 @@ _TASKS = {
     "open_ports": ("closed_ports",),
     "verify_ports": ("new_peers", "new_log_dir"),
     "install": ("releases",),
+    "prepare_bridge": ("prepares_bridge",),
     "install_restic": ("restic",),
     "turn": (),
     "run_proxy": ("proxy",),
@@ -165,6 +167,7 @@ def build_host_plan(
         steps=tuple(steps),
         upgrade=_find_upgrade_step(cluster),
         releases=tuple(list_releases_to_install(desired, cluster_plan, cluster, replaces=replaces)),
+        prepares_bridge=any(step.starts for step in own_steps) and may_lack_bridge_packages(spec, observed),
         # The settings are in the desired environment, and the task that manages users needs them unmasked.
         spec={name: value for name, value in encode(spec).items() if name not in ("settings", "users")},
         closed_ports=closed_ports(spec, cluster, cluster_plan),
@@ -416,7 +419,7 @@ def without_users_and_schedule(plan: HostPlan) -> HostPlan:
 def is_idle(plan: HostPlan) -> bool:
     """Return whether the cluster's plan has no turn, no further round follows, and the host has no other task."""
     has_tasks = plan.releases or plan.closed_ports or plan.proxy or plan.users or plan.schedule or plan.again
-    return not (plan.length or plan.restic or has_tasks)
+    return not (plan.length or plan.restic or plan.prepares_bridge or has_tasks)
 
 
 def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:

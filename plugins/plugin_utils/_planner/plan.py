@@ -372,6 +372,7 @@ class HostPlan:
     :ivar upgrade: the cluster's minor version and the release of the next step, in an upgrade over several versions;
         otherwise empty.
     :ivar releases: the releases that the host lacks and must install.
+    :ivar prepares_bridge: whether the host tests Podman's bridge network, and installs packages if the test fails.
     :ivar closed_ports: the ports to open in the firewall.
     :ivar new_peers: the peer URLs, by host, whose reachability must be verified.
     :ivar peer_proof: the further options of the module ``peer_ports`` for these URLs.
@@ -408,6 +409,7 @@ class HostPlan:
     local: str = ""
     upgrade: tuple[str, ...] = ()
     releases: tuple[dict[str, t.Any], ...] = ()
+    prepares_bridge: bool = False
     closed_ports: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     new_peers: dict[str, str] = dataclasses.field(default_factory=dict)
     peer_proof: dict[str, t.Any] = dataclasses.field(default_factory=dict)

@@ -87,7 +87,7 @@ def copy_directory(directory: Path, host: Host, target: str) -> None:
     )
 
 
-def check_creation(cluster: Cluster) -> None:
+def check_rollout(cluster: Cluster) -> None:
     """Check that a dry run installs nothing, that a run starts the member, and that a second run changes nothing."""
     host = cluster.host("etcd1")
     packages = list_packages(host)
@@ -117,22 +117,23 @@ def use_engine(cluster: Cluster, engine: str, image_source: str) -> None:
 )
 def test_an_engine_runs_a_member_in_a_bridge_network(minimal: Cluster, engine: str, image_source: str) -> None:
     use_engine(minimal, engine, image_source)
-    check_creation(minimal)
+    check_rollout(minimal)
 
 
 @pytest.mark.parametrize("suite", ["trixie"])
 def test_an_installed_podman_gets_packages_only_if_its_network_fails(minimal: Cluster, image_source: str) -> None:
     host = minimal.host("etcd1")
     use_engine(minimal, "podman", image_source)
-    minimal.site("--tags=install")
+    minimal.site(etcd_container_network="host")
 
-    host.run("dpkg --purge aardvark-dns && podman rmi --all --force")
+    host.run("dpkg --purge aardvark-dns")
     packages = list_packages(host)
     minimal.site("--tags=install")
     assert list_packages(host) == packages
 
-    host.run("dpkg --purge nftables && podman rmi --all --force")
-    minimal.site()
+    # The member moves to the bridge network, and needs no new image.
+    host.run("dpkg --purge nftables")
+    check_rollout(minimal)
     assert "nftables" in list_packages(host).split()
 
 
@@ -148,7 +149,7 @@ def test_the_dns_example_works_with_https_and_restic(minimal: Cluster, tmp_path:
     serve_releases_over_https(host, tmp_path)
     minimal.variables["etcd_release_sources"] = ["https://127.0.0.1"]
     minimal.inventory["dns"] = {"hosts": {"etcd1": {}}}
-    check_creation(minimal)
+    check_rollout(minimal)
     host.run("systemctl start etcd-backup")
     assert host.run("ls /srv/restic/snapshots")
 
@@ -168,7 +169,7 @@ def serve_releases_over_https(host: Host, directory: Path) -> None:
 @pytest.mark.parametrize("suite", PACKAGED_VERSIONS)
 def test_the_package_of_etcd_is_installed(minimal: Cluster, suite: str) -> None:
     minimal.variables.update(etcd_install="package", etcd_version=PACKAGED_VERSIONS[suite])
-    check_creation(minimal)
+    check_rollout(minimal)
 
 
 @pytest.mark.parametrize("suite", ["bullseye"])

@@ -429,14 +429,19 @@ def test_sources_of_images_have_the_version_that_an_empty_variable_stands_for() 
 
 
 @pytest.mark.parametrize(
-    ("pulled", "tested", "installs"),
-    [({}, {}, False), ({"missing": "docker"}, {}, True), ({}, {"rc": 0}, False), ({}, {"rc": 126}, True)],
+    ("file", "results", "installs"),
+    [
+        ("install/image.yml", {"__etcd_pulled": {}}, False),
+        ("install/image.yml", {"__etcd_pulled": {"missing": "docker"}}, True),
+        ("apply/prepare_bridge.yml", {"__etcd_bridge_test": {"skipped": True}}, False),
+        ("apply/prepare_bridge.yml", {"__etcd_bridge_test": {"rc": 0}}, False),
+        ("apply/prepare_bridge.yml", {"__etcd_bridge_test": {"rc": 126}}, True),
+    ],
 )
-def test_an_engine_that_works_gets_no_packages(pulled: dict[str, str], tested: dict[str, int], installs: bool) -> None:
+def test_an_engine_that_works_gets_no_packages(file: str, results: dict[str, t.Any], installs: bool) -> None:
     """Debian's package conflicts with docker-ce, and all containers would stop at the same time."""
-    tasks = load_templates(ROLE / "tasks" / "install" / "image.yml")
-    task = next(task for task in tasks if task["name"] == "Install the container engine")
-    templar = Templar(DataLoader(), roles.variables("etcd", __etcd_pulled=pulled, __etcd_bridge_test=tested))
+    (task,) = (task for task in load_templates(ROLE / "tasks" / file) if "ansible.builtin.include_tasks" in task)
+    templar = Templar(DataLoader(), roles.variables("etcd", **results))
     conditions = task["when"] if isinstance(task["when"], list) else [task["when"]]
     assert all(templar.template(trust_as_template(f"{{{{ {condition} }}}}")) for condition in conditions) == installs
 

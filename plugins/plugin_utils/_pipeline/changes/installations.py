@@ -20,11 +20,8 @@ def list_installations(plan: HostPlan, observed: ObservedHost) -> t.Iterator[Pla
     """Yield the releases and the packages, except restic, that the role's tasks install on one host."""
     spec, host = plan.spec, plan.desired.host
     engine = spec["deployment"] if spec["deployment"] in CONTAINER_ENGINES else ""
-    if plan.releases and engine and spec["engine_install"]:
-        if engine not in observed.container_engines:
-            yield _make_package_change(engine, host)
-        elif engine == "podman" and spec["container_network"] == "bridge" and spec["packages"].get(engine):
-            yield _make_package_change("for podman's networks", host, certain=False)
+    if plan.releases and engine and spec["engine_install"] and engine not in observed.container_engines:
+        yield _make_package_change(engine, host)
     if plan.releases:
         for package in spec["packages"].get(TRUST_STORE, ()):
             yield _make_package_change(package, host)
@@ -36,6 +33,8 @@ def list_installations(plan: HostPlan, observed: ObservedHost) -> t.Iterator[Pla
         else:
             description = f"in {release['release']}"
         yield PlannedChange("release-install", f"etcd {release['version']}", (host,), description, verb="install")
+    if plan.prepares_bridge:
+        yield _make_package_change("for podman's networks", host, certain=False)
     bootstraps = any(own is not None and own.step.action == "bootstrap" for own in plan.steps)
     if bootstraps and spec["bootstrap"] == "dns" and observed.system.uid == 0 and "dnspython" in spec["packages"]:
         yield _make_package_change("dnspython", host, certain=False)

@@ -92,6 +92,8 @@ def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:
         yield Work("open the ports on {}", host, FIREWALL)
     for release in plan.releases:
         yield Work(f"install etcd {release['version']} on {{}}", host, PREPARATION)
+    if plan.prepares_bridge:
+        yield Work("prepare the bridge network on {}", host, PREPARATION)
     if plan.restic:
         yield Work("install restic on {}", host, RESTIC)
     for number, own in enumerate(plan.steps):

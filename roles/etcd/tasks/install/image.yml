@@ -17,26 +17,10 @@
     - __etcd_pulled is failed
     - __etcd_pulled.missing is not defined or not __etcd_plan.spec.engine_install
 
-# Podman's bridge network needs programs that its package only recommends.
-- name: Test Podman's bridge network
-  ansible.builtin.command:
-    cmd: >-
-      podman run --rm --network=bridge --publish=127.0.0.1::2379 --read-only --log-driver=none --pull=never
-      --env=ETCD_UNSUPPORTED_ARCH=arm64 --entrypoint=etcd {{ __etcd_installed.release | quote }} --version
-  register: __etcd_bridge_test
-  changed_when: false
-  failed_when: false
-  when:
-    - __etcd_plan.spec.engine_install
-    - __etcd_plan.spec.deployment == 'podman'
-    - __etcd_plan.spec.container_network == 'bridge'
-    - __etcd_plan.spec.packages.podman | length > 0
-    - __etcd_pulled.missing is not defined
-
 # An engine that works may come from another source. apt would replace that engine, and stop all of its containers.
 - name: Install the container engine
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/engine.yml"
-  when: __etcd_pulled.missing is defined or __etcd_bridge_test.rc | default(0) != 0
+  when: __etcd_pulled.missing is defined
 
 - name: Pull the image with the installed engine
   quorum.etcd.image: *image

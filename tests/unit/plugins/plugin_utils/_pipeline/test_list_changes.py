@@ -16,6 +16,7 @@ from ansible.template import Templar
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedFirewall,
     ObservedHost,
+    ObservedProcess,
     ObservedProxy,
     ObservedRelease,
     encode,
@@ -23,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.proxy import summarize_unit, unit_digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.packages import may_lack_bridge_packages
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.installations import list_installations
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.proxies import (
     list_proxy_removals,
@@ -45,6 +47,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.roles import variables a
 
 RELEASE = {"version": "3.6.16", "release": "/opt/etcd/3.6.16"}
 BLANK = observe(world())["etcd1"]
+PODMAN_BRIDGE = {"etcd_deployment": "podman", "etcd_container_engine_install": True, "etcd_container_network": "bridge"}
 CERTIFICATES = {"ca_path": "/tls/ca.crt", "client_cert": "/tls/server.crt", "client_key": "/tls/server.key"}
 
 
@@ -83,11 +86,6 @@ def test_an_installation_only_announces_releases() -> None:
         ),
         ({"etcd_deployment": "docker", "etcd_container_engine_install": True}, ("docker",), ["release-install"]),
         ({"etcd_deployment": "podman", "etcd_container_engine_install": True}, ("podman",), ["release-install"]),
-        (
-            {"etcd_deployment": "podman", "etcd_container_engine_install": True, "etcd_container_network": "bridge"},
-            ("podman",),
-            ["package-install", "release-install"],
-        ),
     ],
 )
 def test_installations_are_announced(given: dict[str, t.Any], engines: tuple[str, ...], codes: list[str]) -> None:
@@ -95,6 +93,31 @@ def test_installations_are_announced(given: dict[str, t.Any], engines: tuple[str
         host_plan(given, releases=(RELEASE,)), dataclasses.replace(BLANK, container_engines=engines)
     )
     assert [change.code for change in changes] == codes
+
+
+@pytest.mark.parametrize(
+    ("before", "is_running", "after", "expected"),
+    [
+        ({"etcd_container_network": "host"}, True, {}, True),
+        ({"etcd_deployment": "docker"}, True, {}, True),
+        ({}, False, {}, True),
+        ({}, True, {}, False),
+        ({}, False, {"etcd_container_network": "host"}, False),
+        ({}, False, {"etcd_container_engine_install": False}, False),
+    ],
+)
+def test_podman_may_lack_packages_until_the_member_runs_in_its_bridge(
+    before: dict[str, t.Any], is_running: bool, after: dict[str, t.Any], expected: bool
+) -> None:
+    files = dataclasses.replace(BLANK.files, unit=host_plan({**PODMAN_BRIDGE, **before}).desired.unit)
+    process = ObservedProcess(1, "/bin/etcd", {}, 0) if is_running else None
+    observed = dataclasses.replace(BLANK, files=files, process=process, container_engines=("podman",))
+    assert may_lack_bridge_packages(member_spec(**{**PODMAN_BRIDGE, **after}), observed) == expected
+
+
+def test_the_packages_for_a_bridge_are_announced_without_an_image() -> None:
+    changes = list_installations(host_plan(PODMAN_BRIDGE, prepares_bridge=True), BLANK)
+    assert [(change.code, change.certain) for change in changes] == [("package-install", False)]
 
 
 @pytest.fixture(scope="module")

@@ -68,7 +68,8 @@ soak: ## the tests before a release, which take hours; resumes after an interrup
 samples: setup ## run the common tasks of the manual, and rewrite the samples of their output (root)
 	@$(STAGES) releases lab
 	@SOAK=1 REWRITE_SAMPLES=1 .venv/bin/python -m pytest tests/system/guides/test_readme.py tests/system/guides/test_guides.py \
-		tests/system/guides/test_credentials.py
+		tests/system/guides/test_credentials.py \
+		tests/system/tutorial/test_tutorial.py::test_the_page_shows_the_summary_of_the_first_run
 	@$(PYTHON) -m tests.tools.picture
 
 mutation: setup ## put a random sample of faults into the code, and list those that no unit test notices

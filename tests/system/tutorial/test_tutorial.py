@@ -36,6 +36,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
 )
 from ansible_collections.quorum.etcd.tests.system.tutorial import page
 from ansible_collections.quorum.etcd.tests.system.tutorial.reader import S3_SECRET_KEY, Reader, prepare_reader
+from ansible_collections.quorum.etcd.tests.system.tutorial.samples import extract_sample
+from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Task
+from ansible_collections.quorum.etcd.tests.system.tutorial.walkthrough import Walkthrough, create_short_directory
 
 pytestmark = soak
 
@@ -56,13 +59,22 @@ def machines(cluster: Cluster) -> list[Host]:
 
 
 @pytest.fixture(scope="module")
-def reader(cluster: Cluster, machines: list[Host], tmp_path_factory: pytest.TempPathFactory) -> Reader:
-    """Return a reader who has followed the tutorial until the cluster runs."""
+def walkthrough(cluster: Cluster, machines: list[Host]) -> t.Iterator[Walkthrough]:
+    """Follow the tutorial until the cluster runs, and compare the summary with the page."""
     s3 = S3Server(cluster.hosts["etcd4"], install_seaweedfs())
-    reader = prepare_reader(machines, s3, tmp_path_factory.mktemp("controller"))
-    for step in (PROJECT, DESCRIPTION, CREATION):
-        reader.follow(step)
-    return reader
+    with create_short_directory() as directory:
+        walkthrough = Walkthrough(prepare_reader(machines, s3, directory), machines)
+        walkthrough.reader.follow(PROJECT)
+        walkthrough.reader.follow(DESCRIPTION)
+        (create,) = page.read_steps()[CREATION]
+        summary = extract_sample(walkthrough.run(create), with_plan=False)
+        walkthrough.check_samples(Task(page.PAGE, f"{CREATION}. Create the cluster"), [summary])
+        yield walkthrough
+
+
+@pytest.fixture(scope="module")
+def reader(walkthrough: Walkthrough) -> Reader:
+    return walkthrough.reader
 
 
 @pytest.fixture(scope="module")
@@ -98,6 +110,10 @@ def read_cluster_records(project: Path) -> dict[Path, str]:
 
 def test_no_step_is_left_out() -> None:
     assert list(page.read_steps()) == list(range(page.VALUES_STEP, SHARING + 1))
+
+
+def test_the_page_shows_the_summary_of_the_first_run(walkthrough: Walkthrough) -> None:
+    assert not walkthrough.problems, "\n\n".join(walkthrough.problems)
 
 
 @pytest.mark.usefixtures("reader")

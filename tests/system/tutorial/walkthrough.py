@@ -66,12 +66,15 @@ class Walkthrough:
             if step.sample is not None:
                 new_samples.append(samples.extract_sample(output, with_plan=task.shows_plan))
         _write_log(task, transcript)
+        self.check_samples(task, new_samples)
+        return transcript
 
+    def check_samples(self, task: Task, new_samples: t.Sequence[str]) -> None:
+        """Record each difference from the samples of a task as a problem, or rewrite the samples on request."""
         if "REWRITE_SAMPLES" in os.environ:
             task.write_samples(new_samples)
         for difference in filter(None, map(samples.compare, task.read_samples(), new_samples)):
             self.problems.append(f'{task}: the output differs. If it is right, run "make samples".\n{difference}')
-        return transcript
 
     def edit_inventory(self, edit: Edit) -> None:
         inventory = self.reader.project / "inventory.yml"
@@ -92,11 +95,17 @@ class Walkthrough:
 
 
 @contextlib.contextmanager
+def create_short_directory() -> t.Iterator[Path]:
+    """Yield a temporary directory. The long paths of pytest's directories would change where summaries break lines."""
+    with tempfile.TemporaryDirectory(prefix="") as directory:
+        yield Path(directory)
+
+
+@contextlib.contextmanager
 def walk_through(machines: t.Sequence[Host]) -> t.Iterator[Walkthrough]:
     """Yield a walkthrough with an empty project, and fail on exit if the walkthrough has found problems."""
-    # The long paths of pytest's directories would change where the summaries break their lines.
-    with tempfile.TemporaryDirectory(prefix="") as directory:
-        walkthrough = Walkthrough(prepare_controller(machines[0], Path(directory)), machines)
+    with create_short_directory() as directory:
+        walkthrough = Walkthrough(prepare_controller(machines[0], directory), machines)
         try:
             yield walkthrough
         finally:

@@ -33,7 +33,7 @@ fast_controller.collect_garbage_rarely()
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.tests.integration.support import FRUGAL_GO_RUNTIME, Cluster, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, versions_except
 
 os.environ.update(FRUGAL_GO_RUNTIME)  # for the servers and tools that modules start
 
@@ -42,7 +42,7 @@ os.environ.update(FRUGAL_GO_RUNTIME)  # for the servers and tools that modules s
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Mark the tests whose parameters name a release that ``make test`` does not build."""
     for item in items:
-        if any(version in item.name for version in (ETCD_3_4, ETCD_3_5, ETCD_3_7)):
+        if any(version in item.name for version in versions_except(ETCD_3_6)):
             item.add_marker("other_programs")
 
 

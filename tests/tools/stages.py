@@ -18,10 +18,10 @@ import typing as t
 
 from . import ansible_test, environment, runner
 from .environment import CACHE, COLLECTION, CORES, MAIN, NEWEST, OLDEST, PUBLISH, ROOT
-from .etcd_versions import EARLIER_ETCD_3_6, ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from .etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6, versions_except
 from .runner import Command, Stage
 
-RELEASES = (ETCD_3_6, ETCD_3_5, ETCD_3_7, ETCD_3_4)
+RELEASES = (ETCD_3_6, *versions_except(ETCD_3_6))
 RENUMBERED_RELEASE = f"{EARLIER_ETCD_3_6}={ETCD_3_6}"
 
 PYTEST = (MAIN.program("python"), "-m", "pytest", "-q", "--durations=15")

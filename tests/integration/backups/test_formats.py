@@ -20,9 +20,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import hash_snapshot
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_5, ETCD_3_6, NEWEST_VERSION
 
-VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7) if "SOAK" in os.environ else (ETCD_3_6,)
+VERSIONS = ALL_VERSIONS if "SOAK" in os.environ else (ETCD_3_6,)
 
 
 class Crashed(t.NamedTuple):
@@ -71,7 +71,7 @@ def test_a_newer_etcd_loses_no_write_of_an_older_wal(clusters: t.Callable[..., C
     """Before 3.7.4, etcd 3.7 cannot read the v2 requests with which members of etcd 3.5 publish themselves."""
     crashed = crash(clusters(ETCD_3_5).bootstrap(1), tmp_path / "data")
     file = str(tmp_path / "snapshot.db")
-    programs = Binaries(str(release(ETCD_3_7)))
+    programs = Binaries(str(release(NEWEST_VERSION)))
     convert(str(crashed.data), file, lambda: programs)
     assert hash_snapshot(programs, file, str(tmp_path)).revision == crashed.written
 

@@ -42,9 +42,15 @@ from ansible_collections.quorum.etcd.plugins.modules import history_info
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table import format_history
 from ansible_collections.quorum.etcd.tests.integration.archiving import Archiver, archivers, history
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
+    ALL_VERSIONS,
+    ETCD_3_5,
+    ETCD_3_6,
+    NEWEST_VERSION,
+    versions_since,
+)
 
-VERSIONS = [ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7] if "SOAK" in os.environ else [ETCD_3_5, ETCD_3_7]
+VERSIONS = ALL_VERSIONS if "SOAK" in os.environ else (NEWEST_VERSION,)
 ROOT = Connection(user="root", password="pw")
 USERS = ("root", "ann", "bob")
 
@@ -199,7 +205,7 @@ def test_a_long_log_is_read_in_portions(
 ) -> None:
     """Identical writes of alternating users are told apart across portions, and earlier portions are not decoded."""
     monkeypatch.setattr(replay, "PORTION_BYTES", 1)  # one portion for each archive file
-    cluster = clusters(ETCD_3_7).bootstrap(1)
+    cluster = clusters(NEWEST_VERSION).bootstrap(1)
     turn_on_authentication(cluster.client())
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1", connection=ROOT)
     writers = [cluster.client(connection=Connection(user=user, password="pw")) for user in ("ann", "bob")]
@@ -216,11 +222,11 @@ def test_a_long_log_is_read_in_portions(
     since = time.time() + 2  # names of archive files have whole seconds
     archiver.wait(since + 1)
     write(10)
-    changes, _gaps = history(archiver, ETCD_3_7)
+    changes, _gaps = history(archiver, NEWEST_VERSION)
     assert [change.users for change in changes] == 60 * [("ann",), ("bob",)]
     seen = mock.Mock(side_effect=decode_request)
     monkeypatch.setattr(read, "decode_request", seen)
-    assert history(archiver, ETCD_3_7, logs=2, since=since)[0] == changes[-20:]
+    assert history(archiver, NEWEST_VERSION, logs=2, since=since)[0] == changes[-20:]
     assert seen.call_count < 100
 
 
@@ -259,7 +265,7 @@ def time_between_changes(archiver: Archiver) -> float:
     return boundary
 
 
-@pytest.mark.parametrize("version", [ETCD_3_5, ETCD_3_6, ETCD_3_7])
+@pytest.mark.parametrize("version", versions_since(ETCD_3_5))
 def test_what_etcd_has_refused_did_not_happen(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path, version: str
 ) -> None:
@@ -317,7 +323,7 @@ def test_a_late_archive_and_a_restore_keep_exact_revisions(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
     """The first archive begins after raft snapshots. After the restore, raft indexes restart and revisions jump."""
-    cluster = clusters(ETCD_3_7).bootstrap(1, ETCD_SNAPSHOT_COUNT="50")
+    cluster = clusters(NEWEST_VERSION).bootstrap(1, ETCD_SNAPSHOT_COUNT="50")
     server = cluster.servers["n1"]
     for number in range(150):
         cluster.client().put(b"/before", b"%d" % number)
@@ -326,7 +332,7 @@ def test_a_late_archive_and_a_restore_keep_exact_revisions(
     archiver.wait()
     cluster.client().put(b"/app/a", b"1")
     archiver.wait()
-    own = Binaries(str(release(ETCD_3_7)), {"ETCDCTL_ENDPOINTS": server.client_url})
+    own = Binaries(str(release(NEWEST_VERSION)), {"ETCDCTL_ENDPOINTS": server.client_url})
     taken = take_verified_snapshot(own, str(tmp_path / "backups"), "etcd")
     archiver.stop()
     server.stop()
@@ -339,7 +345,7 @@ def test_a_late_archive_and_a_restore_keep_exact_revisions(
     archiver.wait()
     revision = cluster.client().delete(b"/app/a")
     archiver.wait()
-    changes, gaps = history(archiver, ETCD_3_7, prefixes=(b"/app/",))
+    changes, gaps = history(archiver, NEWEST_VERSION, prefixes=(b"/app/",))
     assert [change.key_changes[0].action for change in changes] == ["created", "deleted"]
     assert [change.revision for change in changes] == [152, 10**9 + 153]
     assert changes[0].entry.partition("-")[0] != changes[1].entry.partition("-")[0]

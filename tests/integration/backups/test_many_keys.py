@@ -18,11 +18,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt i
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions, sort_by_key
 from ansible_collections.quorum.etcd.tests.integration.module_calls import run
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
+    ALL_VERSIONS,
+    ETCD_3_6,
+    NEWEST_VERSION,
+    OLDEST_VERSION,
+)
 
 pytestmark = pytest.mark.modules
 
-VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
 BINARY = b"/app/\xff\x00\x1b[31m"
 
 Clusters = t.Callable[..., Cluster]
@@ -38,7 +42,7 @@ def content(client: Client) -> dict[bytes, bytes]:
     return {entry.key: entry.value for entry in client.get_prefix(b"").entries}
 
 
-@pytest.mark.parametrize("version", VERSIONS)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_a_database_has_every_revision(clusters: Clusters, tmp_path: Path, version: str) -> None:
     """The keys and values have many sizes, and fill more pages than one branch page can refer to."""
     cluster = clusters(version).bootstrap(1)
@@ -69,7 +73,7 @@ def test_a_database_has_every_revision(clusters: Clusters, tmp_path: Path, versi
         assert abs(database.count_free_bytes() - (status.db_size - status.db_size_in_use)) <= 20 * 4096
 
 
-@pytest.mark.parametrize("version", [VERSIONS[0], VERSIONS[-1]])
+@pytest.mark.parametrize("version", [OLDEST_VERSION, NEWEST_VERSION])
 def test_deleted_keys_come_back(clusters: Clusters, tmp_path: Path, version: str) -> None:
     cluster = clusters(version).bootstrap(1)
     client = cluster.client()

@@ -25,10 +25,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.assess
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions
 from ansible_collections.quorum.etcd.tests.integration.damage import DAMAGES, Damage, copy
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_6
 
 SOAK = "SOAK" in os.environ
-VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7) if SOAK else (ETCD_3_6,)
+VERSIONS = ALL_VERSIONS if SOAK else (ETCD_3_6,)
 EARLIER_KEYS, KEYS = 30, 100
 SECTOR_BYTES = 512
 VALUE = b"v" * 2 * SECTOR_BYTES

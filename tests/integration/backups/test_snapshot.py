@@ -57,11 +57,10 @@ from ansible_collections.quorum.etcd.tests.integration.support import (
     eventually,
     release,
 )
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_4, ETCD_3_6
 
 pytestmark = pytest.mark.modules
 
-VERSIONS = [ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7]
 SOAK = "SOAK" in os.environ
 
 
@@ -69,7 +68,7 @@ def programs(cluster: Cluster, version: str, name: str = "n1") -> Binaries:
     return Binaries(str(release(version)), {"ETCDCTL_ENDPOINTS": cluster.servers[name].client_url})
 
 
-@pytest.mark.parametrize("version", VERSIONS)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_a_snapshot_is_proven_and_damage_is_found(
     clusters: t.Callable[..., Cluster], tmp_path: Path, version: str
 ) -> None:
@@ -89,7 +88,7 @@ def test_a_snapshot_is_proven_and_damage_is_found(
             hash_snapshot(programs(cluster, version), str(tmp_path / "damaged"), str(tmp_path))
 
 
-@pytest.mark.parametrize("version", VERSIONS)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_a_large_database_is_compared_with_a_follower_that_hashes_nothing(
     clusters: t.Callable[..., Cluster], tmp_path: Path, monkeypatch: pytest.MonkeyPatch, version: str
 ) -> None:
@@ -227,7 +226,7 @@ def keys_in_log(server: Server) -> set[bytes]:
     return {key for log in logs for key in re.findall(rb"write/\d/\d{6}", log)}
 
 
-@pytest.mark.parametrize("version", VERSIONS * (10 if SOAK else 1))
+@pytest.mark.parametrize("version", ALL_VERSIONS * (10 if SOAK else 1))
 def test_one_disk_gives_every_write_that_it_has(
     clusters: t.Callable[..., Cluster], tmp_path: Path, version: str
 ) -> None:
@@ -264,7 +263,7 @@ def test_one_disk_gives_every_write_that_it_has(
     assert acknowledged | written <= {one.key for one in clients[2].get_prefix(b"").entries}
 
 
-@pytest.mark.parametrize("version", VERSIONS)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_the_disk_of_a_learner_gives_every_write(
     clusters: t.Callable[..., Cluster], tmp_path: Path, version: str
 ) -> None:

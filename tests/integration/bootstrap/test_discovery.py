@@ -21,7 +21,13 @@ from ansible_collections.quorum.etcd.tests.integration.authority import Authorit
 from ansible_collections.quorum.etcd.tests.integration.discovery_servers import serving
 from ansible_collections.quorum.etcd.tests.integration.module_calls import run
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
+    ETCD_3_4,
+    ETCD_3_5,
+    ETCD_3_6,
+    NEWEST_VERSION,
+    versions_since,
+)
 
 Clusters = t.Callable[..., Cluster]
 Answer = t.Dict[str, t.Any]
@@ -36,7 +42,7 @@ class Case(t.NamedTuple):
 
 
 CASES = [  # every third case is a sample that covers the different protocols
-    Case("v3", ETCD_3_6, ETCD_3_7),
+    Case("v3", ETCD_3_6, NEWEST_VERSION),
     Case("v3", ETCD_3_5, ETCD_3_6),
     Case("v2", ETCD_3_5, ETCD_3_5),
     Case("v2", ETCD_3_4, ETCD_3_4),
@@ -151,7 +157,7 @@ def test_a_token_forms_one_cluster_and_is_then_used_up(clusters: Clusters, open_
 
 @pytest.mark.parametrize(
     "case",
-    [Case("v3", ETCD_3_5, ETCD_3_6), Case("v3", ETCD_3_6, ETCD_3_7), Case("v2", ETCD_3_5, ETCD_3_5),
+    [Case("v3", ETCD_3_5, ETCD_3_6), Case("v3", ETCD_3_6, NEWEST_VERSION), Case("v2", ETCD_3_5, ETCD_3_5),
      Case("v2", ETCD_3_4, ETCD_3_6)],
     ids="-".join,
 )  # fmt: skip
@@ -247,7 +253,7 @@ def test_an_unavailable_discovery_service_is_named(clusters: Clusters, protocol:
         assert "0.5 s" in slow["msg"]
     # A server of etcd 3.7 has only the v3 API, so it cannot serve the older protocols.
     if protocol != "v3":
-        other = clusters(ETCD_3_7).bootstrap(1).endpoints[0]
+        other = clusters(NEWEST_VERSION).bootstrap(1).endpoints[0]
         refused = run("discovery_token", other, protocol=protocol, size=3)
         assert refused["failed"] is True
         assert other in refused["msg"]
@@ -266,7 +272,7 @@ def test_the_next_endpoint_is_used_if_the_first_is_down(open_registry: Opens, pr
         assert (observed["usable"], observed["url"]) == (True, made["url"])
 
 
-@pytest.mark.parametrize("versions", [(ETCD_3_5, ETCD_3_6), (ETCD_3_6, ETCD_3_7)], ids="-".join)
+@pytest.mark.parametrize("versions", list(zip(versions_since(ETCD_3_5), versions_since(ETCD_3_6))), ids="-".join)
 def test_a_user_with_access_to_the_prefix_bootstraps_over_tls(
     clusters: Clusters, tmp_path: Path, versions: tuple[str, str]
 ) -> None:
@@ -339,6 +345,6 @@ def test_members_bootstrap_with_the_client_certificate_of_the_token(
         options["ca_path"] = authority.path
     made = run("discovery_token", *registry.endpoints, size=1, **options)
     assert made["changed"] is True, made
-    cluster = clusters(ETCD_3_7)
+    cluster = clusters(NEWEST_VERSION)
     start(cluster, made["environment"], "n1")
     forms(cluster, "n1")

@@ -31,9 +31,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, Versions
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, versions_since
 
-VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
+VERSIONS = versions_since(ETCD_3_5)
 # Unlike the gateway, the gRPC API behaves the same in all versions.
 OVER_GRPC = VERSIONS if "SOAK" in os.environ else VERSIONS[-1:]
 

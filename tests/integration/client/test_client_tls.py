@@ -30,10 +30,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance imp
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, versions_since
 from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
 
-VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
+VERSIONS = versions_since(ETCD_3_5)
 
 pytestmark = pytest.mark.parametrize("version", VERSIONS)
 

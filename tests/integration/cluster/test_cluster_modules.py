@@ -12,16 +12,15 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.integration.module_calls import Answer, run
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, free_port
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_5, ETCD_3_6, versions_since
 
 pytestmark = pytest.mark.modules
 
-VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
 
 Clusters = t.Callable[..., Cluster]
 
 
-@pytest.mark.parametrize("version", VERSIONS)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_cluster_info_follows_leadership_transfers_and_a_dead_member(clusters: Clusters, version: str) -> None:
     cluster = clusters(version).bootstrap(3)
     first, *_others = cluster.endpoints
@@ -62,7 +61,7 @@ def test_cluster_info_follows_leadership_transfers_and_a_dead_member(clusters: C
     assert target in refused["msg"]
 
 
-@pytest.mark.parametrize("version", VERSIONS[1:])
+@pytest.mark.parametrize("version", versions_since(ETCD_3_5))
 def test_cluster_info_reports_a_lost_quorum_and_an_endpoint_of_another_cluster(
     clusters: Clusters, version: str
 ) -> None:

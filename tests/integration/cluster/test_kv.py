@@ -17,7 +17,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.write im
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import PermissionDenied, Refused, Rejected
 from ansible_collections.quorum.etcd.tests.integration.module_calls import run
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
+    ALL_VERSIONS,
+    ETCD_3_6,
+    NEWEST_VERSION,
+    OLDEST_VERSION,
+)
 
 pytestmark = pytest.mark.modules
 
@@ -30,7 +35,8 @@ def change(cluster: Cluster, transport: str, **options: t.Any) -> Result:
 
 
 @pytest.mark.parametrize(
-    ("version", "transport"), [(ETCD_3_4, "gateway"), (ETCD_3_5, "grpc"), (ETCD_3_6, "grpc"), (ETCD_3_7, "gateway")]
+    ("version", "transport"),
+    [(version, "gateway" if version in (OLDEST_VERSION, NEWEST_VERSION) else "grpc") for version in ALL_VERSIONS],
 )
 def test_data_adapts_to_low_limits(clusters: Clusters, version: str, transport: str) -> None:
     cluster = clusters(version).bootstrap(1, ETCD_MAX_TXN_OPS="20", ETCD_MAX_REQUEST_BYTES="10000")

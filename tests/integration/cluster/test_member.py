@@ -16,11 +16,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import Lock
 from ansible_collections.quorum.etcd.tests.integration.module_calls import run
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, versions_since
 
 pytestmark = pytest.mark.modules
 
-VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
+VERSIONS = versions_since(ETCD_3_5)
 
 Clusters = t.Callable[..., Cluster]
 

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import No
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context, Servers, UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.defragment import disarm_nospace
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, NEWEST_VERSION
 
 MIB = 2**20
 
@@ -32,7 +32,7 @@ def revision_of(client: Client) -> int:
     return int(answer["header"]["revision"])
 
 
-@pytest.mark.parametrize("version", [ETCD_3_5, ETCD_3_7])
+@pytest.mark.parametrize("version", [ETCD_3_5, NEWEST_VERSION])
 def test_the_alarm_ends_once_every_member_has_room(clusters: t.Callable[..., Cluster], version: str) -> None:
     cluster = clusters(version).bootstrap(3, ETCD_QUOTA_BACKEND_BYTES=str(8 * MIB))
     client = cluster.client("n1")

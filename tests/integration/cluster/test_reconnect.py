@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir as _datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.reconnect import reconnect
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, free_port, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS
 
 KEYS = [b"key%d" % number for number in range(40)]
 
@@ -24,7 +24,7 @@ def log_end(server: Server) -> tuple[int, int]:
     return data.last_term, data.last_index or 0
 
 
-@pytest.mark.parametrize("version", [ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7])
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_all_members_have_new_peer_ports(clusters: t.Callable[..., Cluster], version: str) -> None:
     # With raft snapshots, the log no longer has the first entries.
     cluster = clusters(version).bootstrap(3, ETCD_SNAPSHOT_COUNT="20")

@@ -30,11 +30,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile i
 from ansible_collections.quorum.etcd.tests.integration.damage import DAMAGES, Damage, copy
 from ansible_collections.quorum.etcd.tests.integration.histories import run_command
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, write_runner
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, versions_since
 
 ROOT = Path(__file__).resolve().parents[3]
 SOAK = "SOAK" in os.environ
-VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
+VERSIONS = versions_since(ETCD_3_5)
 SITE = "quorum.etcd.site"
 EARLIER_KEYS, KEYS = 30, 100
 MAX_COMMANDS = 3

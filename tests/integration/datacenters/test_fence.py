@@ -30,7 +30,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.lost
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context, query_peers
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
+    ETCD_3_5,
+    ETCD_3_6,
+    NEWEST_VERSION,
+    OLDEST_VERSION,
+    versions_since,
+)
 from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
 from ansible_collections.quorum.etcd.tests.unit.support import peer_pki
 
@@ -62,7 +68,7 @@ def check_member(server: Server) -> ObservedFence:
 
 
 @pytest.mark.parametrize(
-    ("version", "kind"), list(zip(itertools.cycle([ETCD_3_6, ETCD_3_7, ETCD_3_5]), peer_pki.KINDS))
+    ("version", "kind"), list(zip(itertools.cycle([*versions_since(ETCD_3_6), ETCD_3_5]), peer_pki.KINDS))
 )
 def test_a_member_recognizes_its_successor(
     clusters: Clusters, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, version: str, kind: str
@@ -85,7 +91,7 @@ def test_a_member_recognizes_its_successor(
     assert len(check_member(lost).problems) == 1
 
 
-@pytest.mark.parametrize("version", [ETCD_3_4, ETCD_3_7])
+@pytest.mark.parametrize("version", [OLDEST_VERSION, NEWEST_VERSION])
 def test_a_lost_member_is_asked_at_its_recorded_ip_address(clusters: Clusters, tmp_path: Path, version: str) -> None:
     ca, cluster = peer_pki.PeerCa(tmp_path, "ca"), clusters(version)
     lost = configure(cluster.add_server("lost"), ca.issue("lost"))

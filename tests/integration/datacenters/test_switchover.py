@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Mem
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import map_in_parallel
 from ansible_collections.quorum.etcd.tests.integration.link import Side
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, versions_since
 
 Clusters = t.Callable[..., Cluster]
 
@@ -147,7 +147,7 @@ class Writer:
                 self.acknowledged.append(key)
 
 
-@pytest.mark.parametrize("version", [ETCD_3_6, ETCD_3_7])
+@pytest.mark.parametrize("version", versions_since(ETCD_3_6))
 def test_a_cluster_changes_sides_while_it_serves(clusters: Clusters, version: str) -> None:
     cluster, leaving, coming = two_sides(clusters, version, 3)
     before = cluster.client().status().cluster_id

@@ -44,10 +44,10 @@ from ansible_collections.quorum.etcd.tests.integration.archiving import (
     restored,
 )
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, NEWEST_VERSION, versions_since
 from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
 
-VERSIONS = [ETCD_3_5, ETCD_3_6, ETCD_3_7] if "SOAK" in os.environ else [ETCD_3_7]
+VERSIONS = versions_since(ETCD_3_5) if "SOAK" in os.environ else (NEWEST_VERSION,)
 
 __all__ = ("archivers",)
 
@@ -104,7 +104,7 @@ def test_times_before_between_and_after_two_upgrades_are_restored(
     archiver = archivers(server, tmp_path / "n1")
     archiver.wait()
     eventually(lambda: list_local_snapshots(str(archiver.backups)), why="the first snapshot")
-    for version in (ETCD_3_6, ETCD_3_7):
+    for version in versions_since(ETCD_3_6):
         moments.write(20)
         moments.note()
         server.stop()
@@ -115,9 +115,9 @@ def test_times_before_between_and_after_two_upgrades_are_restored(
         moments.note()
     archiver.wait()
     assert {snapshot.version for snapshot in list_local_snapshots(str(archiver.backups))} == {ETCD_3_5}
-    assert restored(archiver, ETCD_3_7, tmp_path) == moments.values
+    assert restored(archiver, NEWEST_VERSION, tmp_path) == moments.values
     for moment, values in moments.noted:
-        assert restored(archiver, ETCD_3_7, tmp_path, moment) == values
+        assert restored(archiver, NEWEST_VERSION, tmp_path, moment) == values
 
 
 def test_the_host_tool_backs_up_an_unmanaged_server(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:

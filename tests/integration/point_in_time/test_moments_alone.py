@@ -41,7 +41,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user 
 from ansible_collections.quorum.etcd.tests.integration.archiving import Archiver, Moments, archivers, content, restored
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, NEWEST_VERSION
 
 __all__ = ("archivers",)
 
@@ -54,7 +54,7 @@ def test_a_new_cluster_has_moments_before_its_first_snapshot(
 ) -> None:
     """The cluster was empty when its WAL began, so the archive needs no base snapshot."""
     monkeypatch.setattr(Archiver, "install", lambda _archiver: None)  # prevents snapshots
-    cluster = clusters(ETCD_3_7).bootstrap(3)
+    cluster = clusters(NEWEST_VERSION).bootstrap(3)
     moments = Moments(cluster, 11)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
@@ -65,21 +65,21 @@ def test_a_new_cluster_has_moments_before_its_first_snapshot(
     archiver.wait()
     assert not list_local_snapshots(str(archiver.backups))
     for moment, values in moments.noted:
-        assert restored(archiver, ETCD_3_7, tmp_path, moment) == values
+        assert restored(archiver, NEWEST_VERSION, tmp_path, moment) == values
 
 
 def test_times_before_and_after_a_downgrade_are_restored(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
     """The last snapshot is from before the downgrade, and etcd 3.6 cannot read that snapshot."""
-    cluster = clusters(ETCD_3_7).bootstrap(1)
+    cluster = clusters(NEWEST_VERSION).bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 9)
     moments.write(20)
     archiver = archivers(server, tmp_path / "n1")
     eventually(lambda: list_local_snapshots(str(archiver.backups)), why="the first snapshot")
     moments.write(20)
     moments.note()
-    programs = Binaries(str(release(ETCD_3_7)), {"ETCDCTL_ENDPOINTS": server.client_url})
+    programs = Binaries(str(release(NEWEST_VERSION)), {"ETCDCTL_ENDPOINTS": server.client_url})
     programs.run_etcdctl("downgrade", "enable", "3.6")
     eventually(lambda: "3.6.0" in str(programs.run_etcdctl("endpoint", "status")[0]["Status"]["storageVersion"]))
     server.stop()
@@ -177,7 +177,7 @@ def test_a_restored_cluster_has_moments_at_once(
 ) -> None:
     """The restored data serves as the base snapshot of the new WAL archive."""
     monkeypatch.setattr(Archiver, "install", lambda _archiver: None)  # prevents snapshots
-    version = ETCD_3_7
+    version = NEWEST_VERSION
     cluster = clusters(version).bootstrap(1)
     server, moments = cluster.servers["n1"], Moments(cluster, 13)
     moments.write(30)

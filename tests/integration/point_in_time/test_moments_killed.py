@@ -30,10 +30,10 @@ from ansible_collections.quorum.etcd.tests.integration.archiving import Archiver
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, NEWEST_VERSION, versions_since
 
 SOAK = "SOAK" in os.environ
-VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7) if SOAK else (ETCD_3_6,)
+VERSIONS = versions_since(ETCD_3_5) if SOAK else (ETCD_3_6,)
 MEMBERS = 3 if SOAK else 1
 EVERY = 7 if SOAK else 1  # seconds between archive files
 KILLS = 30 if SOAK else 1
@@ -199,7 +199,7 @@ def killed(module: str, after: float, **options: t.Any) -> None:
 def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
     clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path
 ) -> None:
-    cluster = clusters(ETCD_3_7).bootstrap(1)
+    cluster = clusters(NEWEST_VERSION).bootstrap(1)
     moments, chance = Moments(cluster, 13), random.Random(13)
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
@@ -213,7 +213,7 @@ def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
     (moment, values) = moments.noted[0]
     options = {
         "endpoints": cluster.endpoints,
-        "programs": str(release(ETCD_3_7)),
+        "programs": str(release(NEWEST_VERSION)),
         "path": str(archiver.backups),
         "moment": str(moment),
     }
@@ -229,7 +229,7 @@ def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
     assert len(list_local_snapshots(str(archiver.backups))) == len(before)
     assert not list(archiver.backups.glob(".partial-*"))
     # The new snapshot must not be the base for later times, because the WAL does not continue from that snapshot.
-    assert restored(archiver, ETCD_3_7, tmp_path) == moments.values
+    assert restored(archiver, NEWEST_VERSION, tmp_path) == moments.values
 
 
 def test_a_replay_is_no_member_of_the_cluster(

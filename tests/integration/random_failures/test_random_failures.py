@@ -18,9 +18,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import lock as _lock
 from ansible_collections.quorum.etcd.tests.integration.histories import History, KillPoint, Site, Writer
 from ansible_collections.quorum.etcd.tests.integration.support import eventually
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, versions_since
 
-VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
+VERSIONS = versions_since(ETCD_3_5)
 SIZES = (3, 3, 3, 1, 3, 5)
 SOAK = "SOAK" in os.environ
 SEEDS = range(300 if SOAK else 6)

@@ -36,13 +36,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings impo
 from ansible_collections.quorum.etcd.tests.integration.link import SlowRelay
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually
 from ansible_collections.quorum.etcd.tests.integration.support import Server as Process
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
-    EARLIER_ETCD_3_6,
-    ETCD_3_4,
-    ETCD_3_5,
-    ETCD_3_6,
-    ETCD_3_7,
-)
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6, versions_except
 
 SYSTEM = ObservedSystem("h", "127.0.0.1", ("127.0.0.1",), "amd64", "Debian", "debian", "12", "systemd")
 
@@ -137,7 +131,7 @@ def cluster(clusters: t.Callable[..., Cluster]) -> Cluster:
     return clusters(ETCD_3_6).bootstrap(3)
 
 
-@pytest.mark.parametrize("version", [ETCD_3_4, ETCD_3_5, ETCD_3_7])
+@pytest.mark.parametrize("version", versions_except(ETCD_3_6))
 def test_healthy_members_under_load_have_no_findings(clusters: t.Callable[..., Cluster], version: str) -> None:
     cluster = clusters(version).bootstrap(3)
     with writes(cluster):

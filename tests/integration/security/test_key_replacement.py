@@ -26,10 +26,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.gateway_
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.install_files import FilesRequest, install_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, versions_since
 from ansible_collections.quorum.etcd.tests.unit.support.key_replacement import certify, install_until, run_command
 
-VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
+VERSIONS = versions_since(ETCD_3_5)
 NOW = dt.datetime.now(dt.timezone.utc)
 AUTHORITY = certificates.generate_ca("etcd", NOW - dt.timedelta(days=2000))
 

@@ -49,7 +49,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.port_check im
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.relay import find_reachable_urls
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, NEWEST_VERSION, OLDEST_VERSION
 
 Clusters = t.Callable[..., Cluster]
 
@@ -99,7 +99,7 @@ def ask_all_callers(peer_url: str, client_url: str, files: t.Mapping[str, str]) 
     return link.fault, {caller for caller, objects in objections.items() if objects}
 
 
-@pytest.mark.parametrize("version", [ETCD_3_4, ETCD_3_7])
+@pytest.mark.parametrize("version", [OLDEST_VERSION, NEWEST_VERSION])
 def test_all_callers_of_the_probe_judge_the_same_peers(
     clusters: Clusters, version: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -137,7 +137,7 @@ def test_all_callers_of_the_probe_judge_the_same_peers(
         assert ask_all_callers(peer_url, client_url, files) == (fault, objections), peer_url
 
 
-@pytest.mark.parametrize("version", [ETCD_3_5, ETCD_3_7])
+@pytest.mark.parametrize("version", [ETCD_3_5, NEWEST_VERSION])
 def test_peers_that_would_reject_each_other_after_a_restart_are_found(
     clusters: Clusters, version: str, tmp_path: Path
 ) -> None:
@@ -193,7 +193,9 @@ def test_peers_that_would_reject_each_other_after_a_restart_are_found(
 
 def test_the_certificate_of_an_unmanaged_server_gets_an_expiry_metric(clusters: Clusters, tmp_path: Path) -> None:
     certificate, key = Authority(tmp_path, "own").issue("peer")
-    server = clusters(ETCD_3_7).bootstrap(1, ETCD_PEER_CERT_FILE=certificate, ETCD_PEER_KEY_FILE=key).servers["n1"]
+    server = (
+        clusters(NEWEST_VERSION).bootstrap(1, ETCD_PEER_CERT_FILE=certificate, ETCD_PEER_KEY_FILE=key).servers["n1"]
+    )
     config = {"cluster": "a", "service": "m1", "metrics": str(tmp_path), "programs": "/usr/bin"}
     other_schedule = {"config": json.dumps({**config, "data_dir": str(tmp_path)})}
     assert with_certificate_paths(other_schedule, str(tmp_path)) == other_schedule
@@ -214,7 +216,7 @@ def test_a_certificate_with_the_subject_of_its_ca_is_no_proven_fault(clusters: C
     names = ("ETCD_PEER_TRUSTED_CA_FILE", "ETCD_PEER_CERT_FILE", "ETCD_PEER_KEY_FILE")
     files = dict(zip(names, (authority.path, *authority.issue("peer", "kubernetes"))))
     url = f"https://127.0.0.1:{free_port()}"
-    server = clusters(ETCD_3_7).add_server("n1")
+    server = clusters(NEWEST_VERSION).add_server("n1")
     server.start(
         ETCD_INITIAL_CLUSTER=f"n1={url}", ETCD_INITIAL_ADVERTISE_PEER_URLS=url, ETCD_LISTEN_PEER_URLS=url, **files
     )

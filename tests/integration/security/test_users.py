@@ -28,7 +28,7 @@ from ansible_collections.quorum.etcd.plugins.modules import auth, auth_info, rol
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.module_calls import Answer
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, NEWEST_VERSION
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
 pytestmark = pytest.mark.modules
@@ -112,7 +112,9 @@ def test_enabling_is_killed_after_each_call_and_run_again(clusters: Clusters, mo
     assert last > 8
 
 
-@pytest.mark.parametrize(("version", "transport"), [(ETCD_3_4, "gateway"), (ETCD_3_5, "grpc"), (ETCD_3_7, "auto")])
+@pytest.mark.parametrize(
+    ("version", "transport"), [(ETCD_3_4, "gateway"), (ETCD_3_5, "grpc"), (NEWEST_VERSION, "auto")]
+)
 def test_each_change_is_idempotent_with_each_version_and_transport(
     clusters: Clusters, call: Call, version: str, transport: str
 ) -> None:

@@ -33,12 +33,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance imp
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import observe
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_6
 
 pytestmark = pytest.mark.modules
 
 _HONCHO = str(Path(sys.executable).parent / "honcho")
-_VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
 
 
 def run(
@@ -149,7 +148,7 @@ def home(tmp_path: Path) -> t.Iterator[t.Callable[..., Home]]:
         yield make
 
 
-@pytest.mark.parametrize("version", _VERSIONS)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_a_member_is_observed_while_it_waits_serves_dies_and_is_wiped(
     home: t.Callable[..., Home], version: str
 ) -> None:
@@ -322,7 +321,7 @@ def test_data_moved_aside_is_all_there(home: t.Callable[..., Home]) -> None:
     assert _datadir.observe(moved).member_id == data.member_id
 
 
-@pytest.mark.parametrize("version", _VERSIONS)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_an_etcd_without_settings_is_unused_until_the_first_write(tmp_path: Path, version: str) -> None:
     """etcd starts as a distribution's package would start it, except for the ports."""
     url = f"http://127.0.0.1:{free_port()}"

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.d
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.release import installed_release
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_5, ETCD_3_6
 
 pytestmark = pytest.mark.modules
 
@@ -80,7 +80,7 @@ def silent() -> t.Iterator[str]:
         yield f"http://127.0.0.1:{listener.getsockname()[1]}"
 
 
-@pytest.mark.parametrize("version", [ETCD_3_4, ETCD_3_5, VERSION, ETCD_3_7])
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_a_release_comes_from_the_next_source_if_the_first_is_silent(
     tmp_path: Path, served: str, silent: str, version: str
 ) -> None:

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine import proces
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.server_site import KILLED, NEW, OLD, Site
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, versions_since
 
 pytestmark = pytest.mark.modules
 
@@ -264,7 +264,7 @@ def test_runner_and_umask_do_not_matter(site: Site) -> None:
 
 
 @pytest.mark.skipif("SOAK" not in os.environ, reason="etcd takes 7 s to report that it cannot join")
-@pytest.mark.parametrize("version", [ETCD_3_5, NEW, ETCD_3_7])
+@pytest.mark.parametrize("version", versions_since(ETCD_3_5))
 def test_a_member_with_writes_that_the_cluster_has_lost_is_left_stopped(site: Site, version: str) -> None:
     """Only n1 and n2 store some writes. Then n1 goes back to an older disk, and forms a quorum with n3."""
 

@@ -28,10 +28,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.sett
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, role_settings
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
-
-VERSIONS = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
-NEWEST = (ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7)
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS
 
 # For each type of flag, a value that all flags of that type accept.
 SAMPLES = {
@@ -51,7 +48,7 @@ Settings = t.Dict[str, t.Any]
 FORBIDDEN = 421  # "misdirected request"
 
 
-@pytest.fixture(params=VERSIONS)
+@pytest.fixture(params=ALL_VERSIONS)
 def version(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 
@@ -140,7 +137,7 @@ def test_the_feature_gates_are_those_of_the_table(version: str) -> None:
         assert flags(version, f"--feature-gates={gate}=true").returncode == 2, gate
 
 
-@pytest.mark.parametrize("version", NEWEST)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_etcd_starts_with_what_the_role_writes(version: str, clusters: t.Callable[..., Cluster]) -> None:
     cluster = clusters(version)
     server = cluster.add_server("n1")
@@ -167,7 +164,7 @@ def test_etcd_starts_with_what_the_role_writes(version: str, clusters: t.Callabl
     assert "unrecognized environment variable" not in server.log.read_text()
 
 
-@pytest.mark.parametrize("version", NEWEST)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_etcd_starts_with_each_default_of_the_table(version: str, clusters: t.Callable[..., Cluster]) -> None:
     exact = Version.parse(version)
     settings: Settings = {}
@@ -228,7 +225,7 @@ REFUSED: tuple[tuple[Settings, str], ...] = (
 )
 
 
-@pytest.mark.parametrize("version", NEWEST)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_etcd_does_not_start_with_refused_settings(version: str, tmp_path: Path) -> None:
     exact = Version.parse(version)
     tried = 0
@@ -263,7 +260,7 @@ ACCEPTED: tuple[Settings, ...] = (
 )
 
 
-@pytest.mark.parametrize("version", NEWEST)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_etcd_starts_with_valid_limits(version: str, clusters: t.Callable[..., Cluster]) -> None:
     for settings in ACCEPTED:
         assert validate(settings, Version.parse(version)) == ()
@@ -271,7 +268,7 @@ def test_etcd_starts_with_valid_limits(version: str, clusters: t.Callable[..., C
         cluster.close()
 
 
-@pytest.mark.parametrize("version", NEWEST)
+@pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_a_whitelist_rejects_health_checks(version: str, clusters: t.Callable[..., Cluster]) -> None:
     settings: Settings = {"host-whitelist": "b.example.com"}
     cluster = clusters(version).bootstrap(1, healthy=False, **variables(settings))

@@ -165,7 +165,7 @@ etcd_datacenter:
     problem: at most two data centers are supported, but the hosts are in {names}.
     remedy: With three or more data centers, let the members in all of them vote, and leave etcd_datacenter unset.
   unset:
-    problem: "is not set for {hosts}."
+    problem: "is not set for {hosts}. The values 0, false, no, none and off count as not set, even in quotes."
     remedy: Set it for all members of the cluster, or for none.
   version:
     problem: standby members need etcd 3.6 or newer, because earlier releases allow only one learner ({versions}).

@@ -79,23 +79,18 @@ def nameservers(
 ) -> list[str]:
     """Return the addresses of the given DNS hosts."""
     # Imported late: Ansible loads all filters of a collection as soon as one is used.
-    from ..module_utils._core.address import is_loopback, parse_ip
     from ..module_utils._core.errors import QuorumError
-    from ..module_utils._dns.resolver.nameserver_addresses import keep_nameservers
     from ..plugin_utils._ansible.compat import FilterFailed
     from ..plugin_utils._ansible.injected_facts import read_trusted_hosts
-    from ..plugin_utils._desired.host_addresses import list_nameservers, nameserver_address
+    from ..plugin_utils._desired.nameservers import choose_nameservers
 
     try:
-        trusted = read_trusted_hosts(sorted(hosts, key=lambda host: host != container_on), hostvars)
+        trusted = read_trusted_hosts(hosts, hostvars)
     except QuorumError as error:
         raise FilterFailed(str(error)) from None
-    known = [nameserver_address(host, variables) for host, variables in trusted]
-    desired = list_nameservers(trusted, without_absent=without_absent)
-    addresses = keep_nameservers(desired, in_use, known, lambda _address: not keep_unobserved)
-    if not container_on:
-        return addresses
-    return [address for address in dict.fromkeys(map(str, addresses)) if parse_ip(address) and not is_loopback(address)]
+    return choose_nameservers(
+        trusted, in_use, keep_unobserved=keep_unobserved, without_absent=without_absent, container_on=container_on
+    )
 
 
 class FilterModule:

@@ -39,6 +39,9 @@ RELEASES = (
 """Commits or tags, the newest last."""
 
 INTERNAL_PLUGINS = (
+    "filter container_nameservers",
+    "filter discovery_urls",
+    "filter is_lost_datacenter",
     "lookup site",
     "modules adopt",
     "modules dns_changes",

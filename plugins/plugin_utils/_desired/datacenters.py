@@ -84,6 +84,14 @@ def check_failover(specs: Specs) -> tuple[ValidationError, ...]:
     )
 
 
+def is_left_behind(datacenter: str, failover_to: str, names: t.Container[str]) -> bool:
+    """Return whether a failover may continue without a data center, given the ``names`` of all data centers.
+
+    A failover to an unknown data center leaves nothing behind, so that the run fails even if it reaches no host.
+    """
+    return bool(failover_to) and failover_to in names and datacenter not in ("", failover_to)
+
+
 def voting_datacenters(specs: Specs, observed: ObservedHosts) -> tuple[str, ...]:
     """Return the names of the data centers of these hosts that have voters.
 

@@ -114,6 +114,15 @@ class ServingHost:
             raise InvalidInput(f"{self.host}: {variable} is not valid.", remedy="Correct it.") from None
 
 
+def list_planned_client_urls(hosts: t.Mapping[str, Variables]) -> list[str]:
+    """Return the client URLs that the plans of the current run have for these hosts, without duplicates."""
+    urls: list[str] = []
+    for variables in hosts.values():
+        urls_by_host = (variables.get(_PLANS) or {}).get("client_urls") or {}
+        urls += [url for host, planned in urls_by_host.items() if host in hosts for url in planned]
+    return list(dict.fromkeys(urls))
+
+
 def without_proxies(hosts: t.Sequence[ServingHost]) -> list[ServingHost]:
     """Return the hosts that run members.
 

@@ -24,7 +24,7 @@ etcd_bootstrap_token: ""
 # Only for etcd_bootstrap: discovery
 etcd_discovery_protocol: ""
 etcd_discovery_hosts: []
-etcd_discovery_endpoints: "{{ __etcd_registry_urls }}"
+etcd_discovery_endpoints: "{{ __etcd_discovery_hosts | quorum.etcd.discovery_urls(hostvars) }}"
 etcd_discovery_token: ""
 etcd_discovery_size: 0
 etcd_discovery_user: ""

@@ -9,7 +9,9 @@
     # The lost data center is expected to be unreachable, so that must not decide the exit status of the run.
     - name: Observe the host
       ansible.builtin.import_tasks: observe.yml
-      ignore_unreachable: "{{ __etcd_is_lost_datacenter }}"
+      ignore_unreachable: >-
+        {{ ansible_play_hosts_all
+        | quorum.etcd.is_lost_datacenter(hostvars, datacenter=etcd_datacenter, failover_to=etcd_failover_to) }}
 
     - name: Continue without the lost hosts
       ansible.builtin.meta: end_host

@@ -19,12 +19,6 @@ __etcd_inventory_dir: >-
   {{ inventory_dir if inventory_dir | default('') | string is abs
   else (__etcd_first_inventory if __etcd_first_inventory is directory else __etcd_first_inventory | dirname) }}
 
-# True for hosts outside etcd_failover_to, which may be unreachable. It is false for all hosts if no host is in
-# etcd_failover_to, because such a failover must fail even if it reaches no host at all.
-__etcd_is_lost_datacenter: >-
-  {{ etcd_datacenter | string not in ['', etcd_failover_to | string] and etcd_failover_to | string in
-  ansible_play_hosts_all | map('extract', hostvars) | map(attribute='etcd_datacenter', default='') | map('string') }}
-
 __etcd_in_container: "{{ etcd_deployment in ['docker', 'podman'] }}"
 __etcd_procfile_dir: "{{ etcd_procfile_dir | regex_replace('/+$') }}"
 # Defaults by deployment. Only the selected entry is evaluated.
@@ -81,11 +75,6 @@ __etcd_addresses:
   static: "{{ __etcd_observed.address }}"
   discovery: "{{ __etcd_observed.address }}"
   dns: ""  # quorum.etcd.observe derives the name from etcd_name and etcd_dns_domain
-# The client URLs of the discovery hosts, on which the role has run earlier in the same run.
-__etcd_registry_urls: >-
-  {{ __etcd_discovery_hosts | map('extract', hostvars) | selectattr('__etcd_plans.client_urls', 'defined')
-  | map(attribute='__etcd_plans.client_urls') | map('dict2items') | flatten(1)
-  | selectattr('key', 'in', __etcd_discovery_hosts) | map(attribute='value') | flatten | unique | list }}
 __etcd_image_repository: "{{ etcd_image | regex_replace('@.*$') | regex_replace(':[^:/]*$') }}"
 # The packages for each component, by OS family. The plan refuses to install a component that is not listed.
 __etcd_packages:
@@ -112,24 +101,11 @@ __etcd_published: >-
   {{ __etcd_plan.spec.listen_address
   | default(__etcd_plan.spec.address if __etcd_plan.spec.address is match('^[0-9.]+$|.*:') else '0.0.0.0', true) }}
 __etcd_desired_address: "{{ etcd_address | default(__etcd_addresses[__etcd_bootstrap], true) }}"
-# Container engines do not pass loopback nameservers to a container with its own network, but a DNS host uses loopback
-# as its nameserver. C libraries support at most three nameservers.
 __etcd_container_nameservers:
-  bridge: "{{ (__etcd_dns_addresses if __etcd_bootstrap == 'dns' else __etcd_needed_dns_addresses)[:3] }}"
-__etcd_dns_addresses: >-
-  {{ __etcd_dns_hosts | quorum.etcd.nameservers(hostvars, container_on=inventory_hostname, without_absent=true,
-  in_use=__etcd_present_nameservers, keep_unobserved=not etcd_dns_hosts | quorum.etcd.typed('list')) }}
-__etcd_present_nameservers: >-
-  {{ __etcd_observed.server.files.unit | default('', true) | regex_findall('--dns=([0-9A-Fa-f.:]+)') }}
-# While a cluster leaves DNS, a container keeps its DNS hosts to resolve the peers that still have names.
-__etcd_needed_dns_addresses: >-
-  {{ __etcd_present_nameservers | select('in', __etcd_dns_hosts | quorum.etcd.nameservers(hostvars,
-  in_use=__etcd_present_nameservers, keep_unobserved=not etcd_dns_hosts | quorum.etcd.typed('list'))) | list
-  if __etcd_has_named_peers else [] }}
-__etcd_has_named_peers: >-
-  {{ __etcd_observed.server.local.members | default([], true) | map(attribute='peer_urls') | flatten
-  | default(__etcd_observed.server.data.peer_urls | default({}) | dict2items | map(attribute='value') | flatten, true)
-  | map('urlsplit', 'hostname') | reject('match', '[0-9.]+$|.*:') | list | length > 0 }}
+  bridge: >-
+    {{ __etcd_dns_hosts | quorum.etcd.container_nameservers(hostvars, host=inventory_hostname,
+    bootstrap=__etcd_bootstrap, server=__etcd_observed.server | default(none),
+    keep_unobserved=not etcd_dns_hosts | quorum.etcd.typed('list')) }}
 __etcd_made_plans: >-
   {{ __etcd_plans | default(undef(hint='There is no plan. Run without --start-at-task and --step.')) }}
 # The files in tasks/apply that a host runs next. A host with nothing to do is not in __etcd_plans.hosts.

@@ -34,6 +34,8 @@ def evaluate(expression: str, facts: dict[str, t.Any]) -> t.Any:
     [
         "groups['etcd'] | quorum.etcd.dns_domains(hostvars)",
         "groups['dns'] | quorum.etcd.nameservers(hostvars, container_on='etcd1')",
+        "groups['dns'] | quorum.etcd.container_nameservers(hostvars, host='etcd1', bootstrap='dns')",
+        "groups['etcd'] | quorum.etcd.discovery_urls(hostvars)",
         "query('quorum.etcd.dns_hosts')",
     ],
 )

@@ -18,11 +18,13 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit as unit_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import _TASKS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import observe, world
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 from ansible_collections.quorum.etcd.tests.unit.support.compat import load_templates, trust_as_template
 
@@ -79,11 +81,14 @@ def test_a_container_keeps_its_dns_hosts_while_a_peer_has_a_name(
     peer: str, expected: list[str], is_running: bool
 ) -> None:
     urls = [f"https://{peer}:2380"]
-    server = {
-        "files": {"unit": "ExecStart=podman run --dns=192.0.2.1 --dns=198.51.100.53 etcd"},
-        "local": {"members": [{"peer_urls": urls}]} if is_running else None,
-        "data": {"peer_urls": {} if is_running else {"b2": urls}},
-    }
+    server = encode(observe(world(formed=True))["etcd1"])
+    server["files"]["unit"] = "ExecStart=podman run --dns=192.0.2.1 --dns=198.51.100.53 etcd"
+    if is_running:
+        server["local"]["members"][1]["peer_urls"] = urls
+        server["data"]["peer_urls"] = {"b2": ["https://outdated.example.com:2380"]}
+    else:
+        server["local"] = None
+        server["data"]["peer_urls"] = {"b2": urls}
     given = {"etcd_container_network": "bridge", "etcd_dns_hosts": ["a"], "__etcd_observed": {"server": server}}
     assert value_of("etcd_container_nameservers", **given) == expected
 

@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import server_options
 from ansible_collections.quorum.etcd.tests.unit.support import roles
+from ansible_collections.quorum.etcd.tests.unit.support.compat import load_templates
 
 
 @pytest.mark.parametrize("deployment", ["systemd", "podman"])
@@ -150,3 +151,14 @@ def test_only_the_first_plan_uses_the_observation_of_an_earlier_play() -> None:
         given = {"__etcd_earlier": {"server": {}}, "__etcd_again": again}
         options = roles.options_of("etcd", "observe.yml", "Observe the host", **given)
         assert (options.get("earlier") == {"server": {}}) is expected
+
+
+@pytest.mark.parametrize(
+    ("failover_to", "lost"), [("ams", ["fra1"]), (1, ["ams1"]), ("1", ["ams1"]), ("typo", []), ("", [])]
+)
+def test_only_the_lost_data_center_may_be_unreachable(failover_to: object, lost: list[str]) -> None:
+    hostvars = {"fra1": {"etcd_datacenter": 1}, "ams1": {"etcd_datacenter": "ams"}, "other": {}}
+    (failover,) = load_templates(roles.ROOT / "roles/etcd/tasks/failover.yml")
+    play = {"hostvars": hostvars, "ansible_play_hosts_all": list(hostvars), "etcd_failover_to": failover_to}
+    play["keyword"] = failover["block"][0]["ignore_unreachable"]
+    assert [host for host, own in hostvars.items() if roles.value_of("etcd", "keyword", **play, **own)] == lost

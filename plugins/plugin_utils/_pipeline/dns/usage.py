@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._dns.names.usage import ClusterHost, ClusterUsage, advertised_urls, names_in_urls
+from ..._desired.nameservers import read_container_nameservers
 from ..._desired.tls import server_environment
 from ..._planner.hosts.matching import find_named_members
 from ..cluster_history import build_history, find_current_id
@@ -113,7 +113,7 @@ def _describe_host(host: InventoryHost) -> ClusterHost:
     if host.observed is None:
         return described
     addresses = tuple(dict.fromkeys((*host.addresses, *host.observed.system.addresses)))
-    in_container = re.findall(r"--dns=([0-9A-Fa-f.:]+)", host.observed.files.unit or "")
+    in_container = read_container_nameservers(host.observed)
     nameservers = None if host.nameservers is None and not in_container else (*(host.nameservers or ()), *in_container)
     names = () if host.observed.unused else names_in_urls(advertised_urls(server_environment(host.observed)))
     return dataclasses.replace(

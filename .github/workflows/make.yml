@@ -34,6 +34,7 @@ jobs:
           apt-get update
           apt-get install --yes --no-install-recommends ca-certificates git make python3 python3-venv
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
+          git config --system --add safe.directory "$GITHUB_WORKSPACE/.git"
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # some tests run earlier releases of the collection

@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedEndpoint
 from ansible_collections.quorum.etcd.tests.tools import debian_packages
 from ansible_collections.quorum.etcd.tests.tools.environment import Unavailable
+from ansible_collections.quorum.etcd.tests.tools.trusted_binaries import copy_if_untrusted
 
 _ROOT = Path(__file__).resolve().parents[2]
 _RELEASES = _ROOT / ".cache" / "releases" / "unpacked"
@@ -57,7 +58,7 @@ def release(version: str) -> Path:
     if not (directory / "etcd").is_file():
         skip_if_unavailable(version)
         raise FileNotFoundError(f"etcd {version} is not there: run tests/lab/build-release {version}")
-    return directory
+    return copy_if_untrusted(directory)
 
 
 def skip_if_unavailable(version: str) -> None:

@@ -24,6 +24,7 @@ from . import environment
 from .environment import CACHE, COLLECTION, CORES, MAIN, OLDEST, ROOT
 from .etcd_versions import ETCD_3_5, ETCD_3_6
 from .runner import SKIPPED_EXIT_STATUS
+from .trusted_binaries import copy_if_untrusted
 
 # The version of pip that ansible-test installs in its virtual environments. ansible-test would download a script from
 # a site that machines behind a package mirror cannot reach, so this module provides that pip from the package index.
@@ -137,7 +138,7 @@ def run(core: str, arguments: t.Sequence[str]) -> int:
     if arguments[0] == "units":
         preferred_directories.append(str(OLDEST.path / "bin"))
     if arguments[0] == "integration":
-        preferred_directories.append(str(ETCD_FOR_TARGETS))
+        preferred_directories.append(str(copy_if_untrusted(ETCD_FOR_TARGETS)))
     own_python = f"--python={environment.version_of(virtualenv.program('python'))}"
     python = [] if ALL_PYTHONS in arguments else [own_python]
     arguments = [arguments[0], *python, *(word for word in arguments[1:] if word != ALL_PYTHONS)]

@@ -18,11 +18,17 @@ import typing as t
 from pathlib import Path
 
 import pytest
+from ansible.plugins.loader import init_plugin_loader
+from ansible.utils.collection_loader._collection_config import AnsibleCollectionConfig
 
 _ROOT = Path(__file__).resolve().parents[2]
 
 if str(_ROOT / ".cache") not in sys.path:
     sys.path.insert(0, str(_ROOT / ".cache"))
+
+# The other test folders need Ansible's loader, which cannot be installed after the first import from the collection.
+if AnsibleCollectionConfig.collection_finder is None:
+    init_plugin_loader([str(_ROOT / ".cache")])
 
 from ansible_collections.quorum.etcd.tests.lab.machine_image import CannotBoot, Image, prepare_image
 

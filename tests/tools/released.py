@@ -165,7 +165,7 @@ def _plugin(path: Path) -> t.Iterator[str]:
 def interface(collection: Path) -> set[str]:
     """Return one line for each fact that playbooks, inventories and programs can rely on."""
     playbooks = collection / "playbooks"
-    lines = {f"playbook {path.relative_to(playbooks)}" for path in playbooks.rglob("*.*")}
+    lines = {f"playbook {path.relative_to(playbooks)}" for path in playbooks.rglob("[!_]*.*")}
     for group, actions in yaml.safe_load((collection / "meta" / "runtime.yml").read_text())["action_groups"].items():
         lines |= {f"action group {group}: {action}" for action in actions}
     for path in collection.glob("roles/*/meta/argument_specs.yml"):

@@ -107,6 +107,7 @@ _UNIT_TESTS_WITHOUT_ANSIBLE = (
 )
 _UNIT_TESTS_OF_HOSTS = ("tests/unit/plugins/module_utils", "tests/unit/plugins/modules")
 _MODULES_WITH_ONE_RELEASE = "modules and not other_programs"
+_ANSIBLE_LINT = (MAIN.program("python"), "-m", "tests.tools.ansible_lint")
 _WORKERS = f"--num-workers={runner.CORES_PER_STAGE}"
 _WITH_FEW_EXAMPLES = ("env", "HYPOTHESIS_PROFILE=quick")
 
@@ -189,7 +190,7 @@ _STATIC_CHECKS = (
     ),
     Stage("yamllint", (_tool("yamllint", "--strict", "."),)),
     # With the files of the tests, ansible-lint takes three times as long.
-    Stage("roles-lint", (_tool("ansible-lint", "roles", "playbooks"),)),
+    Stage("roles-lint", ((*_ANSIBLE_LINT, "roles", "playbooks"),)),
     _publishing_stage("licences", ("reuse", "lint", "--lines")),
     _publishing_stage("changelog", ("antsibull-changelog", "lint")),
     _publishing_stage("galaxy", ("python", "-m", "tests.tools.galaxy")),
@@ -237,7 +238,7 @@ STAGES = (
     *_QUICK_UNIT_STAGES,
     *_TEST_STAGES,
     *_REMAINING_STAGES,
-    Stage("ansible-lint", (_tool("ansible-lint"),)),
+    Stage("ansible-lint", (_ANSIBLE_LINT,)),
     # Most system tests also use a static cluster, and the integration tests also use a discovery service.
     Stage("more-scenarios", (("tests/lab/molecule", "default", "public"),), needs=TEST_HOSTS),
     # The examples of all modules double the time of the targets.

@@ -26,8 +26,6 @@ ROOT = Path(__file__).resolve().parents[3]
 COMPATIBLE = {
     "modules kv option key: str, required": "all_keys does without it",
     "modules kv option value: str, default null": "accepts text as before, and what JSON can hold",
-    "playbook vars/_dns.yml": "private, like all names that begin with an underscore",
-    "playbook _services.yml": "private, like all names that begin with an underscore",
     "role dnsmasq variable dnsmasq_fallback: bool, default \"{{ dnsmasq_nameservers == ['127.0.0.1'] }}\"": "computed",
     'role etcd variable etcd_auth_user: str, default ""': "root, where there is a password",
     'role etcd variable etcd_version: str, default "3.7.3"': "a new cluster gets the newest, others keep theirs",

@@ -35,6 +35,7 @@ from ansible_collections.quorum.etcd.tests.tools.released import RELEASES
 from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
 
 RELEASES_WITHOUT_TOOL = 5
+UNLISTED_RELEASES = ("03d880a8",)  # the code of 1.4.0 with a higher version of the tool
 MAX_SIZE_BYTES = 500_000
 
 
@@ -46,7 +47,7 @@ def test_the_archive_is_small_and_reproducible(monkeypatch: pytest.MonkeyPatch) 
 
 
 def test_the_version_increases_with_each_release() -> None:
-    assert len(RELEASES) - RELEASES_WITHOUT_TOOL + 1 == VERSION
+    assert len(RELEASES) + len(UNLISTED_RELEASES) - RELEASES_WITHOUT_TOOL + 1 == VERSION
 
 
 def test_the_tool_has_all_that_it_imports_and_nothing_of_ansible() -> None:

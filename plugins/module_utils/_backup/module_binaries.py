@@ -44,9 +44,13 @@ def connected_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
     """Return ``module_binaries`` with a connection to the first usable endpoint.
 
     :raises ClientError: the endpoints reject the connection options.
+    :raises SnapshotError: the TLS handshake with the instance in ``config_dir`` fails.
     """
     if params["config_dir"] or not params["endpoints"]:
-        return module_binaries(params)
+        programs = module_binaries(params)
+        if not params["moment"]:
+            programs.verify_tls()
+        return programs
     connection = connection_from_params(params)
     try:
         source = choose_source_member(

@@ -11,6 +11,7 @@ import dataclasses
 import functools
 import socket
 import subprocess
+import time
 import typing as t
 from pathlib import Path
 
@@ -28,11 +29,12 @@ from ansible_collections.quorum.etcd.tests.integration.client.connection_cases i
     TaskFailed,
 )
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port, release
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_6, ETCD_3_7
 
 pytestmark = pytest.mark.modules
 
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
+ETCDCTL_TIMEOUT_SECONDS = 15
 EXEMPT_PLUGINS = {
     "modules/observe": "ignores the option, which exists for module_defaults",
     "modules/server": "ignores the option, which exists for module_defaults",
@@ -260,3 +262,21 @@ def test_a_password_in_an_endpoint_is_rejected_and_not_repeated(lab: Lab, plugin
     with pytest.raises(TaskFailed, match="login_password") as failure:
         TASKS[plugin](Cell(route.site, route.options, tmp_path, 0))
     assert PASSWORD not in str(failure.value)
+
+
+@pytest.mark.parametrize("version", [ETCD_3_4, ETCD_3_6, ETCD_3_7])
+def test_snapshot_names_a_wrong_ca_of_an_instance_before_the_timeout(lab: Lab, version: str, tmp_path: Path) -> None:
+    cell = Cell(lab.usual, {"login_user": "root", "login_password": PASSWORD}, tmp_path, 0)
+    (tmp_path / "release").symlink_to(release(version))
+
+    def take_snapshot(authority: Authority, *, check_mode: bool) -> dict[str, t.Any]:
+        variables = f"ETCDCTL_ENDPOINTS={lab.usual.cluster.endpoints[0]}\nETCDCTL_CACERT={authority.path}\n"
+        (tmp_path / "etcdctl.env").write_text(variables)
+        path = str(tmp_path / "backups")
+        return cell.run("snapshot", path=path, config_dir=str(tmp_path), _ansible_check_mode=check_mode)
+
+    started = time.monotonic()
+    with pytest.raises(TaskFailed, match="x509"):
+        take_snapshot(lab.other_authority, check_mode=False)
+    assert time.monotonic() - started < ETCDCTL_TIMEOUT_SECONDS
+    assert take_snapshot(lab.authority, check_mode=True)["changed"]

@@ -45,6 +45,7 @@ _REVISION_OPTIONS = ("--bump-revision", "--mark-compacted")
 _LOGIN = ("ETCDCTL_USER", "ETCDCTL_PASSWORD")
 _COMMAND_TIMEOUT_OPTION = "--command-timeout=15s"  # a busy host must not make a backup fail; etcdctl's default is 5 s
 _DIAL_TIMEOUT = "15s"  # also limits the login, which the command timeout does not cover; the default is 2 s
+_TLS_CHECK_TIMEOUT = "1s"
 _ENGINE_STALL_SECONDS = 60.0  # a container engine answers much sooner, unless it hangs
 _MAX_UNUSED_SECONDS = DAY_SECONDS  # copied binaries that were not used for this long are removed
 _VERSION_LINE = re.compile(r"etcd Version: (\S+)")
@@ -120,14 +121,32 @@ class Binaries:
         :raises SnapshotError: etcdctl printed no JSON, cannot be run, or makes no progress.
         """
         code, out, problem = self._run("etcdctl", _COMMAND_TIMEOUT_OPTION, "-w", "json", *words, endpoint=endpoint)
-        tls_failure = _TLS_FAILURE.search(problem)
         asks_own_member = not endpoint and "--cluster" not in words
-        if code and tls_failure and asks_own_member:
-            raise SnapshotError(f"The TLS connection to {self.endpoint} failed: {tls_failure[0]}.")
+        if code and asks_own_member:
+            self._raise_tls_failure(problem)
         try:
             return json.loads(out)
         except ValueError:
             raise SnapshotError(f"etcdctl {' '.join(words[:2])} failed: {failure_reason(problem, code)}") from None
+
+    def verify_tls(self) -> None:
+        """Raise ``SnapshotError`` if the TLS handshake with the member fails. A slow or stopped member passes.
+
+        etcdctl repeats a failed handshake until its timeout, which is long for all other calls.
+        """
+        if self.endpoint.startswith("http://"):
+            return
+        anonymous = {name: value for name, value in self.connection.items() if name not in _LOGIN}
+        probe = Binaries(self.directory, {**anonymous, "ETCDCTL_DIAL_TIMEOUT": _TLS_CHECK_TIMEOUT}, owner=self.owner)
+        code, _out, problem = probe._run("etcdctl", f"--command-timeout={_TLS_CHECK_TIMEOUT}", "endpoint", "status")
+        if code:
+            self._raise_tls_failure(problem)
+
+    def _raise_tls_failure(self, error_output: str) -> None:
+        """Raise ``SnapshotError`` if etcdctl has logged a failed TLS handshake."""
+        failure = _TLS_FAILURE.search(error_output)
+        if failure:
+            raise SnapshotError(f"The TLS connection to {self.endpoint} failed: {failure[0]}.")
 
     @property
     def version(self) -> str:

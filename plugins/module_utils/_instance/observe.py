@@ -65,7 +65,7 @@ from .._core.settings.unit import has_fencing, is_managed_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
 from .._data_directory.disks import observe_disks
-from .._data_directory.fence_record import read_record_without_fencing
+from .._data_directory.fence_record import read_record, read_record_without_fencing
 from .._data_directory.other_files import find_occupying_files
 from .._deployment import containers as _containers
 from .._deployment.data_locations import find_manual_move, original_directories_during_adoption
@@ -81,6 +81,7 @@ from .._machine.files import list_directory, list_directory_strict, modification
 from .._machine.mounts import is_below, missing_mounts, unmounted_parent
 from .._machine.service_user import Owner
 from .._machine.unresponsive import Unresponsive, read_in_child
+from .._machine.waiting import start_in_thread
 from .._unmanaged.adoptable import AdoptableService
 from .clients import observe_clients
 from .instance import (
@@ -237,8 +238,11 @@ def observe(
     schedule = _observe_schedule(instance, run, backup, backups, data)
     links = _observe_links(process, local, data, on_host, run) if verify_ports and process and local else ()
     nameservers = _observe_nameservers(process, links, run) if process else ()
-    fence = _observe_fence(instance, files, data, process, run)
-    record = fence.record if fence else read_record_without_fencing(data.path)
+    observes_fence = not os.geteuid() and has_fencing(files.unit, instance.service)  # only root can read the data
+    record = read_record(data.path) if observes_fence else read_record_without_fencing(data.path)
+    wait_for_lost_addresses = _start_asking_lost_addresses(record, local, uses, on_host)
+    fence = _observe_fence(instance, files, data, process, run) if observes_fence else None
+    servers_at_lost_addresses = wait_for_lost_addresses()
     return ObservedHost(
         nonce=secrets.token_hex(8),
         system=_system.observe(peer_urls=[url for urls in data.peer_urls.values() for url in urls]),
@@ -289,7 +293,7 @@ def observe(
         internal=InternalObservations(
             nameservers=nameservers,
             record_without_fencing=None if fence else record,
-            servers_at_lost_addresses=_ask_lost_addresses(record, local, uses, on_host),
+            servers_at_lost_addresses=servers_at_lost_addresses,
             stored_members=_read_stored_members(data) if stored_members else (),
             lacks_trust_store=_system.lacks_trust_store("/"),
             lacks_spal=_system.lacks_spal("/"),
@@ -376,13 +380,8 @@ def _observe_clients(
 
 def _observe_fence(
     instance: Instance, files: ObservedFiles, data: ObservedData, process: ObservedProcess | None, run: RunCommand
-) -> ObservedFence | None:
-    """Run the same fencing check as the member's unit, and add the state of the watcher if the member is running.
-
-    Return ``None`` if the unit has no fencing, or if this process is not root.
-    """
-    if os.geteuid() or not has_fencing(files.unit, instance.service):  # only root can read the data
-        return None
+) -> ObservedFence:
+    """Run the same fencing check as the member's unit, and add the state of the watcher if the member is running."""
     from .fencing.check import observe_fencing
     from .fencing.watcher import observe_watcher
 
@@ -398,19 +397,24 @@ def _observe_fence(
     return dataclasses.replace(observed, watcher=observe_watcher(instance.service, run)) if process else observed
 
 
-def _ask_lost_addresses(
+def _start_asking_lost_addresses(
     record: FenceRecord | None,
     local: ObservedEndpoint | None,
     environment: t.Mapping[str, str],
     on_host: t.Callable[[str], str],
-) -> tuple[ServerAtLostAddress, ...]:
-    """Observe the servers at the addresses of the members that a restore has left behind."""
+) -> t.Callable[[], tuple[ServerAtLostAddress, ...]]:
+    """Start to ask the addresses of lost members, and return a function that waits for the answers.
+
+    The fencing check runs meanwhile, so that a silent machine costs only one timeout. The answers of that check cannot
+    be reused, because it asks by host name, and a name may lead to another machine by now.
+    """
     if record is None or not record.members:
-        return ()
+        return tuple
     from .fencing.lost_addresses import ask_lost_addresses
 
     listed = (local.members or local.last_known or ()) if local is not None else ()
-    return ask_lost_addresses(record, listed, environment, on_host, _FENCE_TIMEOUT_SECONDS)
+    ask = functools.partial(ask_lost_addresses, record, listed, environment, on_host, _FENCE_TIMEOUT_SECONDS)
+    return start_in_thread(ask).result
 
 
 def _read_stored_members(data: ObservedData) -> tuple[StoredMember, ...]:

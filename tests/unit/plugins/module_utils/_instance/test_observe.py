@@ -14,6 +14,7 @@ import functools
 import json
 import os
 import shutil
+import threading
 import types
 import typing as t
 from pathlib import Path
@@ -25,15 +26,18 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.client import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    FenceRecord,
     Listener,
     ObservedData,
     ObservedEndpoint,
+    ObservedFence,
     ObservedFiles,
     ObservedHost,
     ObservedPolicy,
     ObservedProcess,
     ObservedRelease,
     ObservedService,
+    ServerAtLostAddress,
     Supervisor,
     decode,
     encode,
@@ -41,6 +45,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import DIGEST
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.fence_record import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment import data_locations
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
@@ -48,6 +53,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd im
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import diagnosis
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import instance as _instance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import observe as _observe
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing import check, lost_addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
     DesiredServer,
     Instance,
@@ -107,6 +113,26 @@ def test_the_disk_for_a_separate_log_may_be_missing_too(instance: Instance, monk
     observed = observe(instance, run=no_command, connect=no_server, wal_dir="/ssd/wal")
     assert observed.data.missing_mounts is not None
     assert "/ssd/wal" in observed.data.missing_mounts
+
+
+def test_the_fencing_check_and_the_lost_addresses_share_one_wait(
+    instance: Instance, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    record, server = FenceRecord({"lost": "http://127.0.0.1:1"}), ServerAtLostAddress("127.0.0.1:1", "9")
+    both_are_waiting = threading.Barrier(2, timeout=10)
+
+    def wait_and_return(answer: object, *_arguments: object, **_options: object) -> object:
+        both_are_waiting.wait()
+        return answer
+
+    os.makedirs(instance.data_dir)
+    write_record(instance.data_dir, record)
+    monkeypatch.setattr(_observe, "os", types.SimpleNamespace(**{**vars(os), "geteuid": lambda: 0}))
+    monkeypatch.setattr(_observe, "has_fencing", lambda _unit, _service: True)
+    monkeypatch.setattr(check, "observe_fencing", functools.partial(wait_and_return, ObservedFence(record)))
+    monkeypatch.setattr(lost_addresses, "ask_lost_addresses", functools.partial(wait_and_return, (server,)))
+    observed = observe(instance, run=no_command, connect=no_server)
+    assert (observed.fence, observed.internal.servers_at_lost_addresses) == (ObservedFence(record), (server,))
 
 
 def test_a_damaged_archive_does_not_prevent_a_restore(instance: Instance, tmp_path: Path) -> None:

@@ -1180,6 +1180,13 @@ TLS:
         Keep the previous address until all applications have new certificates, and you have deleted
         {path}/previous-ca.crt. If the change cannot wait, run quorum.etcd.stop --limit {subject}, and run again:
         only applications that trust the new CA can then use {subject}.
+    server-needed:
+      reason: >-
+        the server certificate of {subject} would lack the new address {address}, because the CA rotation is unfinished.
+        The cluster may need {subject} for its quorum
+      remedy: >-
+        Keep the previous address, or finish the rotation: give all applications new certificates, delete
+        {path}/previous-ca.crt, and run again.
     peer:
       reason: >-
         the peer certificate of {subject} would lack the new address {address}, because the other members do not trust

@@ -49,10 +49,11 @@ def advise_on_rotation(secured: Secured, directory: Directory, *, reaches_all_me
         )
     if not dropped:
         return ""
-    state = "The previous CA for peers is still trusted" if secured.trusts[PEERS].previous else "No step remains"
+    peer_note = " The previous CA for peers is still trusted." if secured.trusts[PEERS].previous else ""
     return (
-        f"Members now reject certificates from {', '.join(map(ascii, dropped))}. {state}. If the CA directory is in "
-        "git, commit and push its changes."
+        f"Members now reject certificates from {', '.join(map(ascii, dropped))}.{peer_note} Applications trust the "
+        "previous CA until you issue their certificates again. If the CA directory is in git, commit and push its "
+        "changes."
     )
 
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._cluster.quorum import listed_members, quorum
 from ....module_utils._core.address import certificate_name
 from ....module_utils._core.model import ObservedHost
 from ..._desired.variables import MemberSpec, ObservedHosts
@@ -38,3 +39,11 @@ def is_serving(observed: ObservedHost) -> bool:
 def has_serving_peers(host: str, observed: ObservedHosts) -> bool:
     """Return whether any other member may be serving."""
     return any(is_serving(observed[other]) for other in observed if other != host)
+
+
+def keeps_quorum_without(hosts: t.Container[str], observed: ObservedHosts) -> bool:
+    """Return whether a majority of the voters is known to be healthy on the other hosts."""
+    voter_ids = {member.id for member in listed_members(observed.values(), with_quorum=True) if not member.is_learner}
+    others = [observed[host] for host in observed if host not in hosts]
+    healthy_ids = {other.data.member_id for other in others if other.local is not None and other.local.healthy}
+    return len(voter_ids & healthy_ids) >= quorum(len(voter_ids))

@@ -33,6 +33,7 @@ from .cluster import (
 )
 from .directory import CLIENTS, KINDS, PEERS, Directory, Trusts, Update
 from .evidence import TrustedFile, majority_cas, trusted_files
+from .kept_certificates import keeps_quorum_without
 from .names import Names, certificate_names
 from .own import EXPIRY_WARNING_PERIOD, matches_certificate_name
 from .retired import has_retired_previous_ca, is_from_before_rotation
@@ -177,7 +178,7 @@ def _plan_tls(
         certificates_needed = needed_certificates(
             specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews
         )
-    _refuse_uncertified_addresses(specs, certificates_needed, directory.path, refusals)
+    _refuse_uncertified_addresses(specs, observed, certificates_needed, directory.path, refusals)
     _check_signing(directory_after, certificates_needed, observed, now, refusals)
     is_postponed = new_authority and is_trusted and is_changing
     notes = list(
@@ -213,14 +214,22 @@ def _check_signing(
         _refuse_clock_skew(observed, now, valid_from, refusals)
 
 
-def _refuse_uncertified_addresses(specs: Specs, needed: NeededCertificates, path: str, refusals: Refusals) -> None:
+def _refuse_uncertified_addresses(
+    specs: Specs, observed: ObservedHosts, needed: NeededCertificates, path: str, refusals: Refusals
+) -> None:
     """Refuse the run if a member would keep a certificate from the previous CA that lacks its desired address."""
+    uncertified_servers = {}
     for spec in (spec for spec in specs if spec.name not in spec.remove):
         address = certificate_name(spec.address)
         if address in needed.missing_names.get((spec.host, "peer"), ()):
             refusals.add("address-not-certified/peer", spec.host, address=address, name=spec.name)
         elif address in needed.missing_names.get((spec.host, "server"), ()):
-            refusals.add("address-not-certified/server", spec.host, address=address, path=path)
+            uncertified_servers[spec.host] = address
+    # A user who follows each remedy stops all of these members at once.
+    can_stop = keeps_quorum_without(uncertified_servers, observed)
+    code = "address-not-certified/server" if can_stop else "address-not-certified/server-needed"
+    for host, address in uncertified_servers.items():
+        refusals.add(code, host, address=address, path=path)
     refusals.raise_if_any()
 
 

@@ -13,6 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    Member,
     ObservedCertificate,
     ObservedData,
     ObservedEndpoint,
@@ -47,6 +48,7 @@ class Cluster:
         self.behind = 0.0  # seconds by which the hosts' clocks are
         self.temporary: tuple[str, ...] = ()  # addresses of each host
         self.stopped_hosts: tuple[str, ...] = ()
+        self.members: tuple[Member, ...] | None = None
         self.directory = Directory(str(path))
         self.specs = [
             MemberSpec(
@@ -74,6 +76,7 @@ class Cluster:
 
     def observe(self) -> dict[str, ObservedHost]:
         found = {}
+        endpoint = ObservedEndpoint("", healthy=True, members=self.members)
         for spec in self.specs:
             environment = self.environments[spec.host]
             running = bool(environment)
@@ -98,7 +101,7 @@ class Cluster:
                 files=ObservedFiles(environment=environment or None),
                 data=ObservedData("/var/lib/etcd", "", "initialised" if running else "absent", member_id=spec.host),
                 process=ObservedProcess(1, "/opt/etcd/3.6.16/etcd", environment, 0.0) if running else None,
-                local=ObservedEndpoint("", healthy=True) if running and spec.host not in self.stopped_hosts else None,
+                local=endpoint if running and spec.host not in self.stopped_hosts else None,
                 certificates=tuple(certificates),
                 clock=self.now.timestamp() - self.behind,
             )

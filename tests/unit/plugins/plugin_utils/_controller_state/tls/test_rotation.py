@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import advice, certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
@@ -136,6 +137,12 @@ def move_last_member(cluster: Cluster, address: str = NEW_ADDRESS) -> None:
     cluster.specs[-1] = dataclasses.replace(cluster.specs[-1], address=address)
 
 
+def list_members(cluster: Cluster, voters: int) -> None:
+    """Let the servers report a member list in which the last members vote."""
+    learners = cluster.specs[:-voters]
+    cluster.members = tuple(Member(spec.host, spec.name, (), is_learner=spec in learners) for spec in cluster.specs)
+
+
 def served_names(cluster: Cluster) -> set[str]:
     return certificates.subject_alt_names(certificates.read_certificates(cluster.files["etcd3"]["server.crt"])[0])
 
@@ -176,12 +183,30 @@ def test_the_user_can_go_back_to_the_replaced_cas(cluster: Cluster, tmp_path: Pa
 def test_a_new_address_is_refused_while_the_server_certificate_is_kept(cluster: Cluster, remedy: str) -> None:
     rotate_lost_ca(cluster)
     move_last_member(cluster)
+    list_members(cluster, voters=3)
     assert refused_cases(cluster) == ["address-not-certified/server"]
     if remedy == "finish the rotation":
         Path(cluster.directory.path, "previous-ca.crt").unlink()
     else:
         cluster.stopped_hosts = ("etcd3",)
         assert mentions(cluster.plan().notes[0], "etcd3", "ca.crt")
+    cluster.run()
+    assert NEW_ADDRESS in served_names(cluster)
+
+
+@pytest.mark.parametrize(("voters", "stopped", "moved"), [(1, (), 1), (2, (), 1), (3, ("etcd1",), 1), (3, (), 2)])
+def test_no_remedy_stops_members_that_the_quorum_needs(
+    cluster: Cluster, voters: int, stopped: tuple[str, ...], moved: int
+) -> None:
+    rotate_lost_ca(cluster)
+    list_members(cluster, voters)
+    cluster.stopped_hosts = stopped
+    move_last_member(cluster)
+    if moved == 2:
+        cluster.specs[1] = dataclasses.replace(cluster.specs[1], address="10.0.0.22")
+    assert set(refused_cases(cluster)) == {"address-not-certified/server-needed"}
+
+    Path(cluster.directory.path, "previous-ca.crt").unlink()
     cluster.run()
     assert NEW_ADDRESS in served_names(cluster)
 
@@ -229,7 +254,7 @@ def test_each_step_names_the_next_step(cluster: Cluster) -> None:
     assert mentions(advise(), str(previous), "quorum.etcd.site")
     assert mentions(advice.advise_after_issuing(cluster.directory), str(previous), "quorum.etcd.site")
     previous.unlink()
-    assert mentions(advise(), previous_name, "commit")
+    assert mentions(advise(), previous_name, "Applications", "commit")
     cluster.run()
     assert advise() == ""
 

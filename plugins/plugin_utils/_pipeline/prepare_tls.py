@@ -31,7 +31,7 @@ from .._desired.spec_fields import cluster_values
 from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, next_change, server_environment
 from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_upgrade_steps
-from .._planner.lost_members import find_lost_members, list_host_addresses
+from .._planner.lost_members import find_lost_members, list_desired_addresses
 from .._planner.plan import CONVERGE, RESTORE
 from .._planner.refusals import Refusals
 from .gather_clusters import is_fully_observed, raise_if_invalid
@@ -80,9 +80,7 @@ def _has_fenced_lost_members(cluster: Cluster) -> bool:
     if not any(spec.has_fencing for spec in cluster.specs):
         return False
     joining = list(map(desired_member, cluster.specs))
-    taken = {
-        address for each in joining for address in list_host_addresses(cluster.observed[each.host], each.peer_urls)
-    }
+    taken = list_desired_addresses(joining, cluster.observed)
     lost = find_lost_members(cluster.observed.values(), joining, cluster_values(cluster.specs).remove, taken)
     return any(member.is_fenced for member in lost)
 

@@ -49,21 +49,27 @@ def find_taken_addresses(observed: t.Collection[ObservedHost], cluster_id: str) 
     peer_urls = {member.id: member.peer_urls for member in listed_members(hosts)}
     taken: set[str] = set()
     for host in hosts:
-        taken |= list_host_addresses(host, peer_urls.get(host.data.member_id, ()))
+        taken |= _list_host_addresses(host, peer_urls.get(host.data.member_id, ()))
         taken |= {each.address for each in host.internal.servers_at_lost_addresses if each.cluster_id == cluster_id}
     return taken
 
 
-def list_host_addresses(host: ObservedHost, peer_urls: t.Iterable[str]) -> set[str]:
+def _list_host_addresses(host: ObservedHost, peer_urls: t.Iterable[str]) -> set[str]:
     """Return ``IP:PORT`` for the IP addresses of a host and the ports of its member's peer URLs."""
     remote_urls = [url for url in peer_urls if not is_loopback(url_host(url))]
     return {address for url in remote_urls for address in with_port_of(url, host.system.addresses)}
 
 
+def list_desired_addresses(members: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost]) -> set[str]:
+    """Return the peer addresses of desired members, both from their peer URLs and from their hosts."""
+    on_hosts = (_list_host_addresses(observed[member.host], member.peer_urls) for member in members)
+    return _addresses_of(members).union(*on_hosts)
+
+
 def list_server_addresses(host: ObservedHost) -> set[str]:
     """Return the peer addresses of the server that a host has now, which may belong to a previous cluster."""
     peer_urls = ServerSettings(host.environment or {}).peer_urls
-    return {*map(address_of, peer_urls), *list_host_addresses(host, peer_urls)}
+    return {*map(address_of, peer_urls), *_list_host_addresses(host, peer_urls)}
 
 
 def prune_record(

@@ -153,11 +153,13 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
         view, found = admit_lagging_followers(view, view.members)
         messages += found
     raise_if_refused(view, check_data(view, exempt=(*view.options.replace, *view.options.remove)))
+    candidates = view.desired
     view, found = select_proxies(view)
     messages += found
 
     if view.members is not None:
-        draft = _draft_with_quorum(view, view.members)
+        proxies = [desired for desired in candidates if desired.host in view.proxies]
+        draft = _draft_with_quorum(view, view.members, proxies)
         return append_version_backup(draft.view, finish_plan(draft, messages))
 
     # Without a quorum no member is replaced or removed, so the data of the named members has to be usable, too.
@@ -170,12 +172,12 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     return finish_plan(draft_bootstrap(view) or draft_cold_start(view), messages)
 
 
-def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member]) -> Draft:
+def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member], proxies: t.Sequence[Desired]) -> Draft:
     """Draft the changes to a cluster that has a quorum, and therefore a reliable member list.
 
     :raises PlanRefused: a change is not safe, or no order of the changes keeps the quorum.
     """
-    view, fence_record = with_merged_fence_record(view)
+    view, fence_record = with_merged_fence_record(view, proxies)
     messages = [*check_lost_members_stay_fenced(view, fence_record), *warn_of_removal_bug(view)]
 
     # Match hosts to members.

@@ -26,12 +26,12 @@ class CompletedRecord(t.NamedTuple):
     """The record for a restored member.
 
     :ivar others: the members in the snapshot that are not in the restored cluster.
-    :ivar has_others: whether the record includes ``others``, because the restore replaces their cluster.
+    :ivar records_others: whether the record includes ``others``, because the restore replaces their cluster.
     """
 
     record: FenceRecord
     others: t.Sequence[LostMember] = ()
-    has_others: bool = False
+    records_others: bool = False
 
 
 def read_surviving_members(data: ObservedData) -> tuple[StoredMember, ...]:
@@ -55,7 +55,7 @@ def complete_record(succession: Succession, snapshot: str, former_ids: t.Sequenc
     if not former_ids:
         # A bare snapshot lacks the cluster ID, which etcd has derived from the cluster's first members.
         previous = dataclasses.replace(previous, former_ids=(cluster_id(members),))
-    return CompletedRecord(combine_records([narrow_record(previous, others), record]), others, has_others=True)
+    return CompletedRecord(combine_records([narrow_record(previous, others), record]), others, records_others=True)
 
 
 def _read_database(path: str) -> dict[str, StoredMember]:

@@ -18,7 +18,8 @@ from ..lost_members import (
     find_members_at_recorded_addresses,
     find_taken_addresses,
     forget_option,
-    list_host_addresses,
+    list_desired_addresses,
+    list_server_addresses,
     merge_records,
     prune_record,
 )
@@ -27,20 +28,31 @@ from ..refusals import make_refusal
 from ..view import ClusterView
 
 
-def with_merged_fence_record(view: ClusterView) -> tuple[ClusterView, FenceRecord | None]:
+def with_merged_fence_record(view: ClusterView, proxies: t.Sequence[Desired]) -> tuple[ClusterView, FenceRecord | None]:
     """Return the view with the same merged fence record on all desired members, and that record.
 
     The record is ``None`` for a cluster that has neither fencing nor previous members.
+
+    :param proxies: the members that the hosts in ``view.proxies`` would have in a larger cluster.
     """
     merged, has_fencing = merge_records(view.observed.values(), view.cluster_id), view.options.has_fencing
     if not has_fencing and not merged.members:
         return view, None
     taken = find_taken_addresses(view.observed.values(), view.cluster_id)
-    for desired in view.desired:  # A host that does not become a member is decommissioned.
-        taken |= list_host_addresses(view.observed[desired.host], desired.peer_urls)
+    # A host that does not become a member is decommissioned.
+    taken |= list_desired_addresses(view.desired, view.observed) | _list_vacated_addresses(view, proxies)
     staying = _list_members_after_run(view)
     record = prune_record(merged, view.known_members, staying, view.options.remove, taken, has_fencing=has_fencing)
     return view.with_desired(dataclasses.replace(desired, fence_record=record) for desired in view.desired), record
+
+
+def _list_vacated_addresses(view: ClusterView, proxies: t.Sequence[Desired]) -> set[str]:
+    """Return the peer addresses of the proxies' hosts at which no lost member can run after this run."""
+    mounted = [proxy for proxy in proxies if not view.observed[proxy.host].data.missing_mounts]
+    answering = {each.address for host in view.observed.values() for each in host.internal.servers_at_lost_addresses}
+    # Any other server that answers belongs to another instance, which the run does not decommission.
+    decommissioned = {address for proxy in proxies for address in list_server_addresses(view.observed[proxy.host])}
+    return list_desired_addresses(mounted, view.observed) - (answering - decommissioned)
 
 
 def list_forgotten_names(view: ClusterView) -> list[str]:

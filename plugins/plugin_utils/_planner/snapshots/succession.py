@@ -16,7 +16,6 @@ from ....module_utils._core.branches import REPLACEMENT
 from ....module_utils._core.former_members import (
     LostMember,
     Succession,
-    address_of,
     combine_records,
     find_lost,
     narrow_record,
@@ -27,7 +26,7 @@ from ....module_utils._core.model import FenceRecord, ObservedHost, StoredMember
 from ..lost_members import (
     advise_on_lost,
     find_members_at_recorded_addresses,
-    list_host_addresses,
+    list_desired_addresses,
     list_server_addresses,
     merge_records,
 )
@@ -40,7 +39,7 @@ def plan_succession(old: ClusterView, new: ClusterView) -> Succession:
     source = old.options.source
     succession = Succession(
         names=tuple(desired.name for desired in new.desired),
-        taken=tuple(sorted(_list_addresses(new))),
+        taken=tuple(sorted(list_desired_addresses(new.desired, new.observed))),
         earlier_ip_addresses=dict(source.earlier_ip_addresses),
     )
     replaced_ids = [each for each in (*source.restore.rival_ids, source.restore.hosts.cluster_id) if each]
@@ -92,12 +91,6 @@ def _read_newest_members(hosts: t.Sequence[ObservedHost]) -> list[StoredMember]:
     resolved = {member.url: member.ip_addresses for members in lists for member in members if member.ip_addresses}
     newest = lists[-1] if lists else ()
     return [dataclasses.replace(member, ip_addresses=resolved.get(member.url, ())) for member in newest]
-
-
-def _list_addresses(view: ClusterView) -> set[str]:
-    """Return the addresses of the desired members, both from their peer URLs and from their hosts."""
-    addresses = {address_of(url) for desired in view.desired for url in desired.peer_urls}
-    return addresses.union(*(list_host_addresses(view.observed[each.host], each.peer_urls) for each in view.desired))
 
 
 def find_left_behind(view: ClusterView, succession: Succession) -> list[LostMember]:

@@ -65,7 +65,10 @@ def _describe_rejoin(returned: t.Iterable[LostMember]) -> str:
     names = {member.address: escape_unprintable(_choose_name(member)) for member in returned}
     hosts = ", ".join(f"{escape_unprintable(address.rpartition(':')[0])} as {name}" for address, name in names.items())
     option = format_extra_vars_option("etcd_replace_members", list(dict.fromkeys(names.values())))
-    return f"To let them join this cluster, list {hosts} in the inventory, and run quorum.etcd.site with {option}."
+    return (
+        "They can only join this cluster while it has a quorum, so repair a lost quorum first, with these machines "
+        f"outside the inventory. Then list {hosts} in the inventory, and run quorum.etcd.site with {option}."
+    )
 
 
 def _choose_name(member: LostMember) -> str:

@@ -247,6 +247,7 @@ def cluster_status(
             measured,
             name_addresses,
             controller,
+            checked_elsewhere={names[host] for host in observed if host not in hosts},
         )
         others = {names[host] for host in names if host not in hosts}
         rows = tuple(
@@ -331,11 +332,14 @@ def _single_cluster_status(
     performance: t.Mapping[str, ObservedPerformance],
     name_addresses: NameAddresses,
     controller: ControllerFacts,
+    *,
+    checked_elsewhere: t.Container[str] = (),
 ) -> ClusterStatus:
     """Build the status of a single cluster: its rows, quorum, alarms, backups, findings and all other fields.
 
     :param absent: the reason for each host that was not observed, by inventory name.
     :param names: the member name of each observed or absent host, by inventory name.
+    :param checked_elsewhere: the member names of the observed hosts that are in another part of the status.
     """
     answers = [host.local for host in observed.values() if host.local is not None]
     roster = controller.roster_variables.build_roster(
@@ -381,6 +385,7 @@ def _single_cluster_status(
     diagnosis = sort_results(
         [
             *_diagnose_members(name, rows, observed, performance, failures, controller),
+            *_note_unobserved_members(rows, checked_elsewhere),
             *diagnose_machines(name, rows, peers, observed, controller.machines),
             *diagnose_backups(name, evidence, repository),
             *diagnose_previous_cluster(name, observed.values()),
@@ -472,7 +477,11 @@ def _diagnose_members(
     yield from diagnose_expiry(hosts)
     if controller.cas is not None:
         yield from diagnose_cas(cluster, hosts, controller.cas)
-    unobserved = [row.name for row in rows if "unobserved" in row.role]
+
+
+def _note_unobserved_members(rows: t.Sequence[Row], checked_elsewhere: t.Container[str]) -> Results:
+    """Name the members whose hosts were not observed. A previous cluster still lists the survivors of a restore."""
+    unobserved = [row.name for row in rows if "unobserved" in row.role and row.name not in checked_elsewhere]
     if unobserved:
         yield NotChecked(", ".join(unobserved), "only observed hosts can be checked")
 

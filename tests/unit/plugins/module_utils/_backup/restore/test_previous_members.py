@@ -47,7 +47,7 @@ def _fake_snapshot_and_names(monkeypatch: pytest.MonkeyPatch) -> None:
 )
 def test_a_possible_drill_only_mentions_the_members(relation: str, taken: str, recorded: list[str]) -> None:
     completed = complete_record(Succession(taken=(taken,), reads_snapshot=True, relation=relation), "x.db", ["9"])
-    assert (list(completed.record.members), completed.has_others) == (recorded, bool(recorded))
+    assert (list(completed.record.members), completed.records_others) == (recorded, bool(recorded))
     assert completed.others[-1].address == "192.0.2.2:2380"
 
 

@@ -32,6 +32,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.protection import describe_failure
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summary
+from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
     actions,
@@ -163,7 +164,7 @@ def test_a_returned_member_is_a_finding_until_it_has_joined() -> None:
     scene = restored(ServerAtLostAddress(LOST_ADDRESS, PREVIOUS_ID))
     (found,) = [found for found in status_of(scene).findings if found.code == CODE]
     assert CODE in describe_failure([status_of(scene)])
-    assert "-e etcd_replace_members=etcd4" in found.remedy
+    assert mentions(found.remedy, "a quorum", "-e etcd_replace_members=etcd4")
 
     data = dataclasses.replace(scene.observed["etcd1"].data, cluster_id=PREVIOUS_ID, member_id="abc")
     scene.more(4).change(4, data=data).change(4, "files", environment=scene.desired[-1].environment)
@@ -176,6 +177,33 @@ def test_a_returned_member_is_a_finding_until_it_has_joined() -> None:
     members = [PlannedMember(host, host, observed) for host, observed in scene.observed.items()]
     assert PlannedRemedies(members, [{"code": "member-add", "hosts": ["etcd4"]}]).covers(found)
     assert not PlannedRemedies(members).covers(found)
+
+
+@pytest.mark.parametrize("has_files", [False, True])
+@pytest.mark.parametrize("address", [LOST_ADDRESS, "10.7.0.4:2380"], ids=["peer URL", "host"])
+def test_a_returned_machine_that_becomes_a_proxy_is_forgotten(address: str, has_files: bool) -> None:
+    record = FenceRecord({"etcd4": f"http://{address}"}, (PREVIOUS_ID,), unfenced=(address,))
+    scene = restored(record=record).more(4).change(4, "system", addresses=("10.7.0.4",))
+    scene.change(4, "files", environment=scene.desired[-1].environment if has_files else None)
+    made = scene.plan(size=3, replace=("etcd4",))
+    assert (made.proxies, made.fence_record) == (("etcd4",), FenceRecord())
+
+
+def test_a_proxy_does_not_hide_a_lost_member_that_may_still_be_on_its_machine() -> None:
+    with_other_instance = restored(ServerAtLostAddress(LOST_ADDRESS, PREVIOUS_ID)).more(4)
+    without_disk = restored().more(4).change(4, "data", missing_mounts=("/var/lib/etcd",))
+    for scene in (with_other_instance, without_disk):
+        made = scene.plan(size=3)
+        assert (made.proxies, made.fence_record) == (("etcd4",), RECORD)
+
+
+def test_a_survivor_that_the_previous_cluster_still_lists_counts_as_checked() -> None:
+    scene = Scene()
+    scene.observed["etcd1"] = Scene(1).observed["etcd1"]
+    del scene.observed["etcd3"]
+    status = status_of(scene)
+    assert len(status.parts) == 2
+    assert [host for host in ("etcd1", "etcd2", "etcd3") if host in " ".join(status.not_checked)] == ["etcd3"]
 
 
 def test_the_remedy_never_replaces_a_current_member() -> None:

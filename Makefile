@@ -9,7 +9,7 @@ SOAK_PARTS = $(PYTHON) -m tests.tools.soak
 DEMO = $(PYTHON) -m tests.tools.demo
 
 .DEFAULT_GOAL := help
-.PHONY: help setup lock quick lint docsite unit units sanity integration system machines molecule bench test test-all soak samples mutation demo demo-stop clean
+.PHONY: help setup lock quick lint docsite unit units sanity integration system machines molecule bench test test-all gate soak samples mutation demo demo-stop clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -62,7 +62,10 @@ test: ## after every change: ruff, mypy, unit tests, modules against etcd 3.6, a
 test-all: test ## "make test", and all other tests except the soak test (as root, installs podman)
 	@$(STAGES) remaining
 
-soak: ## the tests before a release, which take hours; resumes after an interruption
+gate: ## the tests that each release must pass (root); resumes after an interruption
+	@$(SOAK_PARTS) --gate
+
+soak: ## the slow tests, which take many hours, or one PART of them; resumes after an interruption
 	@$(SOAK_PARTS) $(PART)
 
 samples: setup ## run the common tasks of the manual, and rewrite the samples of their output (root)

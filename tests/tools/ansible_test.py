@@ -38,6 +38,7 @@ BOOTSTRAP_PIP = {
     "2.22": "25.2",
 }
 ALL_PYTHONS = "--python=all"
+SKIP_IMPORT_TEST = "--skip-test=import"
 HOST_PYTHONS = tuple(f"3.{minor}" for minor in range(8, 15))
 # The target setup_etcd starts the etcd binary that it finds in PATH.
 ETCD_FOR_TARGETS = CACHE / "releases" / "unpacked" / ETCD_3_6
@@ -162,7 +163,7 @@ def run(core: str, arguments: t.Sequence[str]) -> int:
         if arguments[0] == "integration":
             # An example of the module "user" needs etcd3, which the main environment has.
             configure_targets(collection, MAIN.program("python"))
-        if arguments[0] == "sanity":
+        if arguments[0] == "sanity" and SKIP_IMPORT_TEST not in arguments:
             # If this fails, the real run fails in the same way.
             subprocess.run([*command, "--test=import", "--prime-venvs"], cwd=collection, env=variables, check=False)
             speed_up_import_test(home)

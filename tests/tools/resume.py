@@ -34,7 +34,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     items[:] = items[number - 1 :: count]
 
     passed = read_passed_tests(config.getoption("results_file"))
-    files_with_shared_hosts = {item.path for item in items if _uses_shared_hosts(item)}
+    files_with_shared_hosts = {item.path for item in items if _may_need_earlier_tests(item)}
     groups: dict[object, list[pytest.Item]] = collections.defaultdict(list)
     for item in items:
         groups[item.path if item.path in files_with_shared_hosts else item.nodeid].append(item)
@@ -44,7 +44,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
                 item.add_marker(pytest.mark.skip(reason="passed in an earlier run"))
 
 
-def _uses_shared_hosts(item: pytest.Item) -> bool:
+def _may_need_earlier_tests(item: pytest.Item) -> bool:
+    if item.get_closest_marker("independent"):
+        return False
     return not _SHARED_HOST_FIXTURES.isdisjoint(getattr(item, "fixturenames", ()))
 
 

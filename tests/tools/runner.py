@@ -242,7 +242,8 @@ def _explain_failure(stage: Stage) -> list[str]:
 
 def _can_start(stage: Stage, running: t.Collection[Stage], waiting: t.Collection[Stage]) -> bool:
     """Return whether the limit of parallel stages allows ``stage`` to start now."""
-    if not any(other.needs for other in (*running, *waiting)):
+    has_clusters = any(other.needs for other in (*running, *waiting))
+    if not has_clusters or all(other.has_low_priority for other in waiting):
         return len(running) < _PARALLEL_STAGES
     places = _PARALLEL_STAGES_WITH_CLUSTERS
     if stage.has_low_priority:

@@ -2,18 +2,19 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run the parts of ``make soak`` one after another, and skip what has passed with the same files.
+"""Run the parts of ``make soak`` or ``make gate`` one after another.
 
     python -m tests.tools.soak [PART...]    run these parts, or all parts
+    python -m tests.tools.soak --gate       run the parts that each release must pass
     python -m tests.tools.soak --list       print the name and the subject of each part
-    python -m tests.tools.soak --status     print the product on which each stage has passed
 
-The results are in ``.cache/soak``, and stay valid in a copy of that directory in another checkout.
+An unfinished run keeps its progress in ``.cache/soak``, and can be resumed as long as the product is the same.
 """
 
 from __future__ import annotations
 
 import dataclasses
+import hashlib
 import subprocess
 import sys
 import time
@@ -23,10 +24,11 @@ from pathlib import Path
 from . import environment, runner
 from .environment import CACHE, MAIN, ROOT, RULEBOOK
 from .runner import FAILED, PASSED, Command, Outcome, Stage
-from .soak_inputs import Tree
 from .stages import OTHER_SANITY_STAGES, OTHER_UNIT_CORES, PREPARE_MACHINES, PYTEST, RELEASES, TEST_HOSTS, select_stages
 
 PROGRESS_DIRECTORY = CACHE / "soak"
+_PRODUCT_PATHSPECS = ("examples", "extensions", "meta", "playbooks", "plugins", "roles", ":!*.md")
+_DIGEST_CHARACTERS = 12
 # The placeholder in commands for the file in which the plugin ``resume`` records the results of a stage's tests.
 _RESULTS_FILE = "{results_file}"
 _DAMAGED_DATA = "tests/integration/damaged_data"
@@ -37,6 +39,8 @@ _SLICES_BY_FOLDER = {"life_cycle": 5, "mistakes": 4}
 _FURTHER_IMAGES = ("ubuntu-like", "bullseye", "minimal-bullseye", "minimal-bookworm", "minimal-trixie")
 _PREPARATIONS_BY_FOLDER = {"distributions": tuple(("tests/lab/up", image) for image in _FURTHER_IMAGES)}
 _ENVIRONMENT_BY_FOLDER = {"alerts": RULEBOOK}
+# The tests in these folders are independent, so both workers can run tests of the same long file.
+_DISTRIBUTION_BY_FOLDER = {"compatibility": "load"}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -76,7 +80,8 @@ def _system_parts(folder: str) -> list[Part]:
     name, path = folder.replace("_", "-"), f"tests/system/{folder}"
     if folder in _SLICES_BY_FOLDER:
         return _sliced_parts(name, path, _SLICES_BY_FOLDER[folder], path, TEST_HOSTS)
-    commands = (*_PREPARATIONS_BY_FOLDER.get(folder, ()), _pytest("-n2", "--dist=loadfile", path))
+    distribution = _DISTRIBUTION_BY_FOLDER.get(folder, "loadfile")
+    commands = (*_PREPARATIONS_BY_FOLDER.get(folder, ()), _pytest("-n2", f"--dist={distribution}", path))
     return [_part(name, path, *commands, needs=TEST_HOSTS, environment=_ENVIRONMENT_BY_FOLDER.get(folder, MAIN))]
 
 
@@ -87,6 +92,11 @@ PARTS = (
         "units",
         "unit tests with the other versions of ansible-core",
         select_stages(f"unit-{core}" for core in OTHER_UNIT_CORES),
+    ),
+    Part(
+        "platforms",
+        "all unit tests for hosts with Python 3.8, and a first rollout with SELinux",
+        select_stages(["machines", "unit-3.8"]),
     ),
     _part(
         "simulation",
@@ -156,68 +166,71 @@ def select_parts(names: t.Sequence[str]) -> list[Part]:
     return selected or list(PARTS)
 
 
-def _locate_record(stage: Stage, progress: Path, tree: Tree) -> Path:
-    """Return the file that exists if a stage has passed with the files of a tree. The file names the commit."""
-    return progress / stage.name / f"{tree.identify_product()}-{tree.identify_inputs(stage)}.passed"
+def select_gate_parts() -> list[Part]:
+    """Return the parts that each release must pass."""
+    return [*map(_part_of_test_all, ("test", "remaining")), *select_parts(["platforms", "guides", "compatibility"])]
+
+
+def _part_of_test_all(group: str) -> Part:
+    """Return a group of stages without its preparations, which must also run when the part is resumed."""
+    stages = select_stages([group])
+    preparations = {name for stage in stages for name in stage.needs}
+    return Part(group, "make test-all", [stage for stage in stages if stage.name not in preparations])
+
+
+def identify_product(checkout: Path) -> str:
+    """Return a digest of the files that users run, including uncommitted changes."""
+    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "--", *_PRODUCT_PATHSPECS]
+    digest = hashlib.sha256()
+    for name in sorted(subprocess.check_output(command, cwd=checkout, text=True).split("\0")):
+        if (checkout / name).is_file():
+            digest.update(name.encode() + hashlib.sha256((checkout / name).read_bytes()).digest())
+    return digest.hexdigest()[:_DIGEST_CHARACTERS]
 
 
 def run_parts(parts: t.Sequence[Part], progress: Path, checkout: Path) -> dict[str, Outcome]:
-    """Run the stages that have not passed according to the directory ``progress``, and return all outcomes by name."""
-    outcomes: dict[str, Outcome] = {}
+    """Run the stages that have not passed according to the directory ``progress``, and return all outcomes by name.
+
+    Once all stages have passed, their progress is removed, so that the next run tests everything again.
+    """
+    product = identify_product(checkout)
+    records = progress / product
+    records.mkdir(parents=True, exist_ok=True)
+    stage_names = {stage.name for part in parts for stage in part.stages}
+
+    def record_outcome(stage: Stage, outcome: Outcome) -> Outcome:
+        if identify_product(checkout) != product:
+            (records / f"{stage.name}.results").unlink(missing_ok=True)
+            return outcome if outcome.status == FAILED else Outcome(FAILED, reason="the product changed during the run")
+        if outcome.status == PASSED and stage.name in stage_names:
+            (records / f"{stage.name}.passed").touch()
+        return outcome
+
+    outcomes = {
+        name: Outcome(PASSED, reason="passed in an earlier run")
+        for name in sorted(stage_names)
+        if (records / f"{name}.passed").exists()
+    }
     for part in parts:
-        outcomes = _run_part(part, outcomes, progress, checkout)
+        if identify_product(checkout) != product:
+            raise SystemExit("soak: the product changed during the run. Run the command again.")
+        remaining = [
+            _with_results_file(stage, records / f"{stage.name}.results")
+            for stage in part.stages
+            if stage.name not in outcomes
+        ]
+        preparations = select_stages(name for stage in remaining for name in stage.needs if name not in outcomes)
+        outcomes = runner.Runner([*preparations, *remaining], outcomes).run(record_outcome)
+
+    if _have_all_passed(outcomes):
+        for record in records.iterdir():
+            if record.stem in stage_names:
+                record.unlink()
     return outcomes
 
 
-def _run_part(
-    part: Part, earlier_outcomes: t.Mapping[str, Outcome], progress: Path, checkout: Path
-) -> dict[str, Outcome]:
-    """Run a part, and record each stage as soon as the stage has passed, because the part may be interrupted."""
-    tree = Tree(checkout)
-    stages = {stage.name: stage for stage in part.stages}
-    records = {stage.name: _locate_record(stage, progress, tree) for stage in part.stages}
-
-    def record_outcome(finished: Stage, outcome: Outcome) -> Outcome:
-        if finished.name not in records:
-            return outcome
-        record = records[finished.name]
-        if record != _locate_record(stages[finished.name], progress, Tree(checkout)):
-            record.with_suffix(".results").unlink(missing_ok=True)
-            return outcome if outcome.status == FAILED else Outcome(FAILED, reason="its files changed while it ran")
-        if outcome.status == PASSED:
-            commit = subprocess.check_output(["git", "describe", "--always", "--dirty"], cwd=checkout, text=True)
-            record.write_text(commit)
-        return outcome
-
-    outcomes = dict(earlier_outcomes)
-    remaining = []
-    for stage in part.stages:
-        record = records[stage.name]
-        record.parent.mkdir(parents=True, exist_ok=True)
-        if record.exists():
-            outcomes[stage.name] = Outcome(PASSED, reason="passed in an earlier run")
-        else:
-            remaining.append(_with_results_file(stage, record.with_suffix(".results")))
-    preparations = select_stages(name for stage in remaining for name in stage.needs if name not in outcomes)
-    return runner.Runner([*preparations, *remaining], outcomes).run(record_outcome)
-
-
-def print_status(parts: t.Sequence[Part], progress: Path, checkout: Path) -> int:
-    """Print the products and commits on which each stage has passed, and return 0 if all results are current."""
-    tree = Tree(checkout)
-    print(f"product of this checkout: {tree.identify_product()}")
-    exit_status = 0
-    for stage in (stage for part in parts for stage in part.stages):
-        current = _locate_record(stage, progress, tree)
-        if current.exists():
-            state, records = "passed", [current]
-        else:
-            records = sorted(current.parent.glob("*.passed"))
-            state = "outdated" if records else "missing"
-            exit_status = 1
-        products = [f"{record.name.partition('-')[0]} (commit {record.read_text().strip()})" for record in records]
-        print(f"{stage.name:24}{state:10}{', '.join(products)}".rstrip())
-    return exit_status
+def _have_all_passed(outcomes: t.Mapping[str, Outcome]) -> bool:
+    return all(outcome.status == PASSED for outcome in outcomes.values())
 
 
 def _with_results_file(stage: Stage, path: Path) -> Stage:
@@ -229,14 +242,18 @@ def main(arguments: t.Sequence[str]) -> int:
     if list(arguments) == ["--list"]:
         print(*(f"{part.name:16}{part.subject}" for part in PARTS), sep="\n")
         return 0
-    if list(arguments) == ["--status"]:
-        return print_status(PARTS, PROGRESS_DIRECTORY, ROOT)
+    is_gate = list(arguments) == ["--gate"]
     start = time.monotonic()
-    parts = select_parts(arguments)
+    parts = select_gate_parts() if is_gate else select_parts(arguments)
     environment.ensure(MAIN)
     environment.link_collection()
     outcomes = run_parts(parts, PROGRESS_DIRECTORY, ROOT)
-    return runner.report(" ".join(["soak", *arguments]), outcomes, time.monotonic() - start)
+    target = "gate" if is_gate else " ".join(["soak", *arguments])
+    exit_status = runner.report(target, outcomes, time.monotonic() - start)
+    if is_gate and not _have_all_passed(outcomes):
+        print("gate: not passed. Run make gate again to repeat the failed and the skipped stages.")
+        return 1
+    return exit_status
 
 
 if __name__ == "__main__":

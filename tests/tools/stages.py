@@ -61,6 +61,7 @@ SYSTEM_TESTS_ONLY_IN_SOAK = (
     "firewall",
     "first_start",
     "guides",
+    "interrupted",
     "linearizable",
     "operations",
     "package",
@@ -149,6 +150,13 @@ def _sanity_stage(core: str, *options: str) -> Stage:
     return Stage(f"sanity-{core}", (command,), environment=CORES[core], error_prefixes=("ERROR:", "FATAL:"))
 
 
+def _quick_sanity_stage(core: str) -> Stage:
+    """Return a sanity stage that imports library files only through the plugins, instead of also one by one."""
+    imports = _sanity_stage(core, "--test=import", "--exclude=plugins/module_utils/", "--exclude=plugins/plugin_utils/")
+    others = _sanity_stage(core, ansible_test.SKIP_IMPORT_TEST, *_SKIP_REPEATED_SANITY_TESTS)
+    return dataclasses.replace(others, commands=(*imports.commands, *others.commands))
+
+
 def _targets_stage(name: str, *options: str) -> Stage:
     command = _ansible_test("2.19", "integration", "--local", "--color=no", *options)
     return Stage(name, (command,), needs=("releases",), environment=CORES["2.19"])
@@ -167,6 +175,11 @@ def _unit_stage(core: str) -> Stage:
     return Stage(f"unit-{core}", (command,), environment=virtualenv)
 
 
+def _oldest_python_stage(name: str, *folders: str) -> Stage:
+    command = _ansible_test("2.19", "units", "--local", "--python=3.8", _WORKERS, *folders)
+    return Stage(name, (command,), environment=OLDEST)
+
+
 def _quick_unit_stage(name: str, *selection: str) -> Stage:
     """Return a stage that runs fast unit tests in one process, because workers would add a third to the CPU time."""
     return Stage(f"unit-{name}", ((*_WITH_FEW_EXAMPLES, *PYTEST, "-mnot long", *selection),))
@@ -181,7 +194,7 @@ def _system_stage() -> Stage:
 
 # These stages use the CPU time that is left while other tests wait for clusters.
 _STATIC_CHECKS = (
-    _sanity_stage("2.22", *_SKIP_REPEATED_SANITY_TESTS),
+    _quick_sanity_stage("2.22"),
     _publishing_stage(
         "docsite",
         # Sphinx reads the same files as rstcheck.
@@ -213,9 +226,9 @@ _REMAINING_STAGES = (
     _system_stage(),
     _integration_stage("integration", f"not ({_MODULES_WITH_ONE_RELEASE})", "releases"),
     Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker"),), needs=TEST_HOSTS),
-    Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
     _targets_stage("targets", "--skip-tags=soak", "--exclude=group/soak/"),
-    Stage("unit-3.8", (_ansible_test("2.19", "units", "--local", "--python=3.8", _WORKERS),), environment=OLDEST),
+    # These tests import the modules, and decode the dataclasses, whose annotations are evaluated at run time.
+    _oldest_python_stage("unit-3.8-sample", "tests/unit/plugins/modules/", "tests/unit/plugins/module_utils/_core/"),
     *(dataclasses.replace(stage, has_low_priority=True) for stage in _STATIC_CHECKS),
 )
 
@@ -238,6 +251,8 @@ STAGES = (
     *_QUICK_UNIT_STAGES,
     *_TEST_STAGES,
     *_REMAINING_STAGES,
+    Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
+    _oldest_python_stage("unit-3.8"),
     Stage("ansible-lint", (_ANSIBLE_LINT,)),
     # Most system tests also use a static cluster, and the integration tests also use a discovery service.
     Stage("more-scenarios", (("tests/lab/molecule", "default", "public"),), needs=TEST_HOSTS),

@@ -24,11 +24,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.rest_server import RestServer
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
-from ansible_collections.quorum.etcd.tests.integration.support import restic_of
+from ansible_collections.quorum.etcd.tests.integration.support import restic_of, soak
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY
-
-soak = pytest.mark.skipif("SOAK" not in os.environ, reason="for make soak")
 
 
 @dataclasses.dataclass

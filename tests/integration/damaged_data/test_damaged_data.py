@@ -29,11 +29,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.tests.integration.damage import DAMAGES, Damage, copy
 from ansible_collections.quorum.etcd.tests.integration.histories import run_command
-from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, write_runner
+from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, soak, write_runner
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, versions_since
 
 ROOT = Path(__file__).resolve().parents[3]
-SOAK = "SOAK" in os.environ
 VERSIONS = versions_since(ETCD_3_5)
 SITE = "quorum.etcd.site"
 EARLIER_KEYS, KEYS = 30, 100
@@ -42,8 +41,6 @@ PLAY_TIMEOUT_SECONDS = 600
 # The size of the cluster, and the number of members with damaged data.
 SCOPES = {"single": (1, 1), "minority": (3, 1), "all": (3, 3)}
 QUICK_CASE = (ETCD_3_6, "single", Damage("wal", "missing"))
-
-soak = pytest.mark.skipif(not SOAK, reason="for make soak")
 
 
 class Command(t.NamedTuple):

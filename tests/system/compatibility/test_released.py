@@ -24,6 +24,7 @@ RUNNER = """#!/bin/sh
 exec /bin/sh -c "$(sed -n "s/^$2: *//p" Procfile)"
 """
 
+pytestmark = pytest.mark.independent
 each_release = pytest.mark.parametrize("release", RELEASES)
 
 

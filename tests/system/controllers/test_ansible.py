@@ -15,7 +15,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import SITE, Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import SITE, SOAK, Cluster, MakeCluster, eventually, soak
 from ansible_collections.quorum.etcd.tests.tools import environment
 
 ROOT_PASSWORD, APP_PASSWORD = "password-of-the-root-user", "apple"
@@ -111,6 +111,7 @@ def test_each_ansible_deploys_all_features_without_deprecations_or_leaks(cluster
     eventually(lambda: voter.run("find /var/backups/etcd/etcd.log -type f", check=False), "the WAL is archived")
 
 
+@soak
 def test_an_unsupported_ansible_core_is_refused(cluster: Cluster) -> None:
     use(cluster, environment.TOO_OLD)
     role = [{"hosts": "etcd", "gather_facts": False, "roles": ["quorum.etcd.etcd"]}]
@@ -135,7 +136,7 @@ def test_the_tags_of_a_larger_playbook_select_the_role(cluster: Cluster) -> None
     not_applied = {"ansible.builtin.include_role": {"name": role}, "tags": "etcd"}
     assert "apply: {tags: etcd}" in cluster.play([{**play, "tasks": [not_applied]}], "--tags=etcd").output
     assert cluster.play([tagged[0]], "--tags=etcd").changes
-    for playbook in tagged[1:]:
+    for playbook in tagged[1:] if SOAK else tagged[-1:]:
         assert cluster.play([playbook], "--tags=etcd", "--check", etcd_settings={"snapshot-count": 5000}).changes
 
 

@@ -696,5 +696,5 @@ ROWS = (
     *_DNS_ROWS,
 )
 
-SAMPLE = tuple(row for row in ROWS if row.id in ("etcd_peer_port-dropped", "etcd_listen_address-other_interface"))
+SAMPLE = tuple(row for row in ROWS if row.id == "etcd_listen_address-other_interface")
 """The rows that ``make test-all`` runs."""

@@ -65,5 +65,5 @@ def test_each_row_has_its_own_id() -> None:
 
 
 def test_the_sample_needs_only_one_cluster() -> None:
-    first, second = SAMPLE
-    assert first.setup == second.setup
+    first, *others = SAMPLE
+    assert all(row.setup == first.setup for row in others)

@@ -64,6 +64,14 @@ def test_a_stage_with_low_priority_runs_beside_the_stages_with_clusters(tmp_path
     assert set(run_stages(*systems, lint).values()) == {PASSED}
 
 
+def test_stages_with_low_priority_take_the_places_that_no_other_stage_waits_for(tmp_path: Path) -> None:
+    file = str(tmp_path / "linted")
+    system = Stage("system", (wait_until("test", "-e", file),), needs=("lab",))
+    sanity = Stage("sanity", (wait_until("test", "-e", file),), has_low_priority=True)
+    lint = Stage("lint", (("touch", file),), has_low_priority=True)
+    assert set(run_stages(system, sanity, lint).values()) == {PASSED}
+
+
 @pytest.mark.parametrize(
     ("releases", "lab", "expected"), [(PASS, SKIP, SKIPPED), (PASS, FAIL, FAILED), (FAIL, SKIP, FAILED)]
 )

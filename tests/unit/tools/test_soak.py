@@ -77,27 +77,38 @@ def test_parts_are_selected_by_name() -> None:
         soak.select_parts(["back"])
 
 
-SAMPLE_FILES = {
-    "plugins/modules/kv.py": "",
-    "requirements.txt": "",
-    "docs/backup.md": "",
-    "tests/conftest.py": "",
-    "tests/harness.py": "",
-    "tests/backups/repository.py": "from ..harness import Cluster",
-    "tests/backups/test_backup.py": "from ansible_collections.quorum.etcd.tests.backups import repository",
-    "tests/backups/test_page.py": "PAGE = DOCS / 'backup.md'",
-    "tests/users/test_users.py": "",
-}
+def test_the_gate_includes_test_all_and_records_no_preparation() -> None:
+    gate = [stage for part in soak.select_gate_parts() for stage in part.stages]
+    names, preparations = {stage.name for stage in gate}, {name for stage in gate for name in stage.needs}
+    assert names | preparations >= {*stages.GROUPS["test"], *stages.GROUPS["remaining"]}
+    assert names >= {"soak-compatibility", "soak-guides"}
+    assert names.isdisjoint(preparations)
+
+
+@pytest.mark.parametrize(("stage_status", "gate_status"), [(0, 0), (1, 1), (runner.SKIPPED_EXIT_STATUS, 1)])
+def test_the_gate_fails_unless_each_stage_has_passed(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, checkout: Path, stage_status: int, gate_status: int
+) -> None:
+    monkeypatch.setattr(soak, "select_gate_parts", lambda: [make_part("only", f"exit {stage_status}")])
+    monkeypatch.setattr(soak, "PROGRESS_DIRECTORY", tmp_path / "progress")
+    monkeypatch.setattr(soak, "ROOT", checkout)
+    assert soak.main(["--gate"]) == gate_status
+
+
+def make_part(name: str, script: str) -> soak.Part:
+    return soak.Part(name, "", [Stage(name, (("sh", "-c", script),))])
+
+
+def list_executed_stages(outcomes: dict[str, runner.Outcome]) -> list[str]:
+    return [name for name, outcome in outcomes.items() if not outcome.reason]
 
 
 @pytest.fixture
 def checkout(tmp_path: Path) -> Path:
     directory = tmp_path / "checkout"
-    for name, text in SAMPLE_FILES.items():
-        (directory / name).parent.mkdir(parents=True, exist_ok=True)
-        (directory / name).write_text(text)
-    identity = ["-c", "user.name=Test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
-    for arguments in (["init"], ["add", "."], [*identity, "commit", "--message=Start"]):
+    (directory / "plugins").mkdir(parents=True)
+    (directory / "plugins/kv.py").touch()
+    for arguments in (["init"], ["add", "."]):
         subprocess.run(["git", *arguments], cwd=directory, check=True, capture_output=True)
     return directory
 
@@ -137,42 +148,42 @@ def test_an_interrupted_part_keeps_the_stages_that_have_passed(
     with pytest.raises(KeyboardInterrupt):
         soak.run_parts([soak.Part("both", "", [first, second])], progress, checkout)
 
-    assert soak.print_status([soak.Part("first", "", [first])], progress, checkout) == 0
-    assert soak.print_status([soak.Part("second", "", [second])], progress, checkout) == 1
-
-
-def make_sample_parts(checkout: Path) -> list[soak.Part]:
-    return [
-        soak.Part(name, "", [Stage(name, (("true", f"{checkout}/.venv", f"tests/{name}"),))])
-        for name in ("backups", "users")
-    ]
+    monkeypatch.setattr(environment, "ensure", lambda _environment: None)
+    outcomes = soak.run_parts([soak.Part("both", "", [first, second])], progress, checkout)
+    assert list_executed_stages(outcomes) == ["second"]
 
 
 @pytest.mark.parametrize(
-    ("edited_file", "outdated_parts"),
+    ("edited_file", "executed_stages"),
     [
-        ("plugins/modules/kv.py", ["backups", "users"]),
-        ("plugins/modules/untracked.py", ["backups", "users"]),
-        ("requirements.txt", ["backups", "users"]),
-        ("tests/conftest.py", ["backups", "users"]),
-        ("tests/harness.py", ["backups"]),
-        ("docs/backup.md", ["backups"]),
-        ("tests/users/test_roles.py", ["users"]),
-        ("docs/tls.md", []),
+        ("plugins/kv.py", ["good", "bad"]),
+        ("plugins/untracked.py", ["good", "bad"]),
+        ("plugins/README.md", ["bad"]),
+        (".gitignore", ["bad"]),
     ],
 )
-def test_a_result_is_valid_in_another_checkout_until_an_input_changes(
-    tmp_path: Path, checkout: Path, edited_file: str, outdated_parts: list[str]
+def test_a_run_resumes_in_another_checkout_unless_the_product_differs(
+    tmp_path: Path, checkout: Path, edited_file: str, executed_stages: list[str]
 ) -> None:
     progress, copy = tmp_path / "progress", tmp_path / "copy"
-    soak.run_parts(make_sample_parts(checkout), progress, checkout)
+    parts = [make_part("good", "true"), make_part("bad", "false")]
+    soak.run_parts(parts, progress, checkout)
     shutil.copytree(checkout, copy)
-    (copy / edited_file).write_text("edited")
+    (copy / edited_file).write_text("# edited")
 
-    parts = make_sample_parts(copy)
-    assert [part.name for part in parts if soak.print_status([part], progress, copy)] == outdated_parts
-    outcomes = soak.run_parts(parts, progress, copy)
-    assert [name for name, outcome in outcomes.items() if not outcome.reason] == outdated_parts
+    assert list_executed_stages(soak.run_parts(parts, progress, copy)) == executed_stages
+
+
+def test_a_finished_run_removes_only_its_own_progress(tmp_path: Path, checkout: Path) -> None:
+    progress = tmp_path / "progress"
+    unfinished = [make_part("good", "true"), make_part("bad", "false")]
+    soak.run_parts(unfinished, progress, checkout)
+
+    finished = make_part("unit-3.8", "test ! -e {results_file} && touch {results_file}")
+    for _run in range(2):
+        outcome = soak.run_parts([finished], progress, checkout)[finished.name]
+        assert (outcome.status, outcome.reason) == (PASSED, "")
+    assert list_executed_stages(soak.run_parts(unfinished, progress, checkout)) == ["bad"]
 
 
 @pytest.mark.parametrize("exit_status", [0, 1])
@@ -232,3 +243,10 @@ def test_a_run_resumes_with_the_failed_tests_and_the_tests_that_share_their_clus
 @pytest.mark.long
 def test_a_slice_has_its_share_of_the_tests(tmp_path: Path) -> None:
     assert run_sample_tests(tmp_path, "--slice=2/2") == ["alone2", "shared2"]
+
+
+@pytest.mark.long
+def test_independent_tests_on_shared_hosts_resume_one_by_one(tmp_path: Path) -> None:
+    (tmp_path / "conftest.py").write_text("def pytest_itemcollected(item): item.add_marker('independent')")
+    run_sample_tests(tmp_path, failing="shared2")
+    assert run_sample_tests(tmp_path) == ["shared2"]

@@ -12,7 +12,7 @@
   ansible.builtin.import_playbook: _clusters.yml
   vars:
     # After a change to DNS, the members may reach peers that they could not resolve before.
-    __etcd_earlier: "{{ {} if __site_dns.changes | default([]) else __etcd_observed | default({}) }}"
+    __etcd_reuses_observation: "{{ not __site_dns.changes | default([]) }}"
     __etcd_dns_summary: before-cleanup
     __site_has_services: true
 

@@ -20,6 +20,7 @@
         apply:
           ignore_errors: true
           vars:
+            __etcd_is_preliminary: true
             __etcd_defers_failure: true
       vars: &service
         __etcd_hosts: "{{ groups['etcd_discovery'] }}"
@@ -36,9 +37,9 @@
   tags: install
   tasks:
     - name: Converge the discovery service
-      ansible.builtin.include_role:
+      ansible.builtin.import_role:
         name: quorum.etcd.etcd
         rolespec_validate: false
       vars:
         <<: *service
-        __etcd_earlier: "{{ __etcd_observed | default({}) }}"
+        __etcd_reuses_observation: true

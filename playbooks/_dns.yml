@@ -16,12 +16,13 @@
     - name: Observe the clusters
       block:
         - name: Observe the members
-          ansible.builtin.include_role:
+          ansible.builtin.import_role:
             name: quorum.etcd.etcd
             rolespec_validate: false
             tasks_from: observe
           vars:
             __etcd_operation: "{{ __site_operation | default('converge') }}"
+            __etcd_is_preliminary: true
             __etcd_installs_client: "{{ __site_operation is not defined }}"
           when: etcd_bootstrap | default('static') == 'dns'
       always:
@@ -55,12 +56,6 @@
             stage: resolvers
           register: __site_dns
           run_once: true
-
-        - name: Remember whether the host has records
-          quorum.etcd.dns_marker:
-            has_records: "{{ __site_dns.has_records[inventory_hostname] }}"
-          register: __site_marker
-          when: inventory_hostname in __site_dns.has_records
 
         - name: Copy retained names, and configure the other members' resolvers
           ansible.builtin.include_tasks: tasks/_dns_complete.yml

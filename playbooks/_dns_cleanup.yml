@@ -4,8 +4,10 @@
 ---
 # Updates the SRV records after the members have changed. Unless the run is a restore or a failover, it also removes the
 # names, nameservers and resolver settings that the members no longer use.
+#
+# The play has no hosts after a successful run that has changed no member and deferred no removal.
 - name: Clean up DNS for etcd
-  hosts: "{{ query('quorum.etcd.site', 'members_if_dns') + query('quorum.etcd.site', 'dns_hosts') }}"
+  hosts: "{{ query('quorum.etcd.site', 'cleanup_hosts') }}"
   gather_facts: false
   ignore_unreachable: "{{ __site_operation | default('converge') == 'failover' }}"
   tasks:

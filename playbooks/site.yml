@@ -9,8 +9,8 @@
 #   _clusters.yml      the role etcd on the group etcd
 #   _dns_cleanup.yml   the role dnsmasq again, to remove the records that members no longer use
 #
-# The lookup selects _all.yml, which imports these four playbooks. If the inventory has no group for DNS or discovery,
-# it selects _clusters.yml, so that the run prints no empty plays. With -e etcd_inventory_group=GROUP, it selects only
-# the playbook for that group.
+# The lookup selects _all.yml, which imports these four playbooks. If the inventory lacks the group for a service, it
+# selects _clusters_with_dns.yml, _clusters_with_discovery.yml or _clusters.yml, which have no plays for that service.
+# With -e etcd_inventory_group=GROUP, it selects only the playbook for that group.
 - name: Manage DNS, the discovery service and the etcd clusters
   ansible.builtin.import_playbook: "_{{ lookup('quorum.etcd.site', 'scope') }}.yml"

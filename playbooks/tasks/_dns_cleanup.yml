@@ -32,9 +32,3 @@
     stage: done
   register: __site_dns
   run_once: true
-
-- name: Remember whether the host has records
-  quorum.etcd.dns_marker:
-    has_records: "{{ __site_dns.has_records[inventory_hostname] }}"
-  register: __site_marker
-  when: inventory_hostname in __site_dns.has_records

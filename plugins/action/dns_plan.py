@@ -14,6 +14,7 @@ from ..plugin_utils._ansible.compat import raw_variables
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter
 from ..plugin_utils._pipeline.dns.changes import DNS_PLAN, decode_changes, format_dns_changes
+from ..plugin_utils._pipeline.dns.markers import update_markers
 from ..plugin_utils._pipeline.dns.plan import CLEANUP, RECORDS, REVIEW, collect_previous_addresses, plan_dns
 from ..plugin_utils._pipeline.dns.view import read_view
 from ..plugin_utils._planner.plan import CONVERGE
@@ -51,6 +52,9 @@ class ActionModule(Action):
         if plan.blocking_hosts:
             message = f"No etcd server was changed, because DNS was not set up on {name_hosts(plan.blocking_hosts)}."
             return {**result, "failed": True, "left": True, "msg": message}
+        warnings = update_markers(plan.has_records, variables, check_mode=view.check_mode)
+        if warnings:
+            result["warnings"] = warnings
         return {**result, **encode(plan), "domains": list(view.domains), "other_records": list(view.other_records)}
 
     def _report_changes(self, previous: Result, variables: Result) -> list[PlannedChange]:

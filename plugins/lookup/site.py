@@ -16,8 +16,8 @@ options:
   _terms:
     description:
       - The question.
-      - V(scope) returns V(clusters) if only the play for the clusters is needed, V(discovery) if the run is limited to
-        the discovery service, and otherwise V(all).
+      - V(scope) returns V(discovery) if the run is limited to the discovery service. Otherwise, it returns
+        V(clusters), V(clusters_with_dns), V(clusters_with_discovery) or V(all), depending on the groups for services.
       - V(clusters_group) returns the name of the group on which the play for the clusters runs.
       - V(planned_hosts) returns the hosts that belong to these clusters, even if the run does not change them.
       - V(unplanned_hosts) returns all other hosts that run etcd.
@@ -25,6 +25,8 @@ options:
       - V(members_if_discovery) returns the hosts of the group C(etcd) if the run manages them after that service.
       - V(dns_hosts) returns the hosts that serve DNS records, like P(quorum.etcd.dns_hosts#lookup).
       - V(members_if_dns) returns the hosts of the group C(etcd) if any host serves DNS records.
+      - V(cleanup_hosts) returns the hosts of V(members_if_dns) and V(dns_hosts), unless the play for the clusters has
+        left nothing to clean up.
       - V(recovery_suffix) returns V(_with_dns) if a restore or a failover needs the plays for DNS, or an empty string.
     type: list
     elements: str
@@ -55,6 +57,7 @@ from ansible.plugins.lookup import LookupBase
 from ..plugin_utils._ansible.compat import LookupFailed
 from ..plugin_utils._pipeline.required_group import require_hosts
 from ..plugin_utils._pipeline.site_hosts import DISCOVERY_GROUP, MEMBERS_GROUP, Site
+from ..plugin_utils._reports.summary.dns import has_final_summary
 from .dns_hosts import LookupModule as DnsHostsLookup
 
 if t.TYPE_CHECKING:
@@ -78,8 +81,9 @@ class LookupModule(LookupBase):
             return group
 
         def discovery_hosts() -> list[str]:
-            if site.selected_group == DISCOVERY_GROUP:
-                require(DISCOVERY_GROUP)
+            # Without plays for DNS, this is the first question, so a mistaken inventory must fail here.
+            if site.selected_group == DISCOVERY_GROUP or site.manages_services:
+                require(site.selected_group)
             return site.discovery_hosts
 
         def dns_hosts() -> list[str]:
@@ -90,15 +94,21 @@ class LookupModule(LookupBase):
             require(MEMBERS_GROUP)
             return site.members if dns_hosts() else []
 
+        def cleanup_hosts() -> list[str]:
+            if "hostvars" in variables and has_final_summary(site.members, variables["hostvars"]):
+                return []
+            return [*members_if_dns(), *dns_hosts()]
+
         questions: dict[str, t.Callable[[], list[str]]] = {
             "scope": lambda: [site.scope],
             "clusters_group": lambda: [require(site.selected_group)],
             "planned_hosts": lambda: site.planned_hosts,
             "unplanned_hosts": lambda: site.unplanned_hosts,
             "discovery_hosts": discovery_hosts,
-            "members_if_discovery": lambda: site.members if site.discovery_hosts and site.scope == "all" else [],
+            "members_if_discovery": lambda: site.members if site.discovery_hosts and site.manages_services else [],
             "dns_hosts": dns_hosts,
             "members_if_dns": members_if_dns,
+            "cleanup_hosts": cleanup_hosts,
             "recovery_suffix": lambda: ["_with_dns" if site.may_serve_dns else ""],
         }
         if kwargs or len(terms) != 1 or str(terms[0]) not in questions:

@@ -9,10 +9,20 @@ DOCUMENTATION:
   description:
     - Decides which hosts get which records and nameservers, and prints the changes of the previous stage.
     - Reads only the inventory and registered results, and contacts no host.
+    - Keeps a file in C(.etcd/dns) next to the inventory for each host with records. With that file, the lookup
+      P(quorum.etcd.dns_hosts#lookup) still returns the host after the last cluster that needs DNS records has left the
+      inventory, so that a run can remove the records. The files of hosts that are no longer in the inventory are
+      removed, if the run has a single inventory source.
     - This module is part of the playbook C(quorum.etcd.site), and is not meant to be used without it.
   extends_documentation_fragment:
     - quorum.etcd._attributes
-    - quorum.etcd._info_module
+  attributes:
+    check_mode:
+      support: full
+    diff_mode:
+      support: none
+    idempotent:
+      support: full
   options:
     stage:
       description:
@@ -62,7 +72,7 @@ RETURN:
     type: bool
     sample: true
   needs_cleanup:
-    description: Whether the stages V(cleanup) and V(done) must run.
+    description: Whether the stages V(cleanup) and V(done) must run, according to what has happened so far.
     returned: success
     type: bool
     sample: false

@@ -186,6 +186,15 @@ firewall:
   type: dict
   version_added: 1.1.0
   sample: {"name": "firewalld", "closed": [53], "zones": []}
+blocked_by:
+  description:
+    - The C(name) of the firewall that blocks O(port) at RV(address), and the C(zone) if firewalld assigns that address
+      to a zone.
+    - Empty if the port is open, or with O(state=absent).
+  returned: success
+  type: dict
+  version_added: 1.5.0
+  sample: {"name": "firewalld", "zone": "internal"}
 changes:
   description: What the module has changed, or would change in check mode.
   returned: success
@@ -271,7 +280,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.model import dataclass_from_mapping, encode
+from ..module_utils._core.model import ObservedFirewall, dataclass_from_mapping, encode
 from ..module_utils._dns.content_changes import describe_changes
 from ..module_utils._dns.dns_host import DnsRequest, Host
 from ..module_utils._dns.guards.resolver_guard import ResolverRequest
@@ -322,20 +331,32 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     host = Host(module, dataclass_from_mapping(DnsRequest, module.params, resolv_conf=resolv_conf))
     outcome = host.serve() if module.params["state"] == "present" else host.remove()
     changed = [change for change in outcome.changes if change.changed or change.before != change.after]
+    address = host.find_own_address()
     active = firewall.observe((module.params["port"],))
     return {
         "changed": bool(changed),
         "services": list(outcome.services),
         "changes": describe_changes(outcome.changes, module.params["hosts_file"], outcome.services),
-        "address": host.find_own_address(),
+        "address": address,
         "deferred": outcome.is_deferred,
         "retained_addresses": list(outcome.retained_addresses),
         "retained_names": list(map(encode, outcome.retained_names)),
         "previous_addresses": outcome.previous_addresses or {},
         "outdated_srv": outcome.has_outdated_srv,
         "firewall": active and dataclasses.asdict(active),
+        "blocked_by": describe_blocking_firewall(active, address) if module.params["state"] == "present" else {},
         "diff": [diff_entry(change.path, change.before, change.after) for change in changed],
     }
+
+
+def describe_blocking_firewall(active: ObservedFirewall | None, address: str) -> dict[str, str]:
+    """Return the firewall and the zone that block the observed port at an address, or nothing if the port is open."""
+    if active is None:
+        return {}
+    for zone in active.zones:
+        if address in zone.addresses:
+            return {"name": active.name, "zone": zone.name} if zone.closed else {}
+    return {"name": active.name} if active.closed else {}
 
 
 def main() -> None:

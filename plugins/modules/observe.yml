@@ -53,10 +53,19 @@ DOCUMENTATION:
       type: bool
       default: false
       version_added: 1.4.0
-    earlier:
+    preliminary:
       description:
-        - An earlier result from the same run. If it describes the same running server, the host is not observed again.
-      type: dict
+        - Whether a later play runs this module again before the cluster is planned.
+        - If V(true), RV(spec) only contains the fields that the plays for DNS and the summary read. The later task
+          evaluates the whole spec, and does not validate the values again.
+      type: bool
+      default: false
+      version_added: 1.5.0
+    reuse:
+      description: Whether to reuse a preliminary observation of the same running server, and not contact the host.
+      type: bool
+      default: false
+      version_added: 1.5.0
     version:
       description:
         - The desired version, see O(quorum.etcd.server_info#module:version).
@@ -99,6 +108,12 @@ EXAMPLES: |
       spec: __etcd_spec
     register: __etcd_observed
 RETURN:
+  preliminary:
+    description: The value of O(preliminary). M(quorum.etcd.plan) ignores a result in which it is V(true).
+    returned: success
+    type: bool
+    version_added: 1.5.0
+    sample: false
   for_status:
     description: The value of O(for_status). M(quorum.etcd.plan) ignores a result in which it is V(true).
     returned: success

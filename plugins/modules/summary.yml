@@ -43,7 +43,13 @@ RETURN:
     sample: "summary of cluster etcd: nothing was changed"
   clusters:
     description: The summaries of the clusters, as data for the play that cleans up.
-    returned: if that play follows
+    returned: if the playbook has that play
     type: list
     elements: dict
     sample: []
+  is_final:
+    description: Whether the run can leave out the play that cleans up.
+    returned: with RV(clusters)
+    type: bool
+    version_added: 1.5.0
+    sample: true

@@ -45,7 +45,7 @@ INTERNAL_PLUGINS = (
     "lookup site",
     "modules adopt",
     "modules dns_changes",
-    "modules dns_marker",
+    "modules dns_names",
     "modules dns_plan",
     "modules find_releases",
     "modules history",

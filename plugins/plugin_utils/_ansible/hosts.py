@@ -122,7 +122,8 @@ def play_hosts(
     def play_host(known: KnownHost) -> PlayHost:
         """Return a host with its observation if it is in the current batch and has a usable spec, or else as absent."""
         record = records[known.host]
-        has_spec = record.result.get("spec") and (for_status or not record.result.get("for_status"))
+        is_partial = record.result.get("for_status") or record.result.get("preliminary")
+        has_spec = record.result.get("spec") and (for_status or not is_partial)
         # Observations of earlier batches are out of date.
         if known.host in acting and has_spec:
             return _observed_host(known, record)

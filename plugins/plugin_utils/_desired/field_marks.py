@@ -40,6 +40,8 @@ class Needed(enum.Enum):
 
     OBSERVATION = enum.auto()
     STATUS = enum.auto()
+    PRELIMINARY = enum.auto()
+    """The plays for DNS, the check for root, or the summary read the field from a preliminary observation."""
     USERS = enum.auto()
     """The field decides which host reads the cluster's users."""
 

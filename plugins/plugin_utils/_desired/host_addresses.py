@@ -23,7 +23,7 @@ Variables = t.Mapping[str, t.Any]
 # The host variable in which the role stores the observed state.
 _OBSERVED = "__etcd_observed"
 # The role dnsmasq registers a second result if it had to install packages.
-_DNSMASQ_RESULTS = ("__dnsmasq_served", "__dnsmasq_result")
+_DNSMASQ_RESULTS = ("__dnsmasq_result", "__dnsmasq_served")
 
 
 def connection_address(host: str, variables: Variables) -> str:

@@ -71,7 +71,7 @@ class MemberLocation(t.NamedTuple):
 
     host: str
     name: str
-    address: str
+    address: t.Annotated[str, Needed.PRELIMINARY]
     reached_at: str
     peer_port: int
 
@@ -92,13 +92,15 @@ class MemberSpec:
     ]
     datacenter: str = ""
     fencing: t.Annotated[bool | None, Scope.EQUAL] = None
-    deployment: t.Annotated[str, Option.SERVER_INFO] = "systemd"
+    deployment: t.Annotated[str, Needed.PRELIMINARY, Option.SERVER_INFO] = "systemd"
     bootstrap: t.Annotated[str, Scope.EQUAL, Needed.STATUS, Needed.USERS] = "static"
     install: t.Annotated[str, Needed.OBSERVATION] = "release"
     engine_install: t.Annotated[bool, Variable("etcd_container_engine_install")] = False
     packages: t.Annotated[t.Mapping[str, t.Any], Items("packages")] = dataclasses.field(default_factory=dict)
     architecture: str = ""
-    replace: t.Annotated[tuple[str, ...], Scope.EQUAL, Variable("etcd_replace_members"), Items("member names")] = ()
+    replace: t.Annotated[
+        tuple[str, ...], Scope.EQUAL, Needed.PRELIMINARY, Variable("etcd_replace_members"), Items("member names")
+    ] = ()
     version: t.Annotated[str, Needed.STATUS, Option.SERVER_INFO]
     name: t.Annotated[str, Needed.STATUS]
     settings: t.Annotated[t.Mapping[str, t.Any], Needed.OBSERVATION, Items("etcd's settings")] = dataclasses.field(
@@ -133,10 +135,10 @@ class MemberSpec:
     discovery_ca_path: t.Annotated[str, OnlyFor("discovery")] = ""
     discovery_client_cert: t.Annotated[str, OnlyFor("discovery")] = ""
     discovery_client_key: t.Annotated[str, OnlyFor("discovery")] = ""
-    dns_domain: t.Annotated[str, Scope.EQUAL, OnlyFor("dns")] = ""
+    dns_domain: t.Annotated[str, Scope.EQUAL, Needed.PRELIMINARY, OnlyFor("dns")] = ""
     dns_service_name: t.Annotated[str, Scope.EQUAL, OnlyFor("dns")] = ""
     dns_hosts: t.Annotated[tuple[str, ...], Scope.CLUSTER, Needed.STATUS, Items("hosts")] = ()
-    dns_addresses: t.Annotated[tuple[str, ...], OnlyFor("dns"), Items("IP addresses")] = ()
+    dns_addresses: t.Annotated[tuple[str, ...], Needed.PRELIMINARY, OnlyFor("dns"), Items("IP addresses")] = ()
     dns_timeout: t.Annotated[int, OnlyFor("dns")] = 30
     reached_at: t.Annotated[str, Needed.OBSERVATION, Needed.STATUS] = ""
     token: t.Annotated[str, Scope.EQUAL, Variable("etcd_bootstrap_token")] = ""
@@ -153,7 +155,7 @@ class MemberSpec:
     python_requirements: t.Annotated[tuple[str, ...], Needed.OBSERVATION, Items("packages")] = ()
     procfile_dir: t.Annotated[str, Option.SERVER_INFO, Option.SERVER_AND_RESTORE, Parsed.AS_DIRECTORY] = ""
     procfile_runner: t.Annotated[str, Option.SERVER_INFO, Option.SERVER_AND_RESTORE] = "honcho"
-    container_network: str = "host"
+    container_network: t.Annotated[str, Needed.PRELIMINARY] = "host"
     container_nameservers: t.Annotated[tuple[str, ...], Items("IP addresses")] = ()
     container_mounts: t.Annotated[tuple[str, ...], Items("directories")] = ()
     container_limits: t.Annotated[tuple[str, ...], Items("limits")] = ()
@@ -170,7 +172,7 @@ class MemberSpec:
     restore_skip_entries: t.Annotated[tuple[str, ...], Scope.CLUSTER, Consent.READ_REPOSITORY] = ()
     switchover_to: t.Annotated[str, Scope.EQUAL] = ""
     failover_to: t.Annotated[str, Scope.EQUAL, Consent.RESTORE, Needed.OBSERVATION, Needed.USERS] = ""
-    restore_keys: t.Annotated[tuple[str, ...] | None, Scope.EQUAL, Consent.RESTORE] = None
+    restore_keys: t.Annotated[tuple[str, ...] | None, Scope.EQUAL, Consent.RESTORE, Needed.PRELIMINARY] = None
     restore_keys_overwrite: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = True
     restore_keys_delete: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = False
     allow_data_loss: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
@@ -185,6 +187,7 @@ class MemberSpec:
     remove: t.Annotated[
         tuple[str, ...],
         Scope.EQUAL,
+        Needed.PRELIMINARY,
         Needed.USERS,
         Variable("etcd_remove_members"),
         Items("member names"),

@@ -78,6 +78,7 @@ def observe_host(
         "spec": {**evaluate_spec_fields(variables, request.computed, lambda _fields: DEFAULT_VERSION, early), **spec},
         "follows": follows,
         "for_status": request.for_status,
+        "preliminary": request.preliminary,
     }
 
 

@@ -29,25 +29,33 @@ class Site:
 
     @property
     def scope(self) -> str:
-        """Return which plays the run needs: ``clusters``, ``discovery`` or ``all``."""
+        """Return the name of the private playbook that has the plays that the run needs."""
         if self.selected_group == DISCOVERY_GROUP:
             return "discovery"
-        if self.selected_group != MEMBERS_GROUP:
-            return "clusters"
-        has_services = self.dns_group is not None or any(group in self.groups for group in _SERVICE_GROUPS)
-        # Without the group etcd, an earlier play may still add all hosts, including the hosts of services.
-        return "all" if has_services or MEMBERS_GROUP not in self.groups else "clusters"
+        if self.may_serve_dns:
+            return "all" if self.may_serve_discovery else "clusters_with_dns"
+        return "clusters_with_discovery" if self.may_serve_discovery else "clusters"
 
     @property
     def may_serve_dns(self) -> bool:
         """Return whether the run may have DNS hosts for the selected clusters."""
-        has_group = self.dns_group is not None or any(group in self.groups for group in _DNS_GROUPS)
-        return self.scope == "all" and (has_group or MEMBERS_GROUP not in self.groups)
+        has_group = self.dns_group is not None or any(map(self._may_have_group, _DNS_GROUPS))
+        return self.selected_group == MEMBERS_GROUP and has_group
+
+    @property
+    def may_serve_discovery(self) -> bool:
+        """Return whether the run may have a discovery service for the selected clusters."""
+        return self.selected_group == MEMBERS_GROUP and self._may_have_group(DISCOVERY_GROUP)
+
+    @property
+    def manages_services(self) -> bool:
+        """Return whether the run has plays for a service before the play for the clusters."""
+        return self.may_serve_dns or self.may_serve_discovery
 
     @property
     def service_groups(self) -> list[str]:
         """Return the groups on whose hosts the run may have work, even if the inventory has no members."""
-        return [*_SERVICE_GROUPS, self.dns_group or ""] if self.scope == "all" else []
+        return [*_SERVICE_GROUPS, self.dns_group or ""] if self.manages_services else []
 
     @property
     def members(self) -> list[str]:
@@ -75,3 +83,7 @@ class Site:
         """Return the other hosts that run etcd, whose servers must not conflict with the planned servers."""
         planned = set(self.planned_hosts)
         return [*self.discovery_hosts, *(host for host in self.members if host not in planned)]
+
+    def _may_have_group(self, group: str) -> bool:
+        """Return whether a group exists. Without the group ``etcd``, an earlier play may still add all groups."""
+        return group in self.groups or MEMBERS_GROUP not in self.groups

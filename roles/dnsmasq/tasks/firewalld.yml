@@ -4,7 +4,7 @@
 ---
 - name: Open the port in firewalld
   ansible.posix.firewalld:
-    zone: "{{ __dnsmasq_zone.name if __dnsmasq_zone.addresses is defined else omit }}"
+    zone: "{{ __dnsmasq_firewall.zone | default(omit) }}"
     port: "{{ dnsmasq_port }}/{{ __dnsmasq_protocol }}"
     state: enabled
     permanent: true

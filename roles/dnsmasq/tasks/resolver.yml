@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-- name: Validate the variables
-  quorum.etcd.validate:
-  register: __dnsmasq_task
+- name: Validate the variables, and list the names
+  quorum.etcd.dns_names:
+  register: __dnsmasq_names
 
 - name: Configure resolv.conf
   module_defaults:
@@ -16,18 +16,7 @@
       register: __dnsmasq_result
       failed_when: __dnsmasq_result is failed and __dnsmasq_result.missing is not defined
 
-    - name: Install dnspython
-      ansible.builtin.include_tasks: install.yml
-      when: __dnsmasq_result.missing is defined
-
-    - name: Configure resolv.conf with the installed packages
-      quorum.etcd.resolv_conf:
-      register: __dnsmasq_served
-      when: __dnsmasq_result.missing is defined
-
-- name: Show the changes
-  quorum.etcd.dns_changes:
-    results: [__dnsmasq_result, __dnsmasq_served]
-    quiet: "{{ __dnsmasq_is_quiet }}"
-  register: __dnsmasq_shown
-  when: __dnsmasq_result is changed or __dnsmasq_result.missing is defined
+    - name: Install packages, and show the changes
+      ansible.builtin.include_tasks: finish_resolver.yml
+      register: __dnsmasq_shown  # discards the changes of the role's previous run on this host
+      when: __dnsmasq_result is changed or __dnsmasq_result.missing is defined

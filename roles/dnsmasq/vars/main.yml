@@ -14,14 +14,13 @@ __dnsmasq_usage: "{{ lookup('quorum.etcd.dns_usage') }}"
 # The playbooks print the changes of all hosts together.
 __dnsmasq_is_quiet: false
 
-__dnsmasq_hosts: "{{ lookup('ansible.builtin.template', 'hosts.j2') | trim }}"
-__dnsmasq_records: "{{ lookup('ansible.builtin.template', 'records.j2') | trim }}"
-__dnsmasq_names: "{{ __dnsmasq_hosts.splitlines() | map('split') | map('last') }}"
+# The role's first task renders the records once for both configuration files, as __dnsmasq_names.records.
+__dnsmasq_records: "{{ lookup('ansible.builtin.template', 'records.j2') }}"
 __dnsmasq_resolv_conf:
   nameservers: "{{ __dnsmasq_nameservers }}"
-  domains: "{{ lookup('ansible.builtin.template', 'routes.j2') | default('', true) | split }}"
+  domains: "{{ __dnsmasq_names.routes }}"
   fallback: "{{ dnsmasq_fallback | bool }}"
-  verify_names: "{{ (__dnsmasq_names + (dnsmasq_prove | quorum.etcd.typed('list'))) | unique }}"
+  verify_names: "{{ __dnsmasq_names.verify_names }}"
 
 # By OS family: each dependency that the module quorum.etcd.dnsmasq may report as missing, with its packages.
 __dnsmasq_families:
@@ -33,12 +32,7 @@ __dnsmasq_family: >-
   ~ '. Choose other DNS hosts, or add the records to your own DNS.')) }}
 __dnsmasq_packages: "{{ __dnsmasq_family[__dnsmasq_result.missing] }}"
 
-# The host's firewall, and the zone that contains the address at which other hosts reach this host.
-__dnsmasq_firewall: "{{ __dnsmasq_served.firewall | default(__dnsmasq_result.firewall) or {} }}"
-__dnsmasq_address: "{{ __dnsmasq_served.address | default(__dnsmasq_result.address) }}"
-__dnsmasq_zone: >-
-  {{ __dnsmasq_firewall.zones | default([]) | selectattr('addresses', 'contains', __dnsmasq_address) | first
-  | default(__dnsmasq_firewall) }}
+# The firewall that blocks the port. If the module had to wait for packages, only its second result has the answer.
+__dnsmasq_firewall: "{{ __dnsmasq_result.blocked_by | default(__dnsmasq_served.blocked_by) | default({}) }}"
 __dnsmasq_opens_port: >-
-  {{ etcd_firewall | default(false) | bool and dnsmasq_state == 'present' and __dnsmasq_result is reachable
-  and __dnsmasq_zone.closed | default([]) | length > 0 }}
+  {{ etcd_firewall | default(false) | bool and __dnsmasq_result is reachable and __dnsmasq_firewall is truthy }}

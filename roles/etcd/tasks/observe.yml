@@ -7,7 +7,8 @@
     spec: __etcd_spec
     operation: "{{ __etcd_operation | default('converge') }}"
     validated: "{{ __etcd_again | default(false) }}"
-    earlier: "{{ __etcd_earlier | default(omit) if not __etcd_again | default(false) else omit }}"
+    preliminary: "{{ __etcd_is_preliminary | default(false) }}"
+    reuse: "{{ __etcd_reuses_observation | default(false) }}"
     defers_failure: "{{ __etcd_defers_failure | default(false) }}"
     for_status: "{{ __etcd_for_status | default(false) }}"
     installs_client: "{{ __etcd_installs_client | default(false) }}"

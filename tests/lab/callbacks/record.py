@@ -40,7 +40,7 @@ CONTROLLER_ACTIONS = frozenset(
         "assert",
         "debug",
         "dns_changes",
-        "dns_marker",
+        "dns_names",
         "dns_plan",
         "fail",
         "history",
@@ -78,7 +78,7 @@ class CallbackModule(CallbackBase):
         task = result._task
         action = str(task.action).rpartition(".")[2]
         is_delegated = task.delegate_to is not None
-        gathers_facts = action == "validate" and "ansible_facts" in result._result
+        gathers_facts = action in ("validate", "dns_names") and "ansible_facts" in result._result
         is_remote = outcome != "skipped" and (gathers_facts or action not in CONTROLLER_ACTIONS) and not is_delegated
         line = {
             "started": self._started.get((result._host.get_name(), task._uuid)),

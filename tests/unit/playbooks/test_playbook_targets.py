@@ -9,16 +9,15 @@ from __future__ import annotations
 import operator
 import typing as t
 from pathlib import Path
-from unittest import mock
 
 import pytest
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
-from ansible_collections.quorum.etcd.plugins.action.dns_marker import ActionModule as DnsMarker
 from ansible_collections.quorum.etcd.plugins.lookup import dns_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.selected_group import selection_error
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.markers import update_markers
 from ansible_collections.quorum.etcd.tests.unit.support.compat import load_templates
 
 PLAYBOOKS = Path(__file__).parents[3] / "playbooks"
@@ -65,6 +64,19 @@ def test_the_group_dns_is_used_only_on_request(name: str) -> None:
     assert targets(name, dnsmasq_state="absent") == {"etcd1", "ns1"}
 
 
+@pytest.mark.parametrize(
+    ("summary", "hosts"), [({"is_final": True}, set()), ({"is_final": False}, {"etcd1", "ns1"}), ({}, {"etcd1", "ns1"})]
+)
+def test_the_cleanup_runs_unless_the_summary_was_final(summary: dict[str, bool], hosts: set[str]) -> None:
+    assert targets("_dns_cleanup.yml", {"etcd_bootstrap": "dns", "__etcd_summary": summary}) == hosts
+
+
+def test_a_discovery_service_is_not_changed_if_the_members_are_missing() -> None:
+    groups = {"all": ["etcd1", "registry1"], "etcd": [], "etcd_discovery": ["registry1"]}
+    with pytest.raises(AnsibleError, match="Nothing was done"):
+        targets("_discovery.yml", groups=groups)
+
+
 def test_another_group_can_serve_the_records() -> None:
     by_dns = {"etcd_bootstrap": "dns"}
     assert targets("site.yml", by_dns, etcd_dns_group="staging") == {"etcd1", "staging1"}
@@ -83,9 +95,8 @@ def test_a_dns_host_is_used_until_its_records_are_removed(tmp_path: Path) -> Non
     sources = [str(tmp_path / "production.yml")]
 
     def remember(*, has_records: bool, check_mode: bool = False) -> None:
-        action = DnsMarker(mock.Mock(check_mode=check_mode), *[mock.Mock()] * 5)
-        variables = {"inventory_hostname": "ns1", "groups": GROUPS, "ansible_inventory_sources": sources}
-        assert action.act({"has_records": has_records}, variables) == {"changed": False}
+        variables = {"groups": GROUPS, "ansible_inventory_sources": sources}
+        assert not update_markers({"ns1": has_records}, variables, check_mode=check_mode)
 
     remember(has_records=True, check_mode=True)
     assert targets("site.yml", ansible_inventory_sources=sources) == {"etcd1"}
@@ -119,9 +130,8 @@ def test_a_selection_that_cannot_work_is_refused(variables: dict[str, t.Any], is
 
 @pytest.mark.parametrize(("other_sources", "is_kept"), [([], False), (["staging.yml"], True)])
 def test_the_marker_of_a_deleted_host_is_removed(tmp_path: Path, other_sources: list[str], is_kept: bool) -> None:
-    action = DnsMarker(mock.Mock(check_mode=False), *[mock.Mock()] * 5)
     sources = [str(tmp_path), *other_sources]
     for host, hosts in (("ns1", ["ns1"]), ("ns2", ["ns1", "ns2"]), ("ns3", ["ns2", "ns3"])):
-        variables = {"inventory_hostname": host, "groups": {"all": hosts}, "ansible_inventory_sources": sources}
-        action.act({"has_records": True}, variables)
+        variables = {"groups": {"all": hosts}, "ansible_inventory_sources": sources}
+        update_markers({host: True}, variables, check_mode=False)
     assert {path.stem for path in tmp_path.rglob("*.served")} == ({"ns1", "ns2", "ns3"} if is_kept else {"ns2", "ns3"})

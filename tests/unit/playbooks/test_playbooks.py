@@ -96,8 +96,9 @@ def test_syntax_is_checked_without_an_inventory(playbook: Path, monkeypatch: pyt
     ("groups", "playbook"),
     [
         ({"etcd": ["etcd1"]}, "_clusters.yml"),
-        ({"etcd": ["etcd1"], "dns": ["ns1"]}, "_all.yml"),
-        ({"etcd": ["etcd1"], "etcd_discovery": []}, "_all.yml"),
+        ({"etcd": ["etcd1"], "dns": ["ns1"]}, "_clusters_with_dns.yml"),
+        ({"etcd": ["etcd1"], "etcd_discovery": []}, "_clusters_with_discovery.yml"),
+        ({"etcd": ["etcd1"], "etcd_dnsmasq": [], "etcd_discovery": []}, "_all.yml"),
         (EMPTY, "_all.yml"),  # an earlier play may add the hosts
     ],
 )

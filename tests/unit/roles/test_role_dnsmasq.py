@@ -16,8 +16,28 @@ from ansible_collections.quorum.etcd.tests.unit.support import roles
 @pytest.mark.parametrize("addresses", ["192.0.2.11", ["192.0.2.11"]])
 def test_a_single_address_may_be_text(addresses: t.Any) -> None:
     domain = {"domain": "example.com", "servers": [{"name": "etcd1", "addresses": addresses}]}
-    lines = roles.rendered("dnsmasq", "hosts.j2", __dnsmasq_domains=[domain])
-    assert "192.0.2.11 etcd1.example.com" in lines
+    assert roles.dns_names(dnsmasq_etcd_domains=[domain])["hosts"] == "192.0.2.11 etcd1.example.com"
+
+
+def test_a_host_of_two_clusters_has_its_address_records_once() -> None:
+    domain = {"domain": "example.com", "servers": [{"name": "etcd1", "addresses": ["192.0.2.11"]}]}
+    names = roles.dns_names(dnsmasq_etcd_domains=[domain, {**domain, "service_name": "dev"}], dnsmasq_prove="db.test")
+    assert [line for line in names["records"].splitlines() if "etcd1" in line] == [
+        "srv-host=_etcd-server._tcp.example.com,etcd1.example.com,2380",
+        "srv-host=_etcd-client._tcp.example.com,etcd1.example.com,2379",
+        "local=/etcd1.example.com/",
+        "server=/*.etcd1.example.com/#",
+        "srv-host=_etcd-server-dev._tcp.example.com,etcd1.example.com,2380",
+        "srv-host=_etcd-client-dev._tcp.example.com,etcd1.example.com,2379",
+        "host-record=etcd1.example.com,192.0.2.11",
+    ]
+    assert names["verify_names"] == ["etcd1.example.com", "db.test"]
+
+
+def test_an_invalid_domain_is_reported() -> None:
+    result = roles.dns_names(dnsmasq_etcd_domains=[{"domain": "example.com"}])
+    assert result["failed"]
+    assert "servers" in result["msg"]
 
 
 def test_the_service_never_gives_up() -> None:
@@ -27,12 +47,18 @@ def test_the_service_never_gives_up() -> None:
     assert {"Restart=on-failure", "RestartSec=1"} <= set(lines)
 
 
-@pytest.mark.parametrize(("address", "closed"), [("192.0.2.11", [53]), ("192.0.2.12", []), ("", [])], ids=str)
-def test_the_zone_of_the_hosts_address_decides_about_the_port(address: str, closed: list[int]) -> None:
-    zones = [{"name": "internal", "addresses": ["192.0.2.11"], "closed": [53]}]
-    served = {"address": address, "firewall": {"name": "firewalld", "closed": [], "zones": zones}}
-    zone = roles.value_of("dnsmasq", "__dnsmasq_zone", __dnsmasq_result=served, __dnsmasq_served={"skipped": True})
-    assert zone["closed"] == closed
+@pytest.mark.parametrize(
+    ("result", "opens_port"),
+    [
+        ({"blocked_by": {"name": "ufw"}}, True),
+        ({"blocked_by": {}}, False),
+        ({"missing": "dnsmasq"}, True),
+        ({"unreachable": True}, False),
+    ],
+)
+def test_the_latest_result_decides_about_the_port(result: dict[str, t.Any], opens_port: bool) -> None:
+    results = {"__dnsmasq_result": result, "__dnsmasq_served": {"blocked_by": {"name": "ufw"}}}
+    assert roles.value_of("dnsmasq", "__dnsmasq_opens_port", etcd_firewall=True, **results) is opens_port
 
 
 def test_only_the_served_names_are_routed() -> None:
@@ -41,16 +67,15 @@ def test_only_the_served_names_are_routed() -> None:
         {"name": "etcd2.example.org", "addresses": ["192.0.2.12"]},
         {"name": "etcd3.example.org"},
     ]
-    routes = roles.rendered(
-        "dnsmasq",
-        "routes.j2",
+    names = roles.dns_names(
         __dnsmasq_domains=[{"domain": "example.com", "service_name": "dev", "servers": servers}],
         dnsmasq_records=["cname=DB.example.com,db.example.net", "host-record=myexample.com,192.0.2.1"],
     )
     services = [f"_etcd-{kind}-dev._tcp.example.com" for kind in ("server", "server-ssl", "client", "client-ssl")]
-    assert list(filter(None, routes)) == [*services, "etcd1.example.com", "etcd2.example.org", "db.example.com"]
+    assert names["routes"] == [*services, "etcd1.example.com", "etcd2.example.org", "db.example.com"]
 
 
-def test_nothing_is_routed_without_domains() -> None:
-    search_path = [roles.variables("dnsmasq")["role_path"]]
-    assert roles.value_of("dnsmasq", "__dnsmasq_resolv_conf", ansible_search_path=search_path)["domains"] == []
+@pytest.mark.parametrize("addresses", ["host-records", "hosts-file"])
+def test_nothing_is_served_or_routed_without_domains(addresses: str) -> None:
+    names = roles.dns_names(dnsmasq_addresses=addresses)
+    assert (names["records"], names["routes"]) == ("", [])

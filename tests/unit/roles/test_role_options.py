@@ -145,14 +145,6 @@ def test_backups_can_be_turned_off_with_a_word(every: object, is_scheduled: bool
     assert roles.member_spec(etcd_backup_every=every).backup_every == ("1h" if is_scheduled else "")
 
 
-def test_only_the_first_plan_uses_the_observation_of_an_earlier_play() -> None:
-    """Later plans must see the changes that the run has made."""
-    for again, expected in ((False, True), (True, False)):
-        given = {"__etcd_earlier": {"server": {}}, "__etcd_again": again}
-        options = roles.options_of("etcd", "observe.yml", "Observe the host", **given)
-        assert (options.get("earlier") == {"server": {}}) is expected
-
-
 @pytest.mark.parametrize(
     ("failover_to", "lost"), [("ams", ["fra1"]), (1, ["ams1"]), ("1", ["ams1"]), ("typo", []), ("", [])]
 )

@@ -9,10 +9,12 @@ from __future__ import annotations
 import functools
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
+from ansible_collections.quorum.etcd.plugins.action.dns_names import ActionModule as DnsNamesAction
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import (
     TaskVariables,
@@ -51,10 +53,20 @@ def value_of(role: str, variable: str, **given: t.Any) -> t.Any:
 def rendered(role: str, template: str, **given: t.Any) -> list[str]:
     """Render a role's template, and return its lines."""
     known = variables(role, **given)
+    if role == "dnsmasq":
+        known["__dnsmasq_names"] = dns_names(**given)
     loader = DataLoader()
     loader.set_basedir(known["role_path"])
     lookup = f"{{{{ lookup('ansible.builtin.template', '{known['role_path']}/templates/{template}') }}}}"
     return str(Templar(loader, known).template(trust_as_template(lookup))).splitlines()
+
+
+def dns_names(**given: t.Any) -> dict[str, t.Any]:
+    """Run the first task of the role ``dnsmasq``, and return its result."""
+    known = variables("dnsmasq", **given, ansible_search_path=[str(ROOT / "roles/dnsmasq")])
+    loader = DataLoader()
+    action = DnsNamesAction(mock.Mock(), mock.Mock(), mock.Mock(), loader, Templar(loader, known), mock.Mock())
+    return action.act({"render": "__dnsmasq_records"}, known)
 
 
 def member_spec(**given: t.Any) -> MemberSpec:

@@ -181,6 +181,7 @@ def _plan_resolvers(view: DnsView) -> DnsPlan:
         servers={host.name: _list_domains(host, view) for host in lacking if host.state != "absent"},
         clients={host.name: _plan_resolver(host, view) for host in view.clients},
         intent=dataclasses.replace(_describe_intent(view), retained_names=shared),
+        needs_cleanup=_needs_cleanup(view),
         # Only the cleanup removes a marker, because its play selects the hosts by their markers.
         has_records={host: True for host, has_records in _plan_markers(view).has_records.items() if has_records},
     )
@@ -190,7 +191,7 @@ def _plan_ready(view: DnsView) -> DnsPlan:
     """End the run if no member could use the DNS hosts, or if a recovery would leave out a host that has failed."""
     has_failed_client = not set(view.failed_hosts) <= set(view.dns_hosts)
     is_blocked = view.is_recovery or (has_failed_client and all(host.is_dns_host for host in view.participants))
-    return DnsPlan(blocking_hosts=view.failed_hosts if is_blocked else ())
+    return DnsPlan(blocking_hosts=view.failed_hosts if is_blocked else (), needs_cleanup=_needs_cleanup(view))
 
 
 def _plan_review(view: DnsView) -> DnsPlan:
@@ -198,9 +199,15 @@ def _plan_review(view: DnsView) -> DnsPlan:
     has_deferred = any(host.report.deferred for host in view.participants)
     changed = [host for host in view.participants if host.name in view.changed_hosts]
     return DnsPlan(
-        needs_cleanup=has_deferred or bool(view.changed_hosts) or not all(_plan_markers(view).has_records.values()),
+        needs_cleanup=_needs_cleanup(view),
         hosts_to_observe=tuple(host.name for host in changed if host.bootstraps_by_dns or has_deferred),
     )
+
+
+def _needs_cleanup(view: DnsView) -> bool:
+    """Return whether a removal was deferred, a cluster has changed, or a DNS host has lost its last records."""
+    has_deferred = any(host.report.deferred for host in view.participants)
+    return has_deferred or bool(view.changed_hosts) or not all(_plan_markers(view).has_records.values())
 
 
 def _plan_review_of_recovery(view: DnsView) -> DnsPlan:

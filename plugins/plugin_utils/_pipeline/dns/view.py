@@ -26,9 +26,9 @@ from .membership import DesiredNames
 from .plan import DnsView, HostReport, Participant
 from .shared_names import list_desired_addresses
 
-# The results of the role dnsmasq. The role registers the first result only if it had to install packages.
-_MODULE_RESULTS = ("__dnsmasq_served", "__dnsmasq_result")
-_RESULTS = (*_MODULE_RESULTS, "__dnsmasq_task")
+# The results of the role dnsmasq. The second result is only current if the first result reports missing packages.
+_MODULE_RESULTS = ("__dnsmasq_result", "__dnsmasq_served")
+_RESULTS = (*_MODULE_RESULTS, "__dnsmasq_names", "__dnsmasq_task")
 
 
 def read_view(
@@ -52,7 +52,7 @@ def read_view(
         tuple(_read_participant(host, variables_of(host), hostvars, is_dns_host=host in dns_hosts) for host in active),
         members,
         tuple(dns_hosts),
-        changed_hosts=tuple(host for host in member_hosts if _has_turns(registered[host])),
+        changed_hosts=tuple(host for host in member_hosts if has_turns(registered[host])),
         failed_hosts=tuple(host for host in registered if host not in active and _has_failed(registered[host])),
         has_wrong_address=any(_has_refused_address(registered[host]) for host in dns_hosts),
         is_recovery=is_recovery,
@@ -145,7 +145,7 @@ def _has_refused_address(registered: Variables) -> bool:
     return any(refusal["code"] == "dns-address-wrong" for refusal in refusals)
 
 
-def _has_turns(registered: Variables) -> bool:
+def has_turns(registered: Variables) -> bool:
     """Return whether any plan for a host's cluster has had turns."""
     plan = registered.get("__etcd_plan") or {}
     return "length" in plan and bool(plan["length"] or plan["round"])

@@ -15,7 +15,7 @@ from ..._ansible.hosts import OBSERVED, KnownHost
 from ..._ansible.output import playbook_command
 from ..._pipeline.changes.planned_work import PREPARATION, Work
 from ..._pipeline.dns.changes import DNS_PLAN, decode_changes
-from ..._pipeline.dns.view import read_report
+from ..._pipeline.dns.view import has_turns, read_report
 from ..._planner.plan import CONVERGE, FAILOVER, Step
 from ..._planner.step_options import VerifyOptions
 from ..._planner.titles import name_hosts, step_phrase
@@ -72,7 +72,19 @@ def summarize_with_dns(
     if DNS_PLAN not in variables:
         return {"msg": format_summaries(clusters)}
     text = format_summaries(_combine(clusters, _with_srv_advice(dns, clusters, variables)))
-    return {"msg": "" if continues else text, "clusters": list(map(_encode_summary, clusters))}
+    may_need_cleanup = variables[DNS_PLAN].get("needs_cleanup", True) or any(map(has_turns, hosts.values()))
+    is_final = operation == CONVERGE and not may_need_cleanup and not dns.failures
+    return {
+        "msg": text if is_final or not continues else "",
+        "clusters": list(map(_encode_summary, clusters)),
+        "is_final": is_final,
+    }
+
+
+def has_final_summary(members: t.Iterable[str], hostvars: t.Any) -> bool:
+    """Return whether the play for the clusters has left nothing to clean up or to print."""
+    results = (raw_variables(hostvars, host).get(_REGISTERED, {}) for host in members)
+    return {result["is_final"] for result in results if "is_final" in result} == {True}
 
 
 def list_replacing_peer_urls(variables: Variables) -> tuple[str, ...]:

@@ -107,6 +107,7 @@ class Play:
         play = dict.fromkeys(("ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch"), self.hosts)
         own = {"inventory_hostname": host, "etcd_address": self._addresses[host], **SETTINGS, **self._variables}
         variables = roles.variables("etcd", **play, **own, hostvars=self._hostvars, groups={}, playbook_dir="/")
+        variables.update(self._hostvars[host])
         loader, task, calls = DataLoader(), Task(), Calls()
         task.args, task.check_mode = options, True
         connection = mock.Mock(**{"get_option_and_origin.return_value": (True, "ansible.cfg")})

@@ -34,11 +34,26 @@ def test_the_users_are_evaluated_once() -> None:
 
 
 @pytest.mark.long
-def test_an_earlier_observation_is_decoded_once() -> None:
+def test_a_preliminary_observation_leads_to_the_same_result_without_repeated_work() -> None:
     play = Play(1)
-    _result, calls = play.observe("etcd1", earlier=play.answers["etcd1"])
-    assert not play.module.called
-    assert calls.decoded["ObservedHost"] == 1
+    _preliminary, first_calls = play.observe("etcd1", preliminary=True)
+    result, calls = play.observe("etcd1", reuse=True)
+    assert result == Play(1).observe("etcd1")[0]
+    assert (play.module.call_count, calls.decoded["ObservedHost"]) == (1, 1)
+    assert (first_calls.evaluated["etcd_tls_dir"], calls.evaluated["etcd_tls_dir"]) == (1, 1)
+
+
+@pytest.mark.long
+def test_a_preliminary_observation_validates_all_variables() -> None:
+    result, _calls = Play(1, etcd_gate_timeout="soon").observe("etcd1", preliminary=True)
+    assert result["failed"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("preliminary", "reuse"), [(False, True), (True, False)], ids=["later plan", "changed DNS"])
+def test_a_host_is_observed_again_after_possible_changes(preliminary: bool, reuse: bool) -> None:
+    play = Play(1).observe_all(preliminary=preliminary).observe_all(reuse=reuse)
+    assert play.module.call_count == 2
 
 
 @pytest.mark.long

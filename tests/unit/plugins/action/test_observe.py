@@ -72,6 +72,7 @@ def test_the_spec_is_evaluated_with_the_observation() -> None:
         "address": "192.0.2.11",
         "follows": False,
         "for_status": False,
+        "preliminary": False,
         "version": "",
         "pipelining": True,
     }
@@ -105,8 +106,9 @@ def test_a_running_server_is_observed_once_in_a_run(
     server = shown("192.0.2.99")["server"]
     running = process and {"started": 0.0, "executable": "/opt/etcd", "environment": {}, **process}
     server = {**server, "process": running, "system": {**server["system"], "own_names": own_names}}
-    options = {"spec": "described", "service": service, "earlier": {"server": server, "address": "192.0.2.99"}}
-    result, module = observe(OBSERVED, options, **VARIABLES)
+    options = {"spec": "described", "service": service, "reuse": True}
+    earlier = {"server": server, "address": "192.0.2.99", "preliminary": True}
+    result, module = observe(OBSERVED, options, **VARIABLES, __etcd_observed=earlier)
     assert module.called == again
     assert result["spec"]["address"] == ("192.0.2.11" if again else "192.0.2.99")
 
@@ -120,8 +122,9 @@ def test_a_running_server_is_observed_once_in_a_run(
 )
 def test_failed_lookups_are_repeated_after_the_plays_for_dns(failure: dict[str, t.Any]) -> None:
     process = {"started": 0.0, "executable": "/opt/etcd", "environment": {}, "pid": 7}
-    earlier = {"server": {**shown("192.0.2.99")["server"], "process": process, **failure}}
-    _result, module = observe(OBSERVED, {"spec": "described", "service": "etcd", "earlier": earlier}, **VARIABLES)
+    earlier = {"server": {**shown("192.0.2.99")["server"], "process": process, **failure}, "preliminary": True}
+    options = {"spec": "described", "service": "etcd", "reuse": True}
+    _result, module = observe(OBSERVED, options, **VARIABLES, __etcd_observed=earlier)
     assert module.called
 
 
@@ -129,9 +132,10 @@ def test_the_discovery_service_is_observed_once_although_its_name_maps_to_loopba
     server = shown("192.0.2.99")["server"]
     process = {"started": 0.0, "executable": "/opt/etcd", "environment": {}, "pid": 7}
     server = {**server, "process": process, "system": {**server["system"], "own_names": ["registry1"]}}
-    earlier = {"server": server, "spec": {"discovery_hosts": ["registry1"]}}
-    options = {"spec": "described", "service": "etcd", "earlier": earlier}
-    _result, module = observe(OBSERVED, options, **{**VARIABLES, "inventory_hostname": "registry1"})
+    earlier = {"server": server, "spec": {"discovery_hosts": ["registry1"]}, "preliminary": True}
+    options = {"spec": "described", "service": "etcd", "reuse": True}
+    variables = {**VARIABLES, "inventory_hostname": "registry1", "__etcd_observed": earlier}
+    _result, module = observe(OBSERVED, options, **variables)
     assert not module.called
 
 

@@ -1139,8 +1139,11 @@ def test_json_output_has_plan_and_table_only_in_results(tmp_path: Path) -> None:
 ROLE = """
 - hosts: all
   gather_facts: false
-  vars: {{__etcd_earlier: "{{{{ shown[inventory_hostname] }}}}", etcd_tls: false}}
+  vars: {{__etcd_reuses_observation: true, etcd_tls: false}}
   tasks:
+    - ansible.builtin.set_fact:
+        __etcd_observed: "{{{{ dict(shown[inventory_hostname], preliminary=true) }}}}"
+      when: inventory_hostname in shown
     - ansible.builtin.{action}:
         name: quorum.etcd.etcd
         tasks_from: {entry}

@@ -17,6 +17,7 @@ from pathlib import Path
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFirewall, ObservedZone
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.dns_host import Host
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.hosts_file import with_block
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.server import dedicated as _dedicated
@@ -111,8 +112,19 @@ def test_the_role_learns_which_firewall_closes_the_port(
     assert call(**PRESENT, _ansible_check_mode=True)["firewall"] is None
     (root / "etc/ufw").mkdir()
     (root / "etc/ufw/ufw.conf").write_text("ENABLED=yes\n")
-    found = call(**PRESENT, _ansible_check_mode=True)["firewall"]
-    assert found == {"name": "ufw", "closed": [53], "zones": []}
+    result = call(**PRESENT, _ansible_check_mode=True)
+    assert result["firewall"] == {"name": "ufw", "closed": [53], "zones": []}
+    assert result["blocked_by"] == {"name": "ufw"}
+    assert call(state="absent", _ansible_check_mode=True)["blocked_by"] == {}
+
+
+@pytest.mark.parametrize(
+    ("address", "blocked_by"),
+    [("192.0.2.11", {"name": "firewalld", "zone": "internal"}), ("192.0.2.12", {}), ("", {"name": "firewalld"})],
+)
+def test_the_zone_of_the_hosts_address_decides_about_the_port(address: str, blocked_by: dict[str, str]) -> None:
+    zones = (ObservedZone("internal", ("192.0.2.11",), closed=(53,)), ObservedZone("trusted", ("192.0.2.12",)))
+    assert dnsmasq.describe_blocking_firewall(ObservedFirewall("firewalld", (53,), zones), address) == blocked_by
 
 
 def member_records(domain: str) -> str:

@@ -369,7 +369,9 @@ def test_remedy_for_an_unreachable_discovery_service() -> None:
     )
 
 
-def summarize_plays(run: Run, dns_result: Result, *codes: str, operation: str = "converge") -> list[str]:
+def summarize_plays(
+    run: Run, dns_result: Result, *codes: str, operation: str = "converge", needs_cleanup: bool = True
+) -> list[str]:
     """Return what the play for the clusters and the cleanup print in a run with the DNS host ns1."""
     changes = [{"code": code, "subject": "", "hosts": ["ns1"], "description": ""} for code in codes]
     variables = {
@@ -378,7 +380,7 @@ def summarize_plays(run: Run, dns_result: Result, *codes: str, operation: str = 
         "ansible_play_hosts_all": run.hosts,
         "ansible_play_hosts": run.active,
         "ansible_play_batch": run.active,
-        "__site_dns": {"dns_hosts": ["ns1"], "changes": changes},
+        "__site_dns": {"dns_hosts": ["ns1"], "changes": changes, "needs_cleanup": needs_cleanup},
     }
     first = summarize_with_dns("before-cleanup", operation, variables, check_mode=False)
     run.register("__etcd_summary", first, *HOSTS).observe(Scene(), "after the changes")
@@ -387,6 +389,17 @@ def summarize_plays(run: Run, dns_result: Result, *codes: str, operation: str = 
 
 def test_the_last_play_prints_the_summary_of_a_run_with_dns_hosts() -> None:
     assert summarize_plays(Run(*RESTARTS), {}) == ["", Run(*RESTARTS).text()]
+
+
+def test_the_summary_is_not_held_back_without_anything_to_clean_up() -> None:
+    assert summarize_plays(Run(), {}, needs_cleanup=False) == [Run().text(), ""]
+
+
+def test_the_summary_is_held_back_after_turns_a_recovery_or_a_failure_of_dns() -> None:
+    changed = Run(*RESTARTS).register("__etcd_plan", {"length": len(RESTARTS), "round": 0}, *HOSTS)
+    assert not summarize_plays(changed, {}, needs_cleanup=False)[0]
+    assert not summarize_plays(Run(), {}, needs_cleanup=False, operation="restore")[0]
+    assert not summarize_plays(Run(), {"unreachable": True, "msg": "No route."}, needs_cleanup=False)[0]
 
 
 def test_the_summary_is_not_held_back_if_all_hosts_have_failed() -> None:

@@ -19,7 +19,7 @@ from ..plugin_utils._pipeline.changes.planned_work import continue_records
 from ..plugin_utils._pipeline.changes.proxy_unit import render_proxy_unit
 from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run
-from ..plugin_utils._pipeline.plan_run import evaluate_spec_again, fail_all_hosts, is_postponed, plan_run
+from ..plugin_utils._pipeline.plan_run import APPLY, evaluate_spec_again, fail_all_hosts, plan_run
 from ..plugin_utils._pipeline.releases.choose_releases import collect_release_answers
 from ..plugin_utils._planner.plan import CONVERGE
 from ..plugin_utils._reports.findings.planned_remedies import PlannedMember, PlannedRemedies
@@ -49,6 +49,7 @@ class ActionModule(Action):
         return {
             "changed": False,
             "number": last["number"] + 1 if last else 0,
+            "completed_preparations": arguments["completed_preparations"],
             "run": last.get("run") or uuid.uuid4().hex,
             **planned,
             "records": continue_records(last.get("records", {}), planned.get("records", {})),
@@ -63,17 +64,11 @@ class ActionModule(Action):
         previous = last if arguments["again"] else None
         answers = collect_release_answers(last, variables["hostvars"])
         run = self._build_run(arguments, variables)._replace(release_answers=answers)
-        if arguments["client_installed"]:
-            run = run._replace(clusters_with_new_client=tuple(last.get("clusters_with_new_client", ())))
+        run = run._replace(clusters_with_new_client=tuple(last.get("clusters_with_new_client", ())))
         # Planning may write new CAs, so the findings come first.
         reports = _assess_protection(run) if run.operation == CONVERGE and previous is None else []
-        result = plan_run(
-            run,
-            previous,
-            client_installed=arguments["client_installed"],
-            has_tried_fallbacks=arguments["users_read"] and "users_fallbacks" in last,
-        )
-        if reports and not is_postponed(result):
+        result = plan_run(run, previous, arguments["completed_preparations"])
+        if reports and result["next"] == APPLY:
             result = _with_findings(result, reports, run)
         if result.get("msg"):
             show(result["msg"])
@@ -107,7 +102,7 @@ class ActionModule(Action):
 
 def _find_continued_result(arguments: Result, variables: Result) -> Result:
     """Return the earlier result that this task continues, or an empty dictionary for the first plan of a run."""
-    continues = any(arguments[name] for name in ("again", "client_installed", "users_read", "releases_found"))
+    continues = arguments["again"] or arguments["completed_preparations"]
     result: Result = variables[arguments["plans"]] if continues else {}
     return result
 

@@ -55,20 +55,12 @@ DOCUMENTATION:
         - If V(true), O(operation) is always V(converge), and a failure reports that no further changes were made.
       type: bool
       default: false
-    client_installed:
-      description:
-        - Whether the Python library for gRPC has now been installed on the hosts that lacked it. If V(false) and a host
-          lacks the library, RV(tasks) installs it, and nothing else is planned yet.
-      type: bool
-      default: false
-    users_read:
-      description: Whether the hosts in RV(users_fallbacks) of an earlier result have been observed again.
-      type: bool
-      default: false
-    releases_found:
-      description: Whether the hosts in RV(release_questions) of an earlier result have looked for those releases.
-      type: bool
-      default: false
+    completed_preparations:
+      description: The preparations that earlier results of this round have asked for with RV(next).
+      type: list
+      elements: str
+      choices: [install_client, find_releases, read_users]
+      default: []
   author:
     - The quorum.etcd authors (@quorum-etcd)
   seealso:
@@ -82,6 +74,19 @@ EXAMPLES: |
     register: __etcd_plans
     run_once: true
 RETURN:
+  next:
+    description:
+      - The file in the role's directory C(tasks/plan) with which the hosts in RV(hosts) continue.
+      - V(apply) if the plans are made. Otherwise, the name of a preparation, after which the role must plan again.
+    returned: success
+    type: str
+    sample: apply
+  completed_preparations:
+    description: The value of O(completed_preparations).
+    returned: success
+    type: list
+    elements: str
+    sample: [find_releases]
   release_questions:
     description:
       - The releases that each host must look for with M(quorum.etcd.find_releases). Nothing else is planned yet.
@@ -124,7 +129,7 @@ RETURN:
     description:
       - The task files of the role that carry out the plans, in order. All hosts in RV(hosts) run these files. The field
         C(turn) is the number of a turn, and C(title) is the name of its task.
-    returned: success
+    returned: if RV(next) is V(apply)
     type: list
     elements: dict
     sample: [{"tasks": "install"}, {"tasks": "turn", "turn": 0, "title": "Restart etcd2"}]

@@ -31,23 +31,25 @@ from .releases.choose_releases import choose_releases
 from .split_by_host import list_task_files
 from .users_fallback import choose_users_fallback
 
-_READ_HOST_PLAN = {"tasks": "read_host_plan"}
+# The files in the role's directory tasks/plan with which a run can continue. All but the first are preparations.
+APPLY = "apply"
+INSTALL_CLIENT = "install_client"
+FIND_RELEASES = "find_releases"
+READ_USERS = "read_users"
 
 Parts = t.Dict[str, t.Dict[str, t.Any]]  # for each host its plan as plain data, or the refusal of its cluster
 
 
 def plan_run(
-    run: Run, previous: t.Mapping[str, t.Any] | None, *, client_installed: bool, has_tried_fallbacks: bool = False
+    run: Run, previous: t.Mapping[str, t.Any] | None, completed_preparations: t.Container[str] = ()
 ) -> dict[str, t.Any]:
-    """Plan each cluster, and return the result that ``modules/plan.yml`` documents, except for ``number``.
+    """Plan each cluster, and return the plans in the form that ``modules/plan.yml`` documents.
 
     An error in one cluster only fails the hosts of that cluster.
 
     :param previous: the last result, if the run plans again. Only the clusters that were observed again are planned.
-    :param client_installed: whether the role has installed the gRPC client library. Until then, nothing is planned if
-        a host lacks the library.
-    :param has_tried_fallbacks: whether hosts have just been observed again to read the users. Users that are still
-        unread are then planned as unknown.
+    :param completed_preparations: what the role has done for this round. If a preparation has not helped, as in check
+        mode, the clusters are planned with what is known.
     :raises QuorumError: an error prevents planning for all clusters.
     """
     clusters = _group_by_cluster(run)
@@ -62,21 +64,21 @@ def plan_run(
         "changes": [],
         "clusters_with_new_client": list(run.clusters_with_new_client),
     }
-    if not client_installed and any(host.client_missing for host in run.hosts):
-        return {**postponed, "tasks": [{"tasks": "install_client"}], **_announce_clients(clusters)}
+    if INSTALL_CLIENT not in completed_preparations and any(host.client_missing for host in run.hosts):
+        return {**postponed, "next": INSTALL_CLIENT, **_announce_clients(clusters)}
     rounds = _count_rounds(clusters, previous)
     releases = {name: choose_releases(clusters[name], run, number) for name, number in rounds.items()}
     questions = {host: wanted for choice in releases.values() for host, wanted in choice.questions.items()}
     if questions:
-        return {**postponed, "tasks": [{"tasks": "find_releases"}], "release_questions": questions}
+        return {**postponed, "next": FIND_RELEASES, "release_questions": questions}
     fallbacks = {
         host: fallback
         for name, number in rounds.items()
-        if not has_tried_fallbacks
+        if READ_USERS not in completed_preparations
         for host, fallback in choose_users_fallback(clusters[name], run, number).items()
     }
     if fallbacks:
-        return {**postponed, "tasks": [{"tasks": "read_users"}], "users_fallbacks": fallbacks}
+        return {**postponed, "next": READ_USERS, "users_fallbacks": fallbacks}
     texts, warnings = _update_controller_directories(run)
     if not any(rounds.values()) and run.operation in (CONVERGE, DESTROY):
         warnings += warn_of_skipped_clusters(run.hosts, destroys=run.operation == DESTROY)
@@ -99,18 +101,14 @@ def plan_run(
     return {
         "msg": "\n".join(texts),
         "hosts": parts,
-        "tasks": [_READ_HOST_PLAN, *list_task_files([part for part in parts.values() if not part.get("failed")])],
+        "next": APPLY,
+        "tasks": list(list_task_files([part for part in parts.values() if not part.get("failed")])),
         "client_urls": client_urls,
         "endpoints": endpoints,
         "changes": changes,
         "records": records,
         **({"warnings": warnings} if warnings else {}),
     }
-
-
-def is_postponed(result: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a result of ``plan_run`` has no plans yet, because hosts must be observed again first."""
-    return _READ_HOST_PLAN not in result["tasks"]
 
 
 def _announce_clients(clusters: t.Mapping[str, t.Sequence[PlayHost]]) -> dict[str, t.Any]:
@@ -129,7 +127,8 @@ def fail_all_hosts(error: QuorumError, variables: t.Mapping[str, t.Any]) -> dict
     """Return a result in which the error is the plan of every host."""
     return {
         "hosts": dict.fromkeys(variables["ansible_play_batch"], to_failed_result(error)),
-        "tasks": [_READ_HOST_PLAN],
+        "next": APPLY,
+        "tasks": [],
     }
 
 

@@ -65,7 +65,6 @@ _TASKS = {
     "run_proxy": ("proxy",),
     "manage_users": ("users",),
     "schedule_backups": ("schedule",),
-    "plan_again": ("again",),
 }
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
 _SERVER_ONLY_OPTIONS = fields_with(Option.SERVER)

@@ -2,39 +2,27 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# A run usually plans once, and applies the plan with plan/apply.yml. It includes this file again for these reasons:
+#
+# * The planner first needs a preparation, which adds its name to __etcd_completed_preparations:
+#     plan/install_client.yml   a host lacks the gRPC client library, so its observation is incomplete
+#     plan/find_releases.yml    the collection must choose a release, and has to know what the sources offer
+#     plan/read_users.yml       the member that was to read the cluster's users could not read them
+# * Some changes can only be planned after a plan has been applied. The last task of plan/apply.yml starts that round.
+# * A condition around the role has made Ansible skip the planning task. See plan/repeat_skipped.yml.
 - name: Plan the cluster
   quorum.etcd.plan:
     operation: "{{ __etcd_operation | default('converge') }}"
     hosts: "{{ __etcd_hosts }}"
     other_hosts: "{{ __etcd_other_hosts }}"
     again: "{{ __etcd_again | default(false) }}"
-    client_installed: "{{ __etcd_client_installed | default(false) }}"
-    users_read: "{{ __etcd_users_read | default(false) }}"
-    releases_found: "{{ __etcd_releases_found | default(false) }}"
+    completed_preparations: "{{ __etcd_completed_preparations | default([]) }}"
   register: __etcd_plans
   run_once: true
 
-- name: Apply the plan
-  module_defaults:
-    # These defaults must not use task results: ansible-core before 2.19 evaluates them for all included tasks.
-    quorum.etcd.turn:
-      plan: __etcd_plan
-      number: "{{ __etcd_next.turn | default(0) }}"
-      password: "{{ etcd_auth_password | default(omit, true) }}"
-      new_password: "{{ etcd_auth_new_password | default(omit, true) }}"
-      restic: "{{ __etcd_restic }}"
-      discovery_password: "{{ etcd_discovery_password | default(omit, true) }}"
-  block:
-    # All hosts include the same files, and only files that some host needs. A conditional include would be skipped on
-    # every other host. The default is for ansible-core before 2.19, which also evaluates this path for nested imports.
-    - name: Apply the plan
-      ansible.builtin.include_tasks: "{{ role_path }}/tasks/apply/{{ __etcd_next.tasks | default('turn') }}.yml"
-      loop: "{{ __etcd_planned_tasks }}"
-      loop_control:
-        # Each plan needs its own loop variable, because the tasks that plan again run inside this loop.
-        loop_var: "__etcd_next_{{ __etcd_plans.number | default('') }}"
-        label: "{{ 'turn %d' % (__etcd_next.turn + 1) if __etcd_next.turn is defined else __etcd_next.tasks }}"
-      vars:
-        __etcd_next: "{{ lookup('vars', '__etcd_next_' ~ __etcd_plans.number | default(''), default={}) }}"
-        ansible_pipelining: "{{ __etcd_observed.pipelining }}"
-        __etcd_step: "{{ __etcd_plan.steps[__etcd_next.turn] | default({}, true) }}"
+# A host with nothing to do is not in __etcd_plans.hosts.
+- name: Continue with the plan
+  ansible.builtin.include_tasks: "{{ role_path }}/tasks/plan/{{ __etcd_plans.next | default('repeat_skipped') }}.yml"
+  vars:
+    ansible_pipelining: "{{ __etcd_observed.pipelining }}"
+  when: __etcd_made_plans is skipped or inventory_hostname in __etcd_plans.hosts

@@ -108,10 +108,6 @@ __etcd_container_nameservers:
     keep_unobserved=not etcd_dns_hosts | quorum.etcd.typed('list')) }}
 __etcd_made_plans: >-
   {{ __etcd_plans | default(undef(hint='There is no plan. Run without --start-at-task and --step.')) }}
-# The files in tasks/apply that a host runs next. A host with nothing to do is not in __etcd_plans.hosts.
-__etcd_planned_tasks: >-
-  {{ [{'tasks': 'plan'}] if __etcd_made_plans is skipped
-  else __etcd_plans.tasks if inventory_hostname in __etcd_plans.hosts else [] }}
 # Whether the cluster is planned again after this plan. It is not if a required host has failed, or in check mode.
 __etcd_plans_again: >-
   {{ __etcd_plan.again | length > 0 and __etcd_plan.again | difference(ansible_play_hosts) | length == 0

@@ -22,6 +22,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import enc
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit as unit_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import (
+    APPLY,
+    FIND_RELEASES,
+    INSTALL_CLIENT,
+    READ_USERS,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import _TASKS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import observe, world
@@ -505,14 +511,16 @@ def test_installing_a_package_removes_no_other() -> None:
 
 def test_files_are_included_by_paths_that_need_no_results() -> None:
     """Before ansible-core 2.19, the path is evaluated for each import further inside, without any results."""
-    (block,) = (task for task in load_templates(ROLE / "tasks" / "plan.yml") if "block" in task)
-    path = Templar(DataLoader(), roles.variables("etcd")).template(block["block"][0]["ansible.builtin.include_tasks"])
-    assert Path(path).is_file()
+    (block,) = (task for task in load_templates(ROLE / "tasks" / "plan" / "apply.yml") if "block" in task)
+    templar = Templar(DataLoader(), roles.variables("etcd"))
+    for include in (load_templates(ROLE / "tasks" / "plan.yml")[-1], block["block"][0]):
+        assert Path(templar.template(include["ansible.builtin.include_tasks"])).is_file()
 
 
 def test_each_file_that_a_plan_names_exists() -> None:
-    before_planning = {"install_client", "find_releases", "read_users", "plan"}
-    planned = {*_TASKS, *before_planning, "turn_together", "bootstrap", "read_host_plan", "prove_peer_urls"}
+    continuations = {APPLY, INSTALL_CLIENT, FIND_RELEASES, READ_USERS, "repeat_skipped"}
+    assert {path.stem for path in (ROLE / "tasks" / "plan").iterdir()} == continuations
+    planned = {*_TASKS, "turn_together", "bootstrap", "prove_peer_urls"}
     assert {path.stem for path in (ROLE / "tasks" / "apply").iterdir()} == planned
 
 

@@ -120,8 +120,8 @@ def act(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **arguments: t.Any
     options = {"operation": "converge", "other_hosts": [], "spec": "__etcd_spec", "plans": "__etcd_plans"}
     given = {"inventory_hostname": "etcd1", "groups": {}, "playbook_dir": "/", **known}
     with mock.patch.object(action, "make_variables_getter", return_value=known["hostvars"].__getitem__):
-        flags = dict.fromkeys(("again", "client_installed", "users_read", "releases_found"), False)
-        return plugin.act({**options, "hosts": hosts, **flags, **arguments}, given)
+        first_plan = {"again": False, "completed_preparations": []}
+        return plugin.act({**options, "hosts": hosts, **first_plan, **arguments}, given)
 
 
 class Factless(t.Dict[str, t.Any]):

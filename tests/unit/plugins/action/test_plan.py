@@ -992,10 +992,10 @@ def test_a_missing_library_comes_before_the_plans() -> None:
     known = two_clusters()
     known["hostvars"]["etcd2"]["__etcd_observed"]["client_missing"] = True
     first = act(HOSTS, known)
-    assert (set(first["hosts"]), first["tasks"]) == (set(HOSTS), [{"tasks": "install_client"}])
+    assert (set(first["hosts"]), first["next"]) == (set(HOSTS), "install_client")
     assert [(change["code"], change["hosts"]) for change in first["changes"]] == [("package-install", ["etcd2"])]
     # In check mode, nothing is installed, and the hosts are not observed again.
-    second = act(HOSTS, {**known, "__etcd_plans": first}, client_installed=True)
+    second = act(HOSTS, {**known, "__etcd_plans": first}, completed_preparations=["install_client"])
     assert (second["hosts"]["etcd2"]["kind"], second["number"]) == ("bootstrap", 1)
 
 
@@ -1004,10 +1004,11 @@ def test_an_installed_library_is_not_forgotten_while_the_users_are_read() -> Non
     known["hostvars"]["etcd2"]["__etcd_observed"]["client_missing"] = True
     known["__etcd_plans"] = act(HOSTS, known)
     with mock.patch.object(plan_run, "choose_users_fallback", return_value={"etcd2": {}}):
-        known["__etcd_plans"] = act(HOSTS, known, client_installed=True)
-    assert known["__etcd_plans"]["tasks"] == [{"tasks": "read_users"}]
+        known["__etcd_plans"] = act(HOSTS, known, completed_preparations=["install_client"])
+    assert known["__etcd_plans"]["next"] == "read_users"
+    assert known["__etcd_plans"]["completed_preparations"] == ["install_client"]
     with mock.patch.object(plan_run, "plan_cluster", wraps=plan_cluster.plan_cluster) as planning:
-        act(HOSTS, known, client_installed=True, users_read=True)
+        act(HOSTS, known, completed_preparations=["install_client", "read_users"])
     assert planning.call_args.args[1].clusters_with_new_client == ("etcd",)
 
 

@@ -115,7 +115,9 @@ def test_an_earlier_observation_is_only_reused_if_it_has_the_users(
     accounts: ObservedAccounts | None, calls: int
 ) -> None:
     running = dataclasses.replace(observe(world(formed=True))["etcd1"], accounts=accounts)
-    _result, options = observe_host("a1", {"earlier": {"server": encode(running)}}, etcd_service="etcd")
+    _result, options = observe_host(
+        "a1", {"reuse": True}, etcd_service="etcd", __etcd_observed={"server": encode(running), "preliminary": True}
+    )
     assert len(options) == calls
 
 
@@ -141,7 +143,7 @@ def build_run(observed: t.Mapping[str, ObservedHost], spec: dict[str, t.Any] = S
 
 
 def plan(run: Run, *, has_tried_fallbacks: bool = False) -> dict[str, t.Any]:
-    return plan_run(run, None, client_installed=True, has_tried_fallbacks=has_tried_fallbacks)
+    return plan_run(run, None, ["read_users"] if has_tried_fallbacks else [])
 
 
 def with_accounts(accounts: ObservedAccounts | None) -> dict[str, ObservedHost]:
@@ -231,7 +233,7 @@ def test_a_fallback_gives_the_passwords_to_no_second_host(first: str, expected: 
         lost = dataclasses.replace(run.hosts[0], spec=None, observed=None, absent="is unreachable")
         run = run._replace(hosts=(lost, *run.hosts[1:]))
     result = plan(run)
-    assert (result["tasks"], result["users_fallbacks"]) == ([{"tasks": "read_users"}], expected)
+    assert (result["next"], result["users_fallbacks"]) == ("read_users", expected)
 
 
 def test_no_fallback_is_tried_without_a_use_or_without_a_member_that_answers() -> None:

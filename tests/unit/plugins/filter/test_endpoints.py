@@ -52,7 +52,7 @@ def after_plan(operation: str = "converge", **spec: t.Any) -> dict[str, Variable
         "groups": {"all": plans.HOSTS, "etcd": plans.HOSTS},
     }
     run = plans.run_of(plans.HOSTS, known, operation=operation, check_mode=True)
-    result = plan_run(run._replace(open_directory=lambda _host, _path: Directory("")), None, client_installed=True)
+    result = plan_run(run._replace(open_directory=lambda _host, _path: Directory("")), None)
     assert not [part for part in result["hosts"].values() if part.get("failed")]
     return {host: {"__etcd_plans": result} for host in plans.HOSTS}
 

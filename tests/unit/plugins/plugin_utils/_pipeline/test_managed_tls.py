@@ -118,7 +118,7 @@ def test_an_existing_cluster_stays_without_tls_and_gets_a_warning(members: int, 
     known = {**plans.variables(plans.hostvars(plans.observe(world), **variables)), "playbook_dir": "/missing"}
     run_of_cluster = plans.run_of(plans.HOSTS, {**known, "groups": {"all": plans.HOSTS}}, check_mode=True)
     run_of_cluster = run_of_cluster._replace(open_directory=lambda _host, path: Directory(path))
-    result = plan_run(run_of_cluster, None, client_installed=True)
+    result = plan_run(run_of_cluster, None)
     assert result["client_urls"] == {f"etcd{number}": [f"http://10.0.0.{number}:2379"] for number in (1, 2, 3)}
     assert all(any(name in warning for warning in result["warnings"]) for name in settings)
 

@@ -64,7 +64,11 @@ class Play:
         """Run the action ``plan``, which continues the previous result if there is one."""
         loader, task = DataLoader(), Task()
         task.check_mode = True
-        task.args = {"hosts": [HOST], "operation": operation, "releases_found": bool(self.result)}
+        task.args = {
+            "hosts": [HOST],
+            "operation": operation,
+            "completed_preparations": ["find_releases"] if self.result else [],
+        }
         variables = {**self._variables, "__etcd_plans": self.result}
         own = TaskVariables(Templar(loader), {**self._variables, **self._hostvars[HOST]})
         plugin = plan.ActionModule(task, mock.Mock(), mock.Mock(), loader, Templar(loader, variables), mock.Mock())

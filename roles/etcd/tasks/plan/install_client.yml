@@ -10,4 +10,4 @@
 - name: Plan with the gRPC client's observations
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/plan.yml"
   vars:
-    __etcd_client_installed: true
+    __etcd_completed_preparations: "{{ __etcd_plans.completed_preparations + ['install_client'] }}"

@@ -19,4 +19,4 @@
 - name: Plan with the available releases
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/plan.yml"
   vars:
-    __etcd_releases_found: true
+    __etcd_completed_preparations: "{{ __etcd_plans.completed_preparations + ['find_releases'] }}"

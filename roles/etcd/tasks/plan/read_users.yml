@@ -13,4 +13,4 @@
 - name: Plan with the observed users
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/plan.yml"
   vars:
-    __etcd_users_read: true
+    __etcd_completed_preparations: "{{ __etcd_plans.completed_preparations + ['read_users'] }}"

@@ -11,8 +11,6 @@ import typing as t
 from ..plugin_utils._ansible.action import Result
 from ..plugin_utils._ansible.arguments import ValidatingAction
 from ..plugin_utils._ansible.compat import enclosing_includes
-from ..plugin_utils._ansible.host_consents import is_given_by_own_cluster
-from ..plugin_utils._ansible.task_variables import make_variables_getter
 
 
 class ActionModule(ValidatingAction):
@@ -26,7 +24,7 @@ class ActionModule(ValidatingAction):
             text = f"All tasks of the role {role} have the tag {required_tag}. Run without --skip-tags {required_tag}."
             return {"failed": True, "msg": text}
         if arguments["names_only"]:
-            return {**self.validate(variables, only=())[0], **self._read_consents(arguments, variables)}
+            return self.validate(variables, only=())[0]
         result = self.validate(variables)[0]
         selected = set(variables.get("ansible_run_tags", ()))
         lost = [] if required_tag in selected else find_unapplied_include_tags(self._task, selected)
@@ -37,13 +35,6 @@ class ActionModule(ValidatingAction):
             )
             result["warnings"] = [warning]
         return result
-
-    def _read_consents(self, arguments: Result, variables: Result) -> Result:
-        hosts = arguments["consenting_hosts"]
-        if hosts is None:
-            return {}
-        variables_of = make_variables_getter(self._task, self._templar, variables["hostvars"])
-        return {"allow_downtime": is_given_by_own_cluster("allow_downtime", hosts, variables, variables_of)}
 
 
 def find_unapplied_include_tags(task: t.Any, selected: set[str]) -> list[str]:

@@ -326,6 +326,13 @@ options:
       - The action plugin sets this option. You do not need to set it.
     type: str
     version_added: 1.1.0
+  internal:
+    description:
+      - Details of a plan, from the role P(quorum.etcd.etcd#role). Do not set this option, because its content can
+        change in any release.
+    type: dict
+    default: {}
+    version_added: 1.5.0
 notes:
   - The server is reached at the addresses in O(environment). O(endpoints) is not used.
   - Concurrent runs on the same instance wait for each other, for up to O(gate_timeout) plus O(start_timeout).
@@ -575,6 +582,7 @@ def server_spec() -> ArgumentSpec:
         "former_boot": {"type": "str"},
         "reason": {"type": "str"},
         "host_tool": {"type": "str", "no_log": True},
+        "internal": {"type": "dict", "default": {}},
         **OPTIONS,
     }
     return ArgumentSpec(
@@ -599,8 +607,7 @@ def build_request(params: t.Mapping[str, t.Any]) -> UpdateRequest:
         bootstrap = stringify({**bootstrap, **(params["bootstrap_secrets"] or {})})
     environment = stringify(params["environment"])
     is_rolling_restart = params["action"] == "restart" and params["wait_for_quorum"]
-    return dataclass_from_mapping(
-        UpdateRequest,
+    return UpdateRequest.from_options(
         params,
         action="sync_files" if params["action"] == "settle" else params["action"],
         environment=environment,

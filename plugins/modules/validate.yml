@@ -17,11 +17,6 @@ DOCUMENTATION:
     - quorum.etcd._attributes
     - quorum.etcd._info_module
   options:
-    consenting_hosts:
-      description: The hosts of all clusters, whose variables decide RV(allow_downtime). Only used with O(names_only).
-      type: list
-      elements: str
-      version_added: 1.5.0
     names_only:
       description: Whether to only check for misspelled names of variables, and not to validate the values.
       type: bool
@@ -36,12 +31,6 @@ EXAMPLES: |
   - name: Validate the variables
     quorum.etcd.validate:
 RETURN:
-  allow_downtime:
-    description: Whether all hosts of this host's cluster allow downtime.
-    returned: with O(consenting_hosts)
-    type: bool
-    sample: false
-    version_added: 1.5.0
   ansible_facts:
     description: The facts of the host.
     returned: if they were gathered

@@ -180,6 +180,11 @@ class UpdateRequest:
     excused_peers: tuple[str, ...] = ()
     repairs_connections: bool = False
 
+    @classmethod
+    def from_options(cls, options: t.Mapping[str, t.Any], **fields: t.Any) -> UpdateRequest:
+        """Build a request from the options of the module ``server``, whose option ``internal`` can set any field."""
+        return dataclass_from_mapping(cls, {**options, **(options.get("internal") or {})}, **fields)
+
     @property
     def wal_dir(self) -> str | None:
         """The separate WAL directory in ``ETCD_WAL_DIR``, or ``None`` if that variable is unset or empty."""

@@ -16,7 +16,7 @@ import typing as t
 from .._client.transport import local_url
 from .._core.choices import FAIL_UNLESS_CONNECTED, NO_PEER_CHECK
 from .._core.errors import Refused, ServerFailed
-from .._core.model import ObservedData, ObservedProcess, dataclass_from_mapping
+from .._core.model import ObservedData, ObservedProcess
 from .._deployment.files import BOOTSTRAP
 from .._instance.start_check.obstacles import NextStart
 from .._machine.reboot import boot_id, set_drained
@@ -37,8 +37,7 @@ def change_drain_state(context: Context, options: t.Mapping[str, t.Any], *, chec
     """Drain the server (state ``away``) or return it to service (``back``), given the ``server`` module's options."""
     written = context.files.observed().environment or {}
     data_dir = written.get("ETCD_DATA_DIR") or options["data_dir"]
-    request = dataclass_from_mapping(
-        UpdateRequest,
+    request = UpdateRequest.from_options(
         options,
         action="start",
         environment=written,

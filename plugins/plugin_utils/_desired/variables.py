@@ -92,7 +92,7 @@ class MemberSpec:
     ]
     datacenter: str = ""
     fencing: t.Annotated[bool | None, Scope.EQUAL] = None
-    deployment: t.Annotated[str, Needed.PRELIMINARY, Option.SERVER_INFO] = "systemd"
+    deployment: t.Annotated[str, Needed.PRELIMINARY, Option.SERVER_INFO, Option.SERVER_AND_RESTORE] = "systemd"
     bootstrap: t.Annotated[str, Scope.EQUAL, Needed.STATUS, Needed.USERS] = "static"
     install: t.Annotated[str, Needed.OBSERVATION] = "release"
     engine_install: t.Annotated[bool, Variable("etcd_container_engine_install")] = False
@@ -124,7 +124,7 @@ class MemberSpec:
     peer_port: t.Annotated[int, Needed.OBSERVATION, Needed.STATUS] = 2380
     listen_address: str = ""
     firewall: t.Annotated[bool, Needed.OBSERVATION] = False
-    verify_ports: t.Annotated[bool, Needed.OBSERVATION] = True
+    verify_ports: t.Annotated[bool, Needed.OBSERVATION, Option.SERVER] = True
     accepted_findings: t.Annotated[tuple[str, ...], Needed.STATUS] = ()
     proxy_kind: t.Annotated[str, OnlyFor("discovery")] = "gateway"
     discovery_protocol: t.Annotated[str, Scope.EQUAL, OnlyFor("discovery")] = ""
@@ -182,7 +182,7 @@ class MemberSpec:
     start_timeout: t.Annotated[int, Option.SERVER] = 120
     shutdown_wait: int = 0
     allow_downtime: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION, Option.SERVER] = False
-    skip_start_checks: t.Annotated[tuple[str, ...], Scope.EQUAL] = ()
+    skip_start_checks: t.Annotated[tuple[str, ...], Scope.EQUAL, Option.SERVER] = ()
     allow_downgrade: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
     remove: t.Annotated[
         tuple[str, ...],

@@ -170,3 +170,11 @@ def host_step_result(planned: t.Mapping[str, t.Any], turn: int, variables: t.Map
         text = f"{host} was not rebooted, because the run has failed on or lost contact with {', '.join(missing)}."
         return {"failed": True, "left": True, "msg": text}
     return {"changed": False, "step": step}
+
+
+def drain_options(step: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the options of the module ``server`` that a host's step of the plan decides."""
+    return {
+        **{name: step[name] for name in ("allow_downtime", "peers", "transfer_to")},
+        "internal": {name: step[name] for name in ("excused_peers", "repairs_connections")},
+    }

@@ -21,11 +21,11 @@ from .._ansible.inventory_dir import existing_path
 from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import NeededCertificates
 from .._controller_state.tls.secure import Secured, certificate_files_options
-from .._desired.field_marks import Option
 from .._desired.host_addresses import expected_addresses
 from .._desired.member import client_tls_options, desired_release
 from .._desired.packages import may_lack_bridge_packages
-from .._desired.spec_fields import cluster_values, fields_with
+from .._desired.server_options import instance_options, server_options
+from .._desired.spec_fields import cluster_values
 from .._desired.variables import MemberSpec, connect_options, listen_address
 from .._planner.plan import (
     BACKUP,
@@ -67,8 +67,6 @@ _TASKS = {
     "schedule_backups": ("schedule",),
 }
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
-_SERVER_ONLY_OPTIONS = fields_with(Option.SERVER)
-_SPEC_OPTIONS = fields_with(Option.SERVER, Option.SERVER_AND_RESTORE)
 
 
 class Cluster(t.NamedTuple):
@@ -156,6 +154,7 @@ def build_host_plan(
     replaces = _has_wrong_version(desired, cluster_plan)
     unfinished = bool(cluster.later) or secured.unfinished or secured.needed.unfinished
     proof = PeerProof(cluster_plan, cluster.specs, cluster.observed, members.desired, members.listed)
+    fields = encode(spec)
     return HostPlan(
         members=tuple(everyone),
         cluster=cluster.name,
@@ -168,7 +167,7 @@ def build_host_plan(
         releases=tuple(list_releases_to_install(desired, cluster_plan, cluster, replaces=replaces)),
         prepares_bridge=any(step.starts for step in own_steps) and may_lack_bridge_packages(spec, observed),
         # The settings are in the desired environment, and the task that manages users needs them unmasked.
-        spec={name: value for name, value in encode(spec).items() if name not in ("settings", "users")},
+        spec={name: value for name, value in fields.items() if name not in ("settings", "users")},
         closed_ports=closed_ports(spec, cluster, cluster_plan),
         new_peers=proof.urls_to_test(spec),
         peer_proof=proof.module_options(spec),
@@ -179,10 +178,9 @@ def build_host_plan(
         etcdctl=etcdctl_environment(desired, login, others),
         peers=tuple(others),
         server={
-            **server_options(spec, desired),
+            **server_options(fields),
+            "data_dir": desired.data_dir,
             "cluster_id": cluster_plan.cluster_id,
-            "verify_ports": spec.verify_ports,
-            **({"skip_start_checks": list(spec.skip_start_checks)} if spec.skip_start_checks else {}),
             **({"fence_record": encode(cluster_plan.fence_record)} if cluster_plan.fence_record else {}),
             "keep_certificates": runs_proxy
             or any(own.step.action not in ("remove", DESTROY, CERTIFY) for own in steps if own is not None),
@@ -309,7 +307,8 @@ def _operation_fields(
         return {}
     urls = [desired, *(member for member in members.desired.values() if member.host != desired.host)]
     options = {
-        **{name: value for name, value in server_options(spec, desired).items() if name not in _SERVER_ONLY_OPTIONS},
+        **instance_options(vars(spec)),
+        "data_dir": desired.data_dir,
         **login,
         "endpoints": [member.client_urls[0] for member in urls if member.name not in spec.remove],
         "cluster": cluster.name,
@@ -365,17 +364,6 @@ def certificate_options(
         "certificates": needs.leaves.get(desired.host, ()),
         "certificate_names": tuple(sorted(needs.names[desired.host].signed)) if desired.host in needs.leaves else (),
     }
-
-
-def server_options(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
-    """Return the options of the module ``server`` that are the same in every turn, without empty strings."""
-    options = {
-        **{name: getattr(desired, name) for name in ("service", "deployment", "config_dir", "data_dir")},
-        **{name: getattr(spec, name) for name in _SPEC_OPTIONS},
-        **connect_options(vars(spec)),
-        "owner": spec.user,
-    }
-    return {name: value for name, value in options.items() if value != ""}
 
 
 def runs_on_all_hosts_at_once(variables: t.Mapping[str, t.Any], *, throttle: int) -> bool:

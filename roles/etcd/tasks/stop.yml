@@ -25,21 +25,16 @@
     # Leaders stop last: a stopping leader waits to transfer leadership, even to a member that is also stopping. The
     # last running server stops immediately.
     - name: Stop the followers
-      quorum.etcd.server: &stopped
+      quorum.etcd.server_state:
         state: stopped
-        service: "{{ __etcd_observed.spec.service }}"
-        deployment: "{{ __etcd_observed.spec.deployment }}"
-        config_dir: "{{ __etcd_observed.spec.config_dir }}"
-        data_dir: "{{ __etcd_observed.spec.data_dir }}"
-        procfile_dir: "{{ __etcd_observed.spec.procfile_dir | default(omit, true) }}"
-        procfile_runner: "{{ __etcd_observed.spec.procfile_runner }}"
       register: __etcd_stopped_follower
-      when: inventory_hostname not in __etcd_leaders
+      when: inventory_hostname not in __etcd_stop.leaders
 
     - name: Stop the leaders
-      quorum.etcd.server: *stopped
+      quorum.etcd.server_state:
+        state: stopped
       register: __etcd_stopped_leader
-      when: inventory_hostname in __etcd_leaders
+      when: inventory_hostname in __etcd_stop.leaders
   always:
     - name: Summarize the run
       ansible.builtin.import_tasks: summarize.yml

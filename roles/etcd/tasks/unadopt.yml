@@ -6,29 +6,10 @@
   vars:
     __etcd_operation: unadopt
   block:
-    - name: Check the names of the variables
-      quorum.etcd.validate:
-        names_only: true
-        consenting_hosts: "{{ __etcd_hosts }}"
-      register: __etcd_task
-
     - name: Return the server to its previous unit
-      quorum.etcd.server:
+      quorum.etcd.server_state:
         state: unadopted
-        service: "{{ etcd_service }}"
-        deployment: "{{ etcd_deployment }}"
-        config_dir: "{{ etcd_config_dir }}"
-        data_dir: "{{ __etcd_data_dir }}"
-        release_dir: "{{ etcd_release_dir }}"
-        procfile_dir: "{{ etcd_procfile_dir | default(omit, true) }}"
-        owner: "{{ etcd_user }}"
-        group: "{{ etcd_group }}"
-        allow_downtime: "{{ __etcd_task.allow_downtime }}"
-        verify_ports: "{{ etcd_verify_ports }}"
-        gate_timeout: "{{ etcd_gate_timeout }}"
-        start_timeout: "{{ etcd_start_timeout }}"
-        user: "{{ __etcd_user | default(omit, true) }}"
-        password: "{{ etcd_auth_password if __etcd_user else omit }}"
+        hosts: "{{ __etcd_hosts }}"
       register: __etcd_returned
       check_mode: "{{ ansible_check_mode or __etcd_only_checks | default(false) }}"
       changed_when: __etcd_returned is changed and not __etcd_only_checks | default(false)

@@ -58,16 +58,6 @@ __etcd_release_paths:
   existing: /usr/local/bin
 __etcd_settings: "{{ etcd_settings | quorum.etcd.typed('dict') }}"
 __etcd_data_dir: "{{ __etcd_settings['data-dir'] | default(etcd_data_dir, true) }}"
-# A limit selects the hosts to stop; without one all clusters of the inventory would stop.
-__etcd_stop_unconfirmed: >-
-  {{ not (ansible_check_mode or ansible_limit is defined or ansible_play_batch | map('extract', hostvars)
-  | map(attribute='__etcd_stop_confirmed', default=true) is all) }}
-__etcd_stopping: >-
-  {% for cluster in __etcd_status.clusters %}{{ ', ' if not loop.first }}cluster {{ cluster.name }} ({{ cluster.rows
-  | map(attribute='host') | select | join(', ') }}){% endfor %}
-__etcd_leaders: >-
-  {{ __etcd_status.clusters | map(attribute='rows') | flatten | selectattr('role', 'eq', 'leader')
-  | map(attribute='host') | list }}
 # The role's unit takes precedence over the distribution package's unit of the same name.
 __etcd_takes_its_name: "{{ __etcd_plan.spec.service == 'etcd' and __etcd_plan.spec.deployment == 'systemd' }}"
 # The address of a member if etcd_address is empty.

@@ -53,6 +53,7 @@ CONTROLLER_ACTIONS = frozenset(
         "set_fact",
         "show",
         "status",
+        "stop_plan",
         "summary",
         "validate",
         "validate_argument_spec",

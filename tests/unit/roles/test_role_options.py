@@ -14,9 +14,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery import protocols
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import ObservedToken
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.server_options import server_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import server_options
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 from ansible_collections.quorum.etcd.tests.unit.support.compat import load_templates
 
@@ -29,7 +28,7 @@ def test_a_server_has_the_user_and_directory_of_its_variables(deployment: str) -
     assert "/etc/etcd" not in unit
     assert "EnvironmentFile=/srv/db/config/etcd.env\n" in unit
     assert deployment == "podman" or "\nUser=db\nGroup=db\n" in unit
-    options = server_options(spec, desired_member(spec))
+    options = server_options(vars(spec))
     assert {name: options[name] for name in ("owner", "group", "config_dir")} == {
         "owner": "db",
         "group": "db",

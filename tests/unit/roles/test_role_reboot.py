@@ -31,43 +31,21 @@ with open(place + "/calls", "a") as calls:
 failures = json.load(open(place + "/failures"))
 print(json.dumps(failures.get(options["state"]) or {"actions": [], "member_id": "a1"}))
 """
-FIELDS = (
-    "service",
-    "deployment",
-    "config_dir",
-    "data_dir",
-    "user",
-    "skip_start_checks",
-    "gate_timeout",
-    "start_timeout",
-    "verify_ports",
-)
-SPEC = dict.fromkeys((*FIELDS, "auth_user"), "")
 
 
 def carry_out(place: Path, tasks: list[t.Any], **failures: dict[str, t.Any]) -> tuple[list[str], str]:
     """Run the reboot tasks with ``tasks`` as ``etcd_reboot_tasks``, and return the module calls and the output."""
     modules = place / "ansible_collections/quorum/etcd/plugins/modules"
     modules.mkdir(parents=True)
-    (modules / "server.py").write_text(SERVER)
+    (modules / "server_state.py").write_text(SERVER)
     (modules / "reboots.py").touch()  # Ansible also resolves the modules of skipped tasks
     (place / "failures").write_text(json.dumps(failures))
     (place / "tasks.yml").write_text(json.dumps(tasks))
-    step = {
-        "boot_id": "one",
-        "peers": [],
-        "transfer_to": [],
-        "stays": True,
-        "excused_peers": [],
-        "repairs_connections": False,
-        "allow_downtime": False,
-    }
     play = {
         "hosts": "all",
         "gather_facts": False,
         "vars": {
-            "__etcd_observed": {"spec": SPEC},
-            "__etcd_reboot": {"step": step},
+            "__etcd_reboot": {"step": {"boot_id": "one", "stays": True}},
             "__etcd_together": ["localhost"],
             "__etcd_reboots_it": True,
             "etcd_reboot_tasks": str(place / "tasks.yml"),

@@ -3,24 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 - name: Reboot the machine
-  module_defaults:
-    quorum.etcd.server:
-      service: "{{ __etcd_observed.spec.service }}"
-      deployment: "{{ __etcd_observed.spec.deployment }}"
-      config_dir: "{{ __etcd_observed.spec.config_dir }}"
-      data_dir: "{{ __etcd_observed.spec.data_dir }}"
-      owner: "{{ __etcd_observed.spec.user | default(omit, true) }}"
-      allow_downtime: "{{ __etcd_reboot.step.allow_downtime }}"
-      skip_start_checks: "{{ __etcd_observed.spec.skip_start_checks }}"
-      gate_timeout: "{{ __etcd_observed.spec.gate_timeout }}"
-      start_timeout: "{{ __etcd_observed.spec.start_timeout }}"
-      peers: "{{ __etcd_reboot.step.peers }}"
-      transfer_to: "{{ __etcd_reboot.step.transfer_to }}"
-      verify_ports: "{{ __etcd_observed.spec.verify_ports }}"
-      excused_peers: "{{ __etcd_reboot.step.excused_peers }}"
-      repairs_connections: "{{ __etcd_reboot.step.repairs_connections }}"
-      user: "{{ __etcd_observed.spec.auth_user | default(omit, true) }}"
-      password: "{{ etcd_auth_password if __etcd_observed.spec.auth_user else omit }}"
   vars:
     __etcd_rebooted: >-
       {{ 'rebooted' if hostvars[__etcd_together | first].__etcd_machine.rebooted | default(false)
@@ -28,7 +10,7 @@
     __etcd_cannot_schedule: "{{ 'Failed to schedule shutdown' in __etcd_machine.msg | default('') }}"
   block:
     - name: Stop the member
-      quorum.etcd.server:
+      quorum.etcd.server_state:
         state: away
       register: __etcd_left
 
@@ -48,7 +30,7 @@
 
     # The user's tasks may have started the member, or may have outlasted the drain that keeps it from starting.
     - name: Verify that the member is still stopped
-      quorum.etcd.server:
+      quorum.etcd.server_state:
         state: away
       register: __etcd_task
       when: etcd_reboot_tasks | default('', true) | length > 0
@@ -72,7 +54,7 @@
       when: __etcd_cannot_schedule | bool
 
     - name: Wait until the member is healthy
-      quorum.etcd.server:
+      quorum.etcd.server_state:
         state: back
         former_boot: "{{ omit if __etcd_reboot.step.stays else __etcd_reboot.step.boot_id }}"
         member_id: "{{ __etcd_left.member_id | default(omit, true) }}"
@@ -86,7 +68,7 @@
       when: (__etcd_back | default({})).log is defined
 
     - name: Start the member again
-      quorum.etcd.server:
+      quorum.etcd.server_state:
         state: back
         peer_check: none
       register: __etcd_restarted

@@ -8,28 +8,28 @@
   register: __etcd_status
   run_once: true
 
-# The following tasks run once, and would otherwise see only the first host's etcd_stop.
-- name: Read the confirmation of each host
-  ansible.builtin.set_fact:
-    __etcd_stop_confirmed: "{{ etcd_stop | bool }}"
-  register: __etcd_task
+- name: Find the leaders, and read the confirmation of each host
+  quorum.etcd.stop_plan:
+    status: __etcd_status
+  register: __etcd_stop
+  run_once: true
 
 - name: Ask for confirmation to stop all clusters
   ansible.builtin.pause:
     prompt: >-
-      This stops all servers of {{ __etcd_stopping }}. Clients are not served until you run quorum.etcd.site again. Type
-      yes to continue
+      This stops all servers of {{ __etcd_stop.clusters }}. Clients are not served until you run quorum.etcd.site again.
+      Type yes to continue
   register: __etcd_answer
   run_once: true
-  when: __etcd_stop_unconfirmed
+  when: __etcd_stop.needs_confirmation
 
 - name: Refuse to stop all clusters without a confirmation
   ansible.builtin.fail:
     msg: >-
-      Nothing was stopped. This would stop all servers of {{ __etcd_stopping }}. Confirm it with -e etcd_stop=true, or
-      select hosts with --limit.
+      Nothing was stopped. This would stop all servers of {{ __etcd_stop.clusters }}. Confirm it with -e etcd_stop=true,
+      or select hosts with --limit.
   register: __etcd_task
   run_once: true
   when:
-    - __etcd_stop_unconfirmed
+    - __etcd_stop.needs_confirmation
     - __etcd_answer.user_input | default('') | trim | lower != 'yes'

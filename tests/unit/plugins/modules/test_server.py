@@ -67,6 +67,13 @@ def test_options_have_the_names_of_released_versions_too() -> None:
     assert server.build_request(result.validated_parameters) == server.build_request(params(**renamed))
 
 
+def test_details_of_a_plan_need_no_option_of_their_own() -> None:
+    details = {"excused_peers": ["b2"], "repairs_connections": True}
+    request = server.build_request(params(internal=details))
+    assert (request.excused_peers, request.repairs_connections) == (("b2",), True)
+    assert request == server.build_request(params(**details))
+
+
 def test_the_data_directories_follow_the_settings() -> None:
     request = server.build_request(
         params(environment={"ETCD_DATA_DIR": "/data", "ETCD_WAL_DIR": "/wal"}, data_dir="/x")

@@ -185,7 +185,7 @@ def test_only_calls_that_need_the_host_tool_get_it(module: str, options: dict[st
 
 def test_options_get_their_defaults_in_the_class_that_mitogen_derives() -> None:
     derived = type("quorum.etcd.validate", (validate.ActionModule,), {"__module__": "ansible_mitogen.strategy"})
-    assert make_plugin(derived)._options() == {"required_tag": None, "names_only": False, "consenting_hosts": None}
+    assert make_plugin(derived)._options() == {"required_tag": None, "names_only": False}
 
 
 def test_a_failure_in_a_role_always_has_a_remedy(monkeypatch: pytest.MonkeyPatch) -> None:

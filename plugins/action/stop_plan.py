@@ -1,0 +1,34 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decides in which order servers stop, and whether the user must confirm the stop."""
+
+from __future__ import annotations
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ..module_utils._core.model import decode, encode
+from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.hosts import read_observations
+from ..plugin_utils._ansible.task_variables import make_variables_getter
+from ..plugin_utils._reports.status.status import ClusterStatus
+from ..plugin_utils._reports.stop_plan import plan_stop
+
+
+class ActionModule(Action):
+    """An action that runs once for all clusters, on the controller."""
+
+    _requires_connection = False
+
+    def act(self, arguments: Result, variables: Result) -> Result:
+        """Return the fields of a ``StopPlan``."""
+        variables_of = make_variables_getter(self._task, self._templar, variables["hostvars"])
+        hosts = read_observations(variables["ansible_play_batch"], variables["hostvars"])
+        planned = plan_stop(
+            [decode(ClusterStatus, cluster) for cluster in variables[arguments["status"]]["clusters"]],
+            [boolean(variables_of(host).get("etcd_stop"), strict=False) for host in hosts],
+            has_limit="ansible_limit" in variables,
+            check_mode=self._task.check_mode,
+        )
+        return {"changed": False, **encode(planned)}

@@ -17,10 +17,10 @@ bugfixes:
     ``quorum=false`` before. The failed result still has all return values.
   - cluster_info, members inventory plugin - do not list a gRPC proxy as a member. ``members`` is empty then, and the
     inventory plugin fails unless another endpoint is a member.
-  - cluster_info, member, quorum gate - do not count a member as healthy because a gRPC proxy has answered for it.
+  - cluster_info, member, etcd role - do not count a member as healthy because a gRPC proxy has answered for it.
   - member - fail if the only endpoint is a gRPC proxy. With ``state=absent``, the task succeeded and the member stayed.
-  - leader, member, snapshot, usage_info - name a wrong certificate, login or ``cluster_id`` at once, instead of waiting
-    or reporting an outage. ``snapshot`` also does so in check mode.
+  - leader, member, snapshot, usage_info - name wrong connection options at once, instead of waiting or reporting an
+    outage. ``snapshot`` now also connects in check mode.
   - defragment - defragment the member that owns ``data_dir``, instead of the member at the first endpoint. The module
     now fails if no endpoint leads directly to that member, or if ``cluster_id`` differs.
   - auth, defragment - accept endpoints of the form ``HOST:PORT``.

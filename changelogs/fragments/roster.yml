@@ -16,9 +16,11 @@ bugfixes:
     was replaced or added again with ``etcdctl``, and the summary counted unreachable hosts without a member.
   - etcd role - do not say in the summary that no server exists, or that the cluster does not serve, if ``--limit``
     excludes its running members.
+  - etcd role - do not call members healthy in the summary after the quorum was lost, or unhealthy after a successful
+    rollback.
   - etcd role - report the error output of a module that has crashed, and do not advise ``gather_facts`` if the role's
     own observation has failed.
   - etcd role - do not list a comment of the unit in the plan for a rename.
   - status playbook - report the quorum as unknown instead of lost if members outside the inventory may have a quorum.
   - restore playbook - do not announce backups on a proxy, and do not call the data of a survivor a backup.
-  - restore - do not count the preallocated end of a surviving database for ``quota-backend-bytes``.
+  - restore playbook - do not count the preallocated end of a surviving database against ``quota-backend-bytes``.

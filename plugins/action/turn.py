@@ -16,7 +16,7 @@ from ..plugin_utils._ansible.results import allowed_keys
 from ..plugin_utils._ansible.transfer import TransferringAction
 from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
 from ..plugin_utils._pipeline.turn.module_calls import Call
-from ..plugin_utils._pipeline.turn.reports import read_reports, read_run_id
+from ..plugin_utils._pipeline.turn.reports import with_earlier_reports
 from ..plugin_utils._pipeline.turn.run_step import TurnIo, TurnRequest, run_step
 
 # Ansible loads this file before it forks a worker for each host and turn, so all workers inherit the cached results.
@@ -38,8 +38,7 @@ class ActionModule(TransferringAction):
             result = {"unreachable": True, "msg": str(error)}
         if result.get("failed") or result.get("unreachable"):
             result["turn"] = int(self._task.args.get("number", 0))
-        reports = [*read_reports(task_vars or {}), *result.get("reports", ())]
-        return {**result, "reports": reports, "run": read_run_id(task_vars or {})} if reports else result
+        return with_earlier_reports(result, task_vars or {})
 
     def act(self, arguments: Result, variables: Result) -> Result:
         """Run this host's step in the turn ``number``, or skip the task if the host has no step there."""

@@ -237,6 +237,12 @@ snapshot:
   returned: if O(state=provided) and the snapshot was built from the WAL archive
   type: dict
   sample: {"revision": 53201, "time": 1797523200.0, "proven": true, "problem": ""}
+replaces_cluster:
+  description: Whether the restore replaces the cluster on the hosts or the cluster of the snapshot.
+  returned: if O(succession) is set, and the snapshot is on the host
+  type: bool
+  sample: true
+  version_added: 1.5.0
 lost_members:
   description: The members that only the snapshot lists, and that the restore leaves behind.
   returned: if O(succession) is set, and the restore replaces the cluster of such members

@@ -101,9 +101,15 @@ RETURN:
     elements: str
     version_added: 1.3.0
     sample: ["a test start of etcd with this data has succeeded, at revision 42"]
+  replaces_cluster:
+    description: RV(quorum.etcd.restore#module:replaces_cluster) of this turn, or of an earlier turn of the host.
+    returned: if the host has prepared a restore that replaces a cluster
+    type: bool
+    version_added: 1.5.0
+    sample: true
   run:
     description: RV(quorum.etcd.plan#module:run) of the plans to which RV(reports) belong.
-    returned: with RV(reports)
+    returned: with RV(reports) or RV(replaces_cluster)
     type: str
     version_added: 1.3.0
     sample: 5f0c91aa2b7d4e0f8c3a6d1e9b4f7a20

@@ -58,6 +58,8 @@ class Succession:
     :ivar earlier_ip_addresses: by host name, the IP addresses before this run has changed the DNS records.
     :ivar reads_snapshot: whether only the snapshot can tell which members its cluster had.
     :ivar relation: ``COPY`` or ``REPLACEMENT`` if it is known what the restored cluster is to the snapshot's cluster.
+    :ivar overwrites_cluster: whether the hosts have a cluster's data. That need not be the snapshot's cluster: a
+        repeated drill replaces the previous drill.
     """
 
     record: FenceRecord = dataclasses.field(default_factory=FenceRecord)
@@ -66,6 +68,7 @@ class Succession:
     earlier_ip_addresses: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
     reads_snapshot: bool = False
     relation: str = ""
+    overwrites_cluster: bool = False
 
     def record_members(self, members: t.Sequence[StoredMember]) -> FenceRecord:
         """Return a record of previous members, with the IP addresses of the machines that are left behind."""
@@ -87,6 +90,13 @@ class Succession:
             return self.relation != COPY
         addresses = {address for url in previous.members.values() for address in list_machine_addresses(previous, url)}
         return not addresses.isdisjoint(self.taken)
+
+    def replaces_any_cluster(self, previous: FenceRecord | None = None) -> bool:
+        """Return whether the restore replaces the hosts' cluster or the snapshot's cluster.
+
+        :param previous: the members in the snapshot, which are unknown until a host has read the snapshot.
+        """
+        return self.overwrites_cluster or self.replaces(previous or FenceRecord())
 
 
 def address_of(url: str) -> str:

@@ -436,15 +436,6 @@ class Restore:
     cluster_id: str = ""
     time: float = 0.0
 
-    @property
-    def replaces_cluster(self) -> bool:
-        """Whether the restore runs on a cluster's hosts, or is a declared replacement. Otherwise, it may be a drill.
-
-        Without the declaration, only the cluster in ``hosts`` is replaced. That need not be the backup's cluster: a
-        repeated drill replaces the previous drill.
-        """
-        return self.declared == REPLACEMENT or bool(self.hosts.cluster_id)
-
     def overwrites_original(self, source: Trace) -> bool:
         """Return whether this is a copy that would overwrite the data of its own original."""
         return self.declared == COPY and bool(self.hosts.cluster_id) and self.hosts.cluster_id in source.identity.ids

@@ -64,7 +64,7 @@ from .._planner.step_changes import list_step_changes
 from .._planner.text import format_members
 from .._planner.upgrade_steps import plan_upgrade_steps
 from .changes.list_changes import PlannedCluster, list_changes
-from .changes.planned_work import PlanRecord, list_restored_peer_urls, list_work
+from .changes.planned_work import PlanRecord, is_known_replacement, list_restored_peer_urls, list_work
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .dns.changes import DNS_PLAN, decode_changes, read_previous_addresses
@@ -470,7 +470,6 @@ def _make_cluster_plan(
         for plan in hosts
         if not is_idle(plan)
     }
-    restored_peer_urls = list_restored_peer_urls(hosts)
     record = PlanRecord(
         kind=hosts[0].kind,
         work=list_work(hosts),
@@ -480,8 +479,8 @@ def _make_cluster_plan(
         members=tuple(table),
         ca_files_advice=ca_advice.files,
         ca_rotation_advice=ca_advice.rotation,
-        replaces_cluster=bool(restored_peer_urls) and cluster.source.restore.replaces_cluster,
-        restored_peer_urls=restored_peer_urls,
+        replaces_cluster=is_known_replacement(hosts),
+        restored_peer_urls=list_restored_peer_urls(hosts),
     )
     client_urls = {plan.desired.host: list(plan.desired.client_urls) for plan in hosts}
     endpoints = {

@@ -56,9 +56,9 @@ def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
         if request.succession is not None:
             completed = complete_record(request.succession, snapshot, member.former_ids)
             member = dataclasses.replace(member, record=completed.record)
-            result["lost_members" if completed.records_others else "other_members"] = list(
-                map(encode, completed.others)
-            )
+            key = "lost_members" if completed.records_others else "other_members"
+            result[key] = list(map(encode, completed.others))
+            result["replaces_cluster"] = completed.replaces_cluster
         content = stage_restored_data(programs, snapshot, member, places, owner, rehearse=request.rehearse)
         if not request.check_mode:
             stage_base_snapshot(programs, request.config_dir, places, member)

@@ -25,11 +25,13 @@ from ..._machine.waiting import map_in_parallel
 class CompletedRecord(t.NamedTuple):
     """The record for a restored member.
 
+    :ivar replaces_cluster: whether the restore replaces any cluster, even if no member is left behind.
     :ivar others: the members in the snapshot that are not in the restored cluster.
     :ivar records_others: whether the record includes ``others``, because the restore replaces their cluster.
     """
 
     record: FenceRecord
+    replaces_cluster: bool
     others: t.Sequence[LostMember] = ()
     records_others: bool = False
 
@@ -44,18 +46,20 @@ def complete_record(succession: Succession, snapshot: str, former_ids: t.Sequenc
     """Add the previous cluster IDs to the planned record, and the snapshot's members if the plan lacks them."""
     record = combine_records([succession.record, FenceRecord(former_ids=tuple(former_ids))])
     if not succession.reads_snapshot:
-        return CompletedRecord(record)
+        return CompletedRecord(record, succession.replaces_any_cluster())
     members = _read_database(snapshot)
     # A snapshot that was recovered from a data directory lists only its temporary server.
     remote = _with_ip_addresses(member for member in members.values() if not is_loopback(url_host(member.url)))
     previous = without_fencing(succession.record_members(remote))
     others = find_lost(previous, succession.names, succession.taken)
+    replaces_cluster = succession.replaces_any_cluster(previous)
     if not others or not succession.replaces(previous):
-        return CompletedRecord(record, others)
+        return CompletedRecord(record, replaces_cluster, others)
     if not former_ids:
         # A bare snapshot lacks the cluster ID, which etcd has derived from the cluster's first members.
         previous = dataclasses.replace(previous, former_ids=(cluster_id(members),))
-    return CompletedRecord(combine_records([narrow_record(previous, others), record]), others, records_others=True)
+    record = combine_records([narrow_record(previous, others), record])
+    return CompletedRecord(record, replaces_cluster, others, records_others=True)
 
 
 def _read_database(path: str) -> dict[str, StoredMember]:

@@ -11,7 +11,7 @@ import typing as t
 
 from ....module_utils._core.model import decode, encode
 from ..._planner.plan import RESTORE, HostPlan, Step
-from ..._planner.step_options import StartWithoutWaiting
+from ..._planner.step_options import PrepareOptions, StartWithoutWaiting
 from ..._planner.titles import step_phrase
 
 # The stages of a plan, in order. The turns are the stages from 0 on.
@@ -53,7 +53,8 @@ class PlanRecord:
     :ivar members: the lines of the table of members, for the end of a successful run.
     :ivar ca_files_advice: what to do with the CA files that the run has changed.
     :ivar ca_rotation_advice: the step of a CA rotation that follows if the run succeeds.
-    :ivar replaces_cluster: whether the run is a restore or a failover that replaces a cluster.
+    :ivar replaces_cluster: whether the run is a restore or a failover that replaces a cluster. The summary adds
+        what the hosts have found in the snapshot.
     :ivar restored_peer_urls: the peer URLs of the members that start with restored data.
     """
 
@@ -84,6 +85,12 @@ def list_restored_peer_urls(plans: t.Sequence[HostPlan]) -> tuple[str, ...]:
     """Return the peer URLs of the members that start with restored data."""
     restored = [plan for plan in plans if any(own and own.step.action == RESTORE for own in plan.steps)]
     return tuple(url for plan in restored for url in plan.desired.peer_urls)
+
+
+def is_known_replacement(plans: t.Sequence[HostPlan]) -> bool:
+    """Return whether the plans restore a cluster in another cluster's place, whichever members the snapshot lists."""
+    options = (own.step.options for plan in plans for own in plan.steps if own)
+    return any(isinstance(each, PrepareOptions) and each.succession.replaces_any_cluster() for each in options)
 
 
 def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:

@@ -18,6 +18,26 @@ def read_run_id(host_variables: t.Mapping[str, t.Any]) -> str:
 
 
 def read_reports(host_variables: t.Mapping[str, t.Any]) -> list[str]:
-    """Return the host's reports, unless they are from an earlier run of the role in the same playbook."""
+    """Return the lines that the host's turns have reported."""
+    return list(_read_last_result(host_variables).get("reports", ()))
+
+
+def has_found_replacement(host_variables: t.Mapping[str, t.Any]) -> bool:
+    """Return whether the host has prepared a restore that replaces a cluster, which only the snapshot may show."""
+    return _read_last_result(host_variables).get("replaces_cluster") is True
+
+
+def with_earlier_reports(result: dict[str, t.Any], host_variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Add what the host's earlier turns have reported, because each turn replaces the registered result."""
+    values = {
+        "reports": [*read_reports(host_variables), *result.get("reports", ())],
+        "replaces_cluster": result.get("replaces_cluster") or has_found_replacement(host_variables),
+    }
+    reported = {key: value for key, value in values.items() if value}
+    return {**result, **reported, "run": read_run_id(host_variables)} if reported else result
+
+
+def _read_last_result(host_variables: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
+    """Return the result of the host's last turn, unless it is from an earlier run of the role in the same playbook."""
     result = host_variables.get(TURN_RESULT) or {}
-    return list(result.get("reports", ())) if result.get("run") == read_run_id(host_variables) else []
+    return result if result.get("run") == read_run_id(host_variables) else {}

@@ -18,6 +18,7 @@ from ..._controller_state.tls.directory import CLIENTS, PEERS, Directory
 from ..._controller_state.tls.secure import make_signer
 from ..._planner.plan import CERTIFY, HostPlan, HostStep
 from ..._planner.refusals import Refusals
+from ..._planner.step_options import PrepareOptions
 from ..plan_data import decode_host_plan
 from .default_remedies import with_remedy
 from .failed_hosts import find_active_hosts, find_blocking_hosts
@@ -84,6 +85,8 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
     result = with_remedy(result, step.action)
     if result["changed"] and not request.check_mode:
         result.pop("refusals", None)  # a step that stops halfway has failed
+    if not isinstance(step.options, PrepareOptions) or step.options.succession.relation:
+        result.pop("replaces_cluster", None)  # a host cannot overrule the plan, which knows that a copy is a copy
 
     warnings = warn_of_missing_release(result) if request.check_mode else []
     if step.action == "bootstrap" and result.get("cluster_id") and not request.check_mode:

@@ -54,6 +54,7 @@ def plan_succession(old: ClusterView, new: ClusterView) -> Succession:
         # An older snapshot of the hosts' cluster may list members that were removed normally.
         reads_snapshot=source.kind != "data" and (not has_member_list or _may_be_of_other_cluster(source)),
         relation=source.restore.declared or (REPLACEMENT if source.origin.cluster_id in replaced_ids else ""),
+        overwrites_cluster=bool(source.restore.hosts.cluster_id),
     )
 
 

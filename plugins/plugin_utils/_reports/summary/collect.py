@@ -16,7 +16,7 @@ from ..._ansible.hosts import OBSERVED, KnownHost, rescued_failure_digest
 from ..._ansible.output import playbook_command
 from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
 from ..._pipeline.site_hosts import DISCOVERY_GROUP
-from ..._pipeline.turn.reports import PLANS, read_reports
+from ..._pipeline.turn.reports import PLANS, has_found_replacement, read_reports
 from ..._planner.hosts.roster import Roster
 from ..._planner.plan import CONVERGE, FAILOVER
 from .failures import find_failed_result, read_failure
@@ -205,6 +205,8 @@ def _read_record(cluster: str, hosts: Hosts) -> PlanRecord:
     results = (_result(own, PLANS) for own in hosts.values())
     latest = max(results, key=lambda result: result.get("number", -1))
     record = decode(PlanRecord, latest.get("records", {}).get(cluster, {}))
+    if record.restored_peer_urls and any(map(has_found_replacement, hosts.values())):
+        record = dataclasses.replace(record, replaces_cluster=True)
     return PlanRecord() if _is_observed_again(record, hosts) and not record.continues else record
 
 

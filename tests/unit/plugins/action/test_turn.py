@@ -15,6 +15,8 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
 
 from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import output
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure_digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import claim, read_owner
@@ -28,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.run_step import step_timing
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Source, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     BackupOptions,
     DefragmentOptions,
@@ -36,6 +38,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     SnapshotOnHost,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.turns import SNAPSHOT, Turn, variables
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, steps_of
 
 
 @pytest.fixture(autouse=True)
@@ -57,6 +60,17 @@ def test_a_host_without_a_step_is_skipped_and_keeps_its_reports() -> None:
     earlier = {"__etcd_plans": {"run": "r"}, "__etcd_result": {"run": "r", "reports": ["revision 42"]}}
     result = Turn([], number=1).run(task_vars={**variables(LEAVING), **earlier})
     assert result == {"changed": False, "skipped": True, "run": "r", "reports": ["revision 42"]}
+
+
+@pytest.mark.parametrize(("relation", "replaces"), [("", True), (COPY, False)])
+def test_a_replacement_that_a_host_has_found_is_kept_unless_it_is_a_copy(relation: str, replaces: bool) -> None:
+    source = Source("file", host="etcd1", place="/x.db", restore=Restore(relation))
+    steps = steps_of(Scene(1, formed=False).plan(operation="restore", source=source))
+    known = variables(next(step for step in steps if step.action == "prepare"))
+    prepared = Turn([{"changed": True, "replaces_cluster": True}]).run(task_vars=known)
+    assert not prepared.get("failed")
+    later = Turn([], number=1).run(task_vars={**known, "__etcd_result": prepared})
+    assert later.get("replaces_cluster", False) == replaces
 
 
 def test_a_lost_connection_names_the_turn() -> None:

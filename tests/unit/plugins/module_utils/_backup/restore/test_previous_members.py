@@ -48,7 +48,21 @@ def _fake_snapshot_and_names(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_a_possible_drill_only_mentions_the_members(relation: str, taken: str, recorded: list[str]) -> None:
     completed = complete_record(Succession(taken=(taken,), reads_snapshot=True, relation=relation), "x.db", ["9"])
     assert (list(completed.record.members), completed.records_others) == (recorded, bool(recorded))
+    assert completed.replaces_cluster == bool(recorded)
     assert completed.others[-1].address == "192.0.2.2:2380"
+
+
+@pytest.mark.parametrize(
+    "succession",
+    [
+        Succession(taken=("192.0.2.1:2380", "192.0.2.2:2380"), reads_snapshot=True),
+        Succession(reads_snapshot=True, relation=COPY, overwrites_cluster=True),
+    ],
+    ids=["all addresses are taken", "repeated drill"],
+)
+def test_a_restore_can_replace_a_cluster_without_recording_members(succession: Succession) -> None:
+    completed = complete_record(succession, "x.db", ["9"])
+    assert (completed.replaces_cluster, completed.record.members) == (True, {})
 
 
 def test_the_id_of_a_bare_snapshot_comes_from_its_members() -> None:

@@ -30,6 +30,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
     Work,
     continue_records,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.reports import with_earlier_reports
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.collect import collect_summaries
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.dns import (
     list_replacing_peer_urls,
@@ -419,6 +420,17 @@ def test_the_srv_records_wait_for_a_verified_replacement(replaces: bool, is_veri
     assert published == (urls if replaces and is_verified else ())
     assert ("SRV records on ns1" in text) == is_verified
     assert ("etcd_restore_as=replacement" in text) == (is_verified and not replaces)
+
+
+@pytest.mark.parametrize("replaces", [True, False])
+def test_the_srv_records_follow_a_replacement_that_only_the_snapshot_shows(replaces: bool) -> None:
+    urls, verify = ("http://etcd1.test:2380",), Work("verify the restored cluster through {}", "etcd1", 3)
+    run = Run(verify, scene=Scene(formed=False), kind="restore", restored_peer_urls=urls)
+    for result in ({"replaces_cluster": replaces}, {"changed": True}, {"skipped": True}):
+        run.register("__etcd_result", with_earlier_reports(result, run.hostvars["etcd2"]), "etcd2")
+    summarize_plays(run, {}, operation="restore")
+    published = list_replacing_peer_urls({"hostvars": run.hostvars, "ansible_play_hosts_all": run.hosts})
+    assert published == (urls if replaces else ())
 
 
 def test_a_dns_host_that_fails_after_a_restore_does_not_ask_for_another_restore() -> None:

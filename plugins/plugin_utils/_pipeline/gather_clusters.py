@@ -80,6 +80,7 @@ def gather_cluster(
         rounds,
         operation,
         later=tuple(later),
+        copy_directories=tuple(sorted({spec.backup_fetch_dir for spec in steps[0]} - {""})),
     )
 
 

@@ -227,13 +227,13 @@ def _with_restore_source(cluster: Cluster, run: Run, *, fails_over: bool) -> Clu
         named = str(cluster_values(cluster.specs).restore)  # chooses a cluster if the hosts have data of several
         setting = named if asks_for_survivors(named) else SURVIVORS
         source = find_source(
-            setting, cluster.name, observed, "", cluster.owner, recorded_ids=list_recorded_ids(cluster)
+            setting, cluster.name, observed, (), cluster.owner, recorded_ids=list_recorded_ids(cluster)
         )
         return cluster._replace(source=_with_earlier_addresses(source, run), fails_over=True)
     refuse_restore_of_several(cluster, run)
     refuse_empty_keys(cluster)
     common = cluster_values(cluster.specs)
-    places = (cluster.name, cluster.observed, common.backup_fetch_dir)
+    places = (cluster.name, cluster.observed, cluster.copy_directories)
     source = find_source(
         common.restore,
         *places,

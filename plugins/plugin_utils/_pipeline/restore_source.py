@@ -74,7 +74,7 @@ def find_source(
     setting: str,
     cluster: str,
     observed: ObservedHosts,
-    directory: str,
+    directories: t.Sequence[str],
     identity: Identity,
     log_every: t.Mapping[str, str] | None = None,
     *,
@@ -88,13 +88,13 @@ def find_source(
     repository is not read yet.
 
     :param cluster: the cluster's name.
-    :param directory: the directory with copies of snapshots on the controller.
+    :param directories: the directories with copies of snapshots on the controller.
     :param identity: the identity of the inventory's cluster.
     :param log_every: the value of ``etcd_backup_log_every``, by host.
     :param declared: the value of ``etcd_restore_as``.
     :param recorded_ids: the IDs that the controller has recorded for the cluster.
     :param backup_dirs: the value of ``etcd_backup_dir`` by host, which a restore from a WAL archive needs.
-    :raises InvalidInput: the value is empty or invalid, its file cannot be read, ``directory`` cannot be read for
+    :raises InvalidInput: the value is empty or invalid, its file cannot be read, a directory cannot be read for
         ``latest``, no WAL archive covers the point in time, or the survivors have data of several clusters.
     """
     # A snapshot from a host passes through the run's temporary directory. The run is this process's parent.
@@ -114,7 +114,7 @@ def find_source(
         source = find_survivor_source(observed, history, named, passing, search.now)
         current_id = source.origin.cluster_id
         if source.loss:
-            backup = _find_backup_source(search, None, existing_path(directory), wanted, named)
+            backup = _find_backup_source(search, None, directories, wanted, named)
             source = compare_with_backup(source, backup, observed)
     elif selected.kind == RESTIC:
         source = _make_restic_source(selected.moment, passing, search.now)
@@ -122,7 +122,7 @@ def find_source(
         wanted = WantedCluster((named,)) if named else wanted
         source = dataclasses.replace(source, wanted=wanted, cluster=Trace(wanted), foreign=foreign)
     elif selected.kind in (LATEST, MOMENT):
-        source = _find_backup_source(search, selected.moment, existing_path(directory), wanted, named)
+        source = _find_backup_source(search, selected.moment, directories, wanted, named)
     else:
         source = _find_file_source(search, selected.path, wanted)
     restore = describe_restore(observed, history, identity, current_id, declared=declared, recorded_ids=recorded_ids)
@@ -130,12 +130,14 @@ def find_source(
 
 
 def _find_backup_source(
-    search: _Search, moment: float | None, directory: str, wanted: WantedCluster, named: str
+    search: _Search, moment: float | None, directories: t.Sequence[str], wanted: WantedCluster, named: str
 ) -> Source:
-    """Return the source for ``moment``, or else the latest state, from backups on the hosts and in ``directory``."""
-    if moment is None:
-        _verify_readable(directory)
-    copied = [group for family in list_cluster_backups(directory, search.name) for group in family.split_by_id()]
+    """Return the source for ``moment``, or else the latest state, from backups on the hosts and in ``directories``."""
+    copied = []
+    for directory in map(existing_path, directories):
+        if moment is None:
+            _verify_readable(directory)
+        copied += [group for family in list_cluster_backups(directory, search.name) for group in family.split_by_id()]
     newest_copies = [("", _copy_as_backup(group.snapshots[0])) for group in copied if group.snapshots]
     traces = [snapshot.trace for group in copied for snapshot in group.snapshots]
     history = build_history(search.observed, [*traces, *wanted.traces], search.name)

@@ -80,6 +80,8 @@ class Cluster(t.NamedTuple):
     :ivar later: the specs for each later step of an upgrade.
     :ivar fails_over: whether the restore is a failover.
     :ivar has_copied_cas: whether this plan copies the CAs from a directory that another cluster shares.
+    :ivar copy_directories: the sorted directories for snapshot copies of all observed hosts. A backup writes to only
+        one directory, which depends on the order of the hosts, so a restore reads all directories.
     """
 
     name: str
@@ -95,6 +97,7 @@ class Cluster(t.NamedTuple):
     later: tuple[tuple[MemberSpec, ...], ...] = ()
     fails_over: bool = False
     has_copied_cas: bool = False
+    copy_directories: tuple[str, ...] = ()
 
 
 class Members(t.NamedTuple):

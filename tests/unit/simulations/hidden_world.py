@@ -262,7 +262,7 @@ class HiddenWorld:
         if not observed:
             return
         copies = str(site.directory / ".etcd/backups/etcd")
-        source = find_source("latest", "etcd", observed, copies, site.cluster(observed))
+        source = find_source("latest", "etcd", observed, [copies], site.cluster(observed))
         if not source.kind:
             self.decisions["not restored"] += 1
             return
@@ -284,7 +284,7 @@ class HiddenWorld:
         path = str(site.directory / ".etcd/pki/etcd")
         try:
             own = with_recorded_ids(cluster, find_cluster_directory(path, cluster)[0])
-            source = find_source("restic", "etcd", observed, str(site.directory / ".etcd/backups/etcd"), own)
+            source = find_source("restic", "etcd", observed, [str(site.directory / ".etcd/backups/etcd")], own)
             repository = FakeRestic(self.repositories, self.place, source.wanted)
             others = repository.list_other_clusters()
             with tempfile.TemporaryDirectory(dir=self.directory) as directory:

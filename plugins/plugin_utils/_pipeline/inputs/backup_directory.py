@@ -20,7 +20,8 @@ from ..split_by_host import Cluster
 def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) -> Cluster:
     """Return the cluster with its ``owner`` identity, and with its own directory for snapshot copies on the controller.
 
-    The directory is only determined for a backup or a restore, and becomes ``backup_fetch_dir`` of all specs.
+    The directory is only determined for a backup or a restore, and becomes ``backup_fetch_dir`` of all specs. A
+    restore also gets the cluster's own directory for each of the ``copy_directories``.
 
     :param inventories: the inventory files that contain the cluster's hosts.
     :raises InvalidInput: in a backup, it is not certain which cluster owns the directory for snapshot copies.
@@ -34,4 +35,10 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
     owner = with_recorded_ids(owner, authorities)
     copies = snapshot_copy_directory(common.backup_fetch_dir, owner, authorities, reads=cluster.operation == RESTORE)
     specs = tuple(dataclasses.replace(member_spec, backup_fetch_dir=copies) for member_spec in cluster.specs)
-    return cluster._replace(specs=specs, owner=with_recorded_ids(owner, copies))
+    directories = [copies]
+    if cluster.operation == RESTORE:
+        others = (snapshot_copy_directory(path, owner, authorities, reads=True) for path in cluster.copy_directories)
+        directories = sorted({copies, *others} - {""})
+    for directory in directories:
+        owner = with_recorded_ids(owner, directory)
+    return cluster._replace(specs=specs, owner=owner, copy_directories=tuple(directories))

@@ -51,6 +51,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
 from ansible_collections.quorum.etcd.tests.unit.simulations import simulation
 from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import write
 
 Fields = t.Dict[str, t.Any]
 
@@ -261,6 +262,20 @@ def test_an_absent_host_objects_only_with_an_explicit_value(case: str, field: st
         assert inventory.plan(HOSTS, {"etcd3": absent}, **consenting).parts
     with pytest.raises(QuorumError, match=variable):
         inventory.plan(HOSTS, {"etcd3": {variable: "no"}}, **consenting)
+
+
+@pytest.mark.parametrize("suffix", ["copies", ".etcd/backups/etcd"])
+def test_a_restore_finds_the_latest_copy_in_the_directory_of_any_host(suffix: str, tmp_path: Path) -> None:
+    cluster_id = observe(world(formed=True))["etcd1"].data.cluster_id
+    own = {host: {"restore": "latest", "backup_fetch_dir": str(tmp_path / host / suffix)} for host in HOSTS}
+    for revision, host in enumerate(("etcd1", "etcd2"), start=1):
+        directory = Path(own[host]["backup_fetch_dir"])
+        directory.mkdir(parents=True)
+        latest = write(directory, revision, cluster_id=cluster_id, revision=revision)
+    inventory = Inventory("restore", tmp_path)
+    for order in (HOSTS, HOSTS[::-1]):
+        record = inventory.plan(order, None, **own).record
+        assert (latest.path in record.source, record.replaces_cluster) == (True, True)
 
 
 def test_a_value_that_needs_the_facts_of_an_absent_host_is_no_objection() -> None:

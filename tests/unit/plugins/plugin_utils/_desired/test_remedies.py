@@ -299,7 +299,7 @@ def restoring(setting: str, *, observed: t.Any = None, place: str = "") -> list[
         for host, one in backups.observed_with(etcd1=((1.7e9, 1.9e9),)).items()
     }
     found: list[t.Any] = []
-    errors = raised(lambda: found.append(find_source(setting, "etcd", shown, place, Identity())))
+    errors = raised(lambda: found.append(find_source(setting, "etcd", shown, [place], Identity())))
     return errors or [source for source in found if not source.kind]
 
 

@@ -59,14 +59,14 @@ def after_failover(ams_archives_since: float) -> t.Any:
     ("setting", "host"), [("latest", "ams1"), ("1970-01-01 02:00 UTC", "ams1"), ("1970-01-01 01:00 UTC", "fra1")]
 )
 def test_the_old_primary_only_restores_times_before_the_failover(setting: str, host: str) -> None:
-    source = find_source(setting, "etcd", after_failover(5010.0), "", CLUSTER)
+    source = find_source(setting, "etcd", after_failover(5010.0), (), CLUSTER)
     assert (source.kind, source.host, source.foreign) == ("moment", host, "")
 
 
 def test_the_old_primary_does_not_fill_a_gap_after_the_failover() -> None:
     hosts = after_failover(8000.0)
     with pytest.raises(InvalidInput):
-        find_source("1970-01-01 02:00 UTC", "etcd", hosts, "", CLUSTER)
+        find_source("1970-01-01 02:00 UTC", "etcd", hosts, (), CLUSTER)
     for name, host in hosts.items():
         hosts[name] = dataclasses.replace(host, local=None)
     status = cluster_status("etcd", hosts, {}, {name: name for name in hosts})
@@ -75,7 +75,7 @@ def test_the_old_primary_does_not_fill_a_gap_after_the_failover() -> None:
 
 def plan_restore(scene: Scene, path: str, identity: Identity, **options: t.Any) -> tuple[str, PrepareOptions]:
     """Return the new cluster ID and the options with which the first host prepares its data."""
-    source = find_source(path, "etcd", scene.observed, "", identity, **options)
+    source = find_source(path, "etcd", scene.observed, (), identity, **options)
     plan = scene.plan(operation=RESTORE, source=source, allow_data_loss=True, datacenter="fra")
     return plan.cluster_id, options_of((step for turn in plan.turns for step in turn.steps), PrepareOptions)[0]
 

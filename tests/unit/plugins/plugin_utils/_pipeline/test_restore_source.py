@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import 
 
 def find_source(setting: str, cluster: str, observed: t.Any, directory: str, **known: tuple[str, ...]) -> Source:
     """Call ``find`` with a cluster identity that has only the ``known`` fields."""
-    return find(setting, cluster, observed, directory, Identity(**known), backup_dirs=dict.fromkeys(observed, "/srv"))
+    return find(setting, cluster, observed, [directory], Identity(**known), backup_dirs=dict.fromkeys(observed, "/srv"))
 
 
 def test_a_snapshot_file_is_described_by_its_metadata_file(tmp_path: Path) -> None:

@@ -63,7 +63,7 @@ def test_databases_without_any_wal_keep_the_id_of_their_cluster() -> None:
 
 
 def test_a_failover_has_no_directory_with_backups_to_compare() -> None:
-    source = find_source("survivors", "etcd", lose_wal(stopped_at(50), 2, 51).observed, "", Identity())
+    source = find_source("survivors", "etcd", lose_wal(stopped_at(50), 2, 51).observed, (), Identity())
     assert (source.host, bool(source.loss), source.other_backup) == ("etcd2", True, "")
 
 

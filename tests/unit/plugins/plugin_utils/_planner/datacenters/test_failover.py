@@ -93,7 +93,7 @@ class TwoDatacenters:
         if not self.sees_anybody(to):
             return "refused"
         seen = {host.name: self.world.observe(host) for host in (*self.hosts(to), *self.world.hosts) if host.reachable}
-        source = find_source(SURVIVORS, "etcd", seen, "", Identity())
+        source = find_source(SURVIVORS, "etcd", seen, (), Identity())
         options = dataclasses.replace(OPTIONS, operation=RESTORE, failover_to=to, source=source)
         return run(self.world, self.desired(to), options, budget)
 
@@ -106,7 +106,7 @@ class TwoDatacenters:
         specs = [spec(int(host[4:]), datacenter=places[host], restore=SURVIVORS) for host in seen]
         waiting = {one.host: one.datacenter for one in with_standby_roles(specs, seen, changes=True) if one.stands_by}
         desired = self._desired(waiting)
-        source = find_source(SURVIVORS, "etcd", seen, "", Identity())
+        source = find_source(SURVIVORS, "etcd", seen, (), Identity())
         options = dataclasses.replace(OPTIONS, operation=RESTORE, source=source, allow_data_loss=True)
         return run(self.world, desired, options, budget)
 

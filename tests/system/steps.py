@@ -13,6 +13,8 @@ import sys
 import time
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import RepositoryProof
 from ansible_collections.quorum.etcd.tests.system.harness import (
     APT,
@@ -24,6 +26,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     eventually,
     ssh_options,
 )
+from ansible_collections.quorum.etcd.tests.tools import environment
 from ansible_collections.quorum.etcd.tests.unit.support import pki
 
 TLS = "/etc/etcd/tls"
@@ -109,3 +112,12 @@ def keep_test_names_in_lab(cluster: Cluster) -> None:
     upstream.run("dnsmasq --no-hosts --domain-needed --bogus-priv --local=/test/example.com/")
     for host in others:
         host.write("/etc/resolv.conf", f"nameserver {upstream.address}\n")
+
+
+def use_ansible(cluster: Cluster, ansible: environment.Environment) -> None:
+    """Run the cluster's playbooks with another ansible-core, or skip the test if that version is unavailable."""
+    try:
+        environment.ensure(ansible)
+    except environment.Unavailable as error:
+        pytest.skip(str(error))
+    cluster.python = ansible.program("python")

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that no check refuses or misjudges an unusual but working cluster that release 1.2.0 has created.
+"""Test that this version takes over unusual but working clusters, and that no check refuses or misjudges them.
 
-That release did not yet check a server's next start, or new connections between members.
+Most clusters come from release 1.2.0, which did not yet check a server's next start, or new connections.
 """
 
 from __future__ import annotations
@@ -34,7 +34,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     role_play,
     soak,
 )
-from ansible_collections.quorum.etcd.tests.tools.released import checkout
+from ansible_collections.quorum.etcd.tests.system.steps import use_ansible
+from ansible_collections.quorum.etcd.tests.tools import environment
+from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
 pytestmark = soak
 
@@ -73,17 +75,22 @@ def keep_all_queries_in_lab(cluster: Cluster) -> None:
         host.write("/etc/resolv.conf", f"nameserver {nameserver.address}\n")
 
 
-def use_docker(cluster: Cluster) -> None:
-    """Put Docker and an image archive on all hosts, and make the inventory use both."""
+def install_docker(cluster: Cluster, hosts: t.Iterable[Host]) -> dict[str, t.Any]:
+    """Put Docker and an image archive on these hosts, and return the variables that use both."""
     archive = ROOT / ".cache" / "mirror" / f"{cluster.hosts['etcd1'].lab}.tar"
     subprocess.run([LAB / "image", "save", VERSION, archive, IMAGE], check=True)
     url = f"{cluster.variables['etcd_release_sources'][0]}/{archive.name}"
     try:
-        for host in cluster.hosts.values():
+        for host in hosts:
             host.run(f"{APT} docker.io && curl --silent --fail --output /srv/etcd.tar {url}")
     finally:
         archive.unlink()
-    cluster.variables.update(etcd_deployment="docker", etcd_image=IMAGE, etcd_image_sources=["file:///srv/etcd.tar"])
+    return {"etcd_deployment": "docker", "etcd_image": IMAGE, "etcd_image_sources": ["file:///srv/etcd.tar"]}
+
+
+def use_docker(cluster: Cluster) -> None:
+    """Run all members in Docker."""
+    cluster.variables.update(install_docker(cluster, cluster.hosts.values()))
     # The harness runs etcdctl in a container only if a host variable names the engine.
     for variables in cluster.members.values():
         variables["etcd_deployment"] = "docker"
@@ -224,3 +231,35 @@ def test_dual_stack_hosts_in_a_play_with_serial(start_hosts: StartHosts) -> None
         cluster.collections = collections
         assert "[hosts-missing]" in cluster.play([{**play, "serial": 1}], "--check", fails=True).messages
     join_new_member(cluster, [{**play, "serial": [1, 1, 2]}])
+
+
+def read_configuration(cluster: Cluster) -> dict[str, list[str]]:
+    """Return the process IDs of each host's servers, and the checksums of the files in its ``/etc``."""
+    command = "pidof etcd dnsmasq; find /etc -type f -not -name changes.log -exec sha256sum {} + | sort"
+    return {name: host.run(command).splitlines() for name, host in cluster.hosts.items()}
+
+
+@pytest.mark.parametrize("bootstrap", ["static", "discovery", "dns"])
+def test_no_file_of_the_last_release_changes(start_hosts: StartHosts, bootstrap: str) -> None:
+    """etcd1 runs under systemd, and etcd2 in a bridge network. With discovery, etcd3 runs a proxy."""
+    cluster = start_hosts(4 if bootstrap == "discovery" else 2)
+    cluster.members["etcd2"].update(install_docker(cluster, [cluster.hosts["etcd2"]]), etcd_container_network="bridge")
+    if bootstrap == "discovery":
+        registry = {"ansible_host": cluster.hosts["etcd4"].address}
+        variables = {**cluster.variables, "etcd_cluster_name": "registry"}
+        cluster.inventory["etcd_discovery"] = {"hosts": {"registry": registry}, "vars": variables}
+        cluster.variables.update(etcd_discovery_size=2, etcd_proxy_kind="grpc-proxy")
+    if bootstrap == "dns":
+        cluster.inventory["dns"] = {"hosts": {"etcd2": None}}
+        cluster.variables.update(etcd_dns_domain="one.test", dnsmasq_manage_resolv_conf=True)
+        for host in cluster.hosts.values():  # The release cannot install packages with the lab's nameserver.
+            host.run(f"{APT} dnsmasq-base python3-dnspython")
+    keep_all_queries_in_lab(cluster)
+    create(cluster, RELEASES[-1], etcd_bootstrap=bootstrap)
+    before = read_configuration(cluster)
+    assert ("--dns=" in cluster.hosts["etcd2"].run("systemctl cat etcd")) == (bootstrap == "dns")
+
+    for core in ("2.16", "2.22"):
+        use_ansible(cluster, environment.CORES[core])
+        cluster.site()
+        assert read_configuration(cluster) == before

@@ -16,6 +16,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import SITE, SOAK, Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.steps import use_ansible
 from ansible_collections.quorum.etcd.tests.tools import environment
 
 ROOT_PASSWORD, APP_PASSWORD = "password-of-the-root-user", "apple"
@@ -39,14 +40,6 @@ def _blank_hosts(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> t.Iterato
     yield
     cluster.reset()
     shutil.rmtree(cluster.variables["etcd_tls_dir"], ignore_errors=True)
-
-
-def use(cluster: Cluster, ansible: environment.Environment) -> None:
-    try:
-        environment.ensure(ansible)
-    except environment.Unavailable as error:
-        pytest.skip(str(error))
-    cluster.python = ansible.program("python")
 
 
 def use_modules(cluster: Cluster) -> dict[str, t.Any]:
@@ -77,7 +70,7 @@ def test_each_ansible_deploys_all_features_without_deprecations_or_leaks(cluster
     if ansible == "mitogen":
         cluster.ansible_settings.update(MITOGEN)
     else:
-        use(cluster, environment.NEWEST if ansible == "newest" else environment.CORES[ansible])
+        use_ansible(cluster, environment.NEWEST if ansible == "newest" else environment.CORES[ansible])
     cluster.members["etcd1"]["etcd_datacenter"], cluster.members["etcd2"]["etcd_datacenter"] = "fra", "ams"
     cluster.variables.update(
         etcd_tls=True,
@@ -113,7 +106,7 @@ def test_each_ansible_deploys_all_features_without_deprecations_or_leaks(cluster
 
 @soak
 def test_an_unsupported_ansible_core_is_refused(cluster: Cluster) -> None:
-    use(cluster, environment.TOO_OLD)
+    use_ansible(cluster, environment.TOO_OLD)
     role = [{"hosts": "etcd", "gather_facts": False, "roles": ["quorum.etcd.etcd"]}]
     for playbook in (SITE, role):
         output = cluster.play(playbook, fails=True).output

@@ -85,7 +85,7 @@ DOCUMENTATION:
     reads_users:
       description:
         - Whether to read the authentication and the users that the variables manage. Only the first member of each
-          cluster reads them.
+          cluster reads them, and no member does with C(--tags install).
       type: bool
       default: false
     users_fallback:

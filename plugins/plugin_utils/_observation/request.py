@@ -103,6 +103,6 @@ def read_request(options: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any
         preliminary=bool(options.get("preliminary")),
         follows_preliminary=follows_preliminary,
         for_status=bool(options.get("for_status")),
-        reads_users=bool(options.get("reads_users")),
+        reads_users=bool(options.get("reads_users")) and "install" not in variables.get("ansible_run_tags", ()),
         users_fallback=options.get("users_fallback") or {},
     )

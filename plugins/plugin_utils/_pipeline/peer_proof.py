@@ -16,7 +16,7 @@ from ...module_utils._core.settings.listen_addresses import listen_addresses
 from ...module_utils._dns.names.usage import names_in_urls
 from .._desired.variables import MemberSpec
 from .._planner.changes.connections import renews_resolver, uses_host_resolver
-from .._planner.plan import RESTORE, Plan, Step
+from .._planner.plan import RESTORE, HostPlan, Plan, Step
 from .._planner.step_options import SwitchoverOptions
 
 # With more voters, the quorum holds while a member's new peer URL is taken back.
@@ -44,7 +44,7 @@ class PeerProof:
         A member that starts for the first time connects to all others, and they connect to it. No firewall is between
         members on the same machine, so they only test the URLs that enter the list of a running cluster.
         """
-        if not self._stays(spec):
+        if not spec.verify_ports or not self._stays(spec):
             return {}
         if self.plan.kind == RESTORE:
             return self._list_restored_names(spec)
@@ -168,6 +168,20 @@ class PeerProof:
     def _stays(self, spec: MemberSpec) -> bool:
         """Return whether a host has a member after the plan."""
         return spec.host not in self.plan.proxies and spec.name not in spec.remove
+
+
+def with_tests_for_check_mode(plan: HostPlan) -> HostPlan:
+    """Return a host's plan without the connection tests that need a change, which check mode does not make.
+
+    The ports that the run would open are still closed, its DNS records are missing, and nothing listens at a new port.
+    """
+    lacks_records = bool(plan.spec["dns_hosts"])
+    if plan.spec["firewall"] or (plan.kind == RESTORE and lacks_records):
+        return dataclasses.replace(plan, new_peers={}, peer_proof={}, listen_at=())
+    resolves = bool(plan.peer_proof.get("resolves")) and not lacks_records
+    return dataclasses.replace(
+        plan, peer_proof={**plan.peer_proof, "resolves": resolves, "listening": []}, listen_at=()
+    )
 
 
 def introduces_url(step: Step) -> bool:

@@ -73,6 +73,7 @@ from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_
 from .inputs.backup_directory import with_own_backup_directory
 from .inputs.consents import refuse_disputed_consents, without_objected_permissions
 from .inputs.plan_options import plan_options
+from .peer_proof import with_tests_for_check_mode
 from .plan_data import encode_host_plan
 from .plan_users import note_unread_users, with_planned_users
 from .prepare_tls import (
@@ -324,6 +325,8 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     at_once = runs_on_all_hosts_at_once(run.variables, throttle=run.throttle)
     members = collect_members(cluster, desired)
     hosts = [build_host_plan(own, cluster_plan, cluster, members, at_once=at_once, secured=secured) for own in desired]
+    if run.check_mode:
+        hosts = list(map(with_tests_for_check_mode, hosts))
     if install_only:
         hosts = list(map(without_turns, hosts))
     elif run.operation != CONVERGE and not cluster.round:

@@ -47,6 +47,7 @@ from .._planner.step_options import StartAfterReconnecting
 from .._planner.titles import join_phrases, step_phrase
 from .peer_proof import PeerProof, introduces_url
 from .plan_data import decode_host_step
+from .proxy_variables import derive_proxy_variables
 from .schedule_tasks import must_install_restic, plan_schedule
 
 # A run plans a cluster in rounds, counted from 0. Rotating a CA takes four rounds, and an upgrade from 3.4 takes three.
@@ -206,8 +207,7 @@ def build_host_plan(
         restic=must_install_restic(
             spec, observed, own_steps, schedules=cluster.operation == CONVERGE and not runs_proxy
         ),
-        proxy_endpoints=tuple(proxy_endpoints(desired, proxied)),
-        proxy_certificates=login if spec.connections.clients == ("https",) and spec.connections.files else {},
+        proxy_variables=derive_proxy_variables(spec, desired, proxied, login) if runs_proxy else {},
         has_proxy=observed.files.proxy,
         expected=tuple(
             {
@@ -341,18 +341,6 @@ def find_new_wal_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> 
     if not any(step.starts_new_member for step in steps):
         return ""
     return posixpath.join(spec.procfile_dir, desired.places.configured[-1])
-
-
-def proxy_endpoints(desired: Desired, others: t.Sequence[str]) -> list[str]:
-    """Return the client URLs through which a proxy reaches the members, sorted because a new order restarts the proxy.
-
-    Members may serve clients both with and without TLS, but a proxy uses only one scheme: the scheme of its own first
-    client URL, which is http if there are both.
-
-    :param others: the members' client URLs to choose from.
-    """
-    scheme = desired.client_urls[0].partition(":")[0]
-    return sorted(url for url in others if url.startswith(f"{scheme}:")) or sorted(others)
 
 
 def certificate_options(

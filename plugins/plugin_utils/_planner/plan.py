@@ -380,6 +380,7 @@ class HostPlan:
     :ivar takes_over_ports: whether a listener takes over these ports if the host's server exits.
     :ivar new_log_dir: the directory that will hold the WAL of a new member.
     :ivar proxy: whether the host's proxy must be started or changed.
+    :ivar proxy_variables: the derived values for the role ``proxy``. Empty for a member.
     :ivar has_proxy: whether the host runs a proxy now, which must stop before a member starts there.
     :ivar users: whether this host changes the cluster's authentication or users.
     :ivar user_names: the users in ``etcd_users`` that this host changes, or may have to change.
@@ -418,8 +419,7 @@ class HostPlan:
     new_log_dir: str = ""
     proxy: bool = False
     has_proxy: bool = False
-    proxy_endpoints: tuple[str, ...] = ()
-    proxy_certificates: dict[str, str] = dataclasses.field(default_factory=dict)
+    proxy_variables: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     users: bool = False
     user_names: tuple[str, ...] = ()
     users_through: str = ""

@@ -12,7 +12,8 @@
     defers_failure: "{{ __etcd_defers_failure | default(false) }}"
     for_status: "{{ __etcd_for_status | default(false) }}"
     installs_client: "{{ __etcd_installs_client | default(false) }}"
-    reads_users: "{{ __etcd_reads_users }}"
+    # Only a convergence manages users: the main entry point, and the later rounds of operations such as a restore.
+    reads_users: "{{ __etcd_installs_client | default(false) or __etcd_again | default(false) }}"
     users_fallback: "{{ __etcd_users_fallback | default(omit) }}"
     restic: "{{ __etcd_restic }}"
     password: "{{ etcd_auth_password | default(omit, true) }}"

@@ -11,17 +11,8 @@ __etcd_tls: "{{ etcd_tls }}"
 __etcd_discovery_hosts: "{{ etcd_discovery_hosts | quorum.etcd.typed('list') }}"
 __etcd_dns_hosts: "{{ etcd_dns_hosts | quorum.etcd.typed('list') }}"
 
-# Hosts from add_host have no inventory directory, and hosts from a host list (--inventory=HOST,) have the string
-# "None". The run keeps the files of these hosts next to its first inventory.
-__etcd_inventories: "{{ ansible_inventory_sources | default([], true) | select('exists') | list }}"
-__etcd_first_inventory: "{{ __etcd_inventories | first | default('') }}"
-__etcd_inventory_dir: >-
-  {{ inventory_dir if inventory_dir | default('') | string is abs
-  else (__etcd_first_inventory if __etcd_first_inventory is directory else __etcd_first_inventory | dirname) }}
+# --- The defaults of public variables. Only the selected entry of a table is evaluated. ---
 
-__etcd_in_container: "{{ etcd_deployment in ['docker', 'podman'] }}"
-__etcd_procfile_dir: "{{ etcd_procfile_dir | regex_replace('/+$') }}"
-# Defaults by deployment. Only the selected entry is evaluated.
 __etcd_services:
   systemd: etcd
   docker: etcd
@@ -56,16 +47,31 @@ __etcd_release_paths:
   release: "{{ etcd_release_dir | regex_replace('/+$') }}/{{ etcd_version | regex_replace('^v') }}"
   package: /usr/bin
   existing: /usr/local/bin
-__etcd_settings: "{{ etcd_settings | quorum.etcd.typed('dict') }}"
-__etcd_data_dir: "{{ __etcd_settings['data-dir'] | default(etcd_data_dir, true) }}"
-# The role's unit takes precedence over the distribution package's unit of the same name.
-__etcd_takes_its_name: "{{ __etcd_plan.spec.service == 'etcd' and __etcd_plan.spec.deployment == 'systemd' }}"
-# The address of a member if etcd_address is empty.
-__etcd_addresses:
-  static: "{{ __etcd_observed.address }}"
-  discovery: "{{ __etcd_observed.address }}"
-  dns: ""  # quorum.etcd.observe derives the name from etcd_name and etcd_dns_domain
+__etcd_container_nameservers:
+  bridge: >-
+    {{ __etcd_dns_hosts | quorum.etcd.container_nameservers(hostvars, host=inventory_hostname,
+    bootstrap=__etcd_bootstrap, server=__etcd_observed.server | default(none),
+    keep_unobserved=not etcd_dns_hosts | quorum.etcd.typed('list')) }}
+__etcd_procfile_dir: "{{ etcd_procfile_dir | regex_replace('/+$') }}"
 __etcd_image_repository: "{{ etcd_image | regex_replace('@.*$') | regex_replace(':[^:/]*$') }}"
+# The official images of etcd 3.4 have a tag for each architecture. The plain tag is only for amd64.
+__etcd_official_tag: >-
+  v{{ etcd_version | regex_replace('^v') }}{{ '-' ~ __etcd_architecture
+  if etcd_version | string is match('v?3[.]4[.]') and __etcd_architecture in ['arm64', 'ppc64le'] else '' }}
+# Hosts from add_host have no inventory directory, and hosts from a host list (--inventory=HOST,) have the string
+# "None". The run keeps the files of these hosts next to its first inventory.
+__etcd_first_inventory: "{{ ansible_inventory_sources | default([], true) | select('exists') | first | default('') }}"
+__etcd_inventory_dir: >-
+  {{ inventory_dir if inventory_dir | default('') | string is abs
+  else (__etcd_first_inventory if __etcd_first_inventory is directory else __etcd_first_inventory | dirname) }}
+
+# --- What the role installs ---
+
+__etcd_installs:
+  systemd: "{{ __etcd_plan.spec.install }}"
+  procfile: "{{ __etcd_plan.spec.install }}"
+  docker: image
+  podman: image
 # The packages for each component, by OS family. The plan refuses to install a component that is not listed.
 __etcd_packages:
   Debian:
@@ -80,63 +86,14 @@ __etcd_packages:
 __etcd_engine_additions:
   docker: [docker-cli]
   podman: [netavark, aardvark-dns, iptables, nftables]
-__etcd_architecture: "{{ __etcd_observed.server.system.architecture | default('') }}"
-# The official images of etcd 3.4 have a tag for each architecture. The plain tag is only for amd64.
-__etcd_official_tag: >-
-  v{{ etcd_version | regex_replace('^v') }}{{ '-' ~ __etcd_architecture
-  if etcd_version | string is match('v?3[.]4[.]') and __etcd_architecture in ['arm64', 'ppc64le'] else '' }}
-__etcd_family_packages: "{{ __etcd_packages[__etcd_observed.server.system.os_family] | default({}) }}"
-# The address on which a proxy listens, which is the address that etcd itself would listen on.
-__etcd_published: >-
-  {{ __etcd_plan.spec.listen_address
-  | default(__etcd_plan.spec.address if __etcd_plan.spec.address is match('^[0-9.]+$|.*:') else '0.0.0.0', true) }}
-__etcd_desired_address: "{{ etcd_address | default(__etcd_addresses[__etcd_bootstrap], true) }}"
-__etcd_container_nameservers:
-  bridge: >-
-    {{ __etcd_dns_hosts | quorum.etcd.container_nameservers(hostvars, host=inventory_hostname,
-    bootstrap=__etcd_bootstrap, server=__etcd_observed.server | default(none),
-    keep_unobserved=not etcd_dns_hosts | quorum.etcd.typed('list')) }}
-__etcd_made_plans: >-
-  {{ __etcd_plans | default(undef(hint='There is no plan. Run without --start-at-task and --step.')) }}
-# Whether the cluster is planned again after this plan. It is not if a required host has failed, or in check mode.
-__etcd_plans_again: >-
-  {{ __etcd_plan.again | length > 0 and __etcd_plan.again | difference(ansible_play_hosts) | length == 0
-  and not ansible_check_mode }}
-# The service of a proxy on a non-member. server_info expects this name.
-__etcd_proxy: "{{ __etcd_plan.spec.service }}-proxy"
-# The proxy's unit. quorum.etcd.plan evaluates this variable together with the variables of the role proxy.
-__etcd_proxy_unit: "{{ lookup('ansible.builtin.template', role_path ~ '/../proxy/templates/systemd.j2') }}"
-# A gateway passes TLS through to the members. A gRPC proxy has certificates of its own.
-__etcd_proxy_certificates: "{{ __etcd_plan.proxy_certificates if __etcd_plan.spec.proxy_kind == 'grpc-proxy' else {} }}"
-# Clients of the proxy use TLS if the proxy has a server certificate, whatever the members use.
-__etcd_proxy_url: >-
-  {{ __etcd_plan.desired.client_urls | first | regex_replace('^https?', 'https'
-  if proxy_server_cert | default('', true) or __etcd_proxy_certificates else 'http') }}
-__etcd_installs:
-  systemd: "{{ __etcd_plan.spec.install }}"
-  procfile: "{{ __etcd_plan.spec.install }}"
-  docker: image
-  podman: image
 # Debian packages with the gRPC client library, and the directory of its virtual environment, where the modules find it.
 __etcd_python_packages:
   package: [python3-etcd3]
   venv: [python3-venv, python3-packaging]
 __etcd_python_dir: /opt/etcd/python
-__etcd_token_setting: "{{ etcd_discovery_token if __etcd_bootstrap == 'discovery' else etcd_bootstrap_token }}"
-__etcd_has_ignored_token: >-
-  {{ (etcd_bootstrap_token if __etcd_bootstrap == 'discovery' else etcd_discovery_token) | default('', true) != '' }}
-__etcd_release: "{{ etcd_image if __etcd_in_container else etcd_release_path }}"
-__etcd_reached_at: "{{ ansible_host | default(inventory_hostname) }}"
-# Only a convergence manages users: the role's main entry point, and the later rounds of operations such as a restore.
-__etcd_reads_users: >-
-  {{ (__etcd_installs_client | default(false) or __etcd_again | default(false))
-  and 'install' not in ansible_run_tags | default([]) }}
-# Converted variables for tasks that run without a plan.
-__etcd_user: "{{ etcd_auth_user | quorum.etcd.typed('text') }}"
-__etcd_status_file: "{{ etcd_status_file | quorum.etcd.typed('text') }}"
-# The restic environment variables that have a value. The values may be secrets.
-__etcd_restic: >-
-  {{ etcd_backup_restic | quorum.etcd.typed('dict') | dict2items | rejectattr('value', 'in', ['', none]) | items2dict }}
+
+# --- The spec ---
+
 # The fields of a host's spec (MemberSpec) that do not come from the variable of the same name. quorum.etcd.observe
 # evaluates and parses all of them after the observation. Tasks read them from the plan, as __etcd_plan.spec.
 __etcd_spec:
@@ -153,3 +110,34 @@ __etcd_spec:
   discovery_hosts: __etcd_discovery_hosts
   release: __etcd_release
   backup_restic: __etcd_restic
+__etcd_family_packages: "{{ __etcd_packages[__etcd_observed.server.system.os_family] | default({}) }}"
+__etcd_architecture: "{{ __etcd_observed.server.system.architecture | default('') }}"
+__etcd_data_dir: "{{ (etcd_settings | quorum.etcd.typed('dict'))['data-dir'] | default(etcd_data_dir, true) }}"
+# With DNS, quorum.etcd.observe derives the default from etcd_name and etcd_dns_domain.
+__etcd_desired_address: >-
+  {{ etcd_address | default('' if __etcd_bootstrap == 'dns' else __etcd_observed.address, true) }}
+__etcd_reached_at: "{{ ansible_host | default(inventory_hostname) }}"
+__etcd_token_setting: "{{ etcd_discovery_token if __etcd_bootstrap == 'discovery' else etcd_bootstrap_token }}"
+__etcd_has_ignored_token: >-
+  {{ (etcd_bootstrap_token if __etcd_bootstrap == 'discovery' else etcd_discovery_token) | default('', true) != '' }}
+__etcd_release: "{{ etcd_image if __etcd_in_container else etcd_release_path }}"
+# The restic environment variables that have a value. The values may be secrets.
+__etcd_restic: >-
+  {{ etcd_backup_restic | quorum.etcd.typed('dict') | dict2items | rejectattr('value', 'in', ['', none]) | items2dict }}
+
+# --- Values that tasks read ---
+
+__etcd_in_container: "{{ etcd_deployment in ['docker', 'podman'] }}"
+# The role's unit takes precedence over the distribution package's unit of the same name.
+__etcd_takes_its_name: "{{ __etcd_plan.spec.service == 'etcd' and __etcd_plan.spec.deployment == 'systemd' }}"
+__etcd_made_plans: >-
+  {{ __etcd_plans | default(undef(hint='There is no plan. Run without --start-at-task and --step.')) }}
+# Whether the cluster is planned again after this plan. It is not if a required host has failed, or in check mode.
+__etcd_plans_again: >-
+  {{ __etcd_plan.again | length > 0 and __etcd_plan.again | difference(ansible_play_hosts) | length == 0
+  and not ansible_check_mode }}
+# The proxy's unit. quorum.etcd.plan evaluates this variable together with the variables of the role proxy.
+__etcd_proxy_unit: "{{ lookup('ansible.builtin.template', role_path ~ '/../proxy/templates/systemd.j2') }}"
+# Converted variables for tasks that run without a plan.
+__etcd_user: "{{ etcd_auth_user | quorum.etcd.typed('text') }}"
+__etcd_status_file: "{{ etcd_status_file | quorum.etcd.typed('text') }}"

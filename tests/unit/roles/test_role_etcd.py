@@ -20,14 +20,17 @@ from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit as unit_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import (
     APPLY,
     FIND_RELEASES,
     INSTALL_CLIENT,
     READ_USERS,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.proxy_variables import derive_proxy_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import _TASKS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import observe, world
@@ -99,6 +102,15 @@ def test_a_container_keeps_its_dns_hosts_while_a_peer_has_a_name(
     assert value_of("etcd_container_nameservers", **given) == expected
 
 
+def proxy_variable(name: str, scheme: str = "http", server_cert: str = "", **given: t.Any) -> t.Any:
+    """Evaluate a variable with which the role includes the role ``proxy``, for members that use ``scheme``."""
+    connections = Connections((scheme,), scheme, files=scheme == "https")
+    spec = dataclasses.replace(roles.member_spec(**given), connections=connections)
+    derived = derive_proxy_variables(spec, desired_member(spec), [], {"ca_path": "/tls/ca.crt"})
+    (include,) = load_templates(ROLE / "tasks" / "apply" / "run_proxy.yml")
+    return value_of(name, **include["vars"], __etcd_plan={"proxy_variables": derived}, proxy_server_cert=server_cert)
+
+
 @pytest.mark.parametrize(
     ("listen", "address", "expected"),
     [
@@ -111,8 +123,7 @@ def test_a_container_keeps_its_dns_hosts_while_a_peer_has_a_name(
 )
 def test_published_ports_and_proxies_are_where_a_member_would_listen(listen: str, address: str, expected: str) -> None:
     given = {"etcd_address": address} if address else {}
-    found = value_of("__etcd_published", __etcd_plan=roles.plan_of(etcd_listen_address=listen, **given))
-    assert found == expected
+    assert proxy_variable("proxy_listen_address", etcd_listen_address=listen, **given) == expected
 
 
 @pytest.mark.parametrize(
@@ -125,17 +136,20 @@ def test_published_ports_and_proxies_are_where_a_member_would_listen(listen: str
     ],
 )
 def test_the_proxy_url_has_the_scheme_of_the_proxy(members: str, certificate: str, expected: str) -> None:
-    planned = {"desired": {"client_urls": [f"{members}://192.0.2.1:2379"]}, "proxy_certificates": {}, **roles.plan_of()}
-    assert value_of("__etcd_proxy_url", __etcd_plan=planned, proxy_server_cert=certificate) == expected
+    assert proxy_variable("proxy_advertise_url", members, certificate) == expected
 
 
 @pytest.mark.parametrize(("kind", "scheme"), [("grpc-proxy", "https"), ("gateway", "http")])
 def test_only_a_grpc_proxy_uses_the_certificates_of_its_host(kind: str, scheme: str) -> None:
-    known = {"ca_path": "/tls/ca.crt"}
-    planned = {"desired": {"client_urls": ["https://192.0.2.1:2379"]}, "proxy_certificates": known}
-    given = {"__etcd_plan": {**planned, **roles.plan_of(etcd_proxy_kind=kind)}}
-    assert value_of("__etcd_proxy_certificates", **given) == (known if kind == "grpc-proxy" else {})
-    assert value_of("__etcd_proxy_url", **given) == f"{scheme}://192.0.2.1:2379"
+    certificates = proxy_variable("__proxy_certificates", "https", etcd_proxy_kind=kind)
+    assert certificates == ({"ca_path": "/tls/ca.crt"} if kind == "grpc-proxy" else {})
+    assert proxy_variable("proxy_advertise_url", "https", etcd_proxy_kind=kind) == f"{scheme}://192.0.2.1:2379"
+
+
+def test_a_proxy_for_members_in_containers_runs_from_a_release() -> None:
+    given = {"etcd_deployment": "docker", "etcd_install": "package", "etcd_version": "3.6.16"}
+    assert proxy_variable("proxy_install", **given) == "release"
+    assert proxy_variable("proxy_release_path", **given) == "/opt/etcd/3.6.16"
 
 
 def unit_of(deployment: str, variables: dict[str, t.Any] | None = None, **settings: t.Any) -> list[str]:

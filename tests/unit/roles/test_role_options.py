@@ -14,8 +14,20 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery import protocols
 from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens import ObservedToken
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.server_options import server_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.peer_proof import with_tests_for_check_mode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
+    HOSTS,
+    act,
+    hostvars,
+    observe,
+    variables,
+    world,
+)
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 from ansible_collections.quorum.etcd.tests.unit.support.compat import load_templates
 
@@ -47,42 +59,44 @@ def test_the_desired_release_directory_is_observed() -> None:
 
 @pytest.mark.parametrize(("verifies", "expected"), [(True, True), ("true", True), (False, False), ("no", False)])
 def test_ports_are_verified_unless_a_variable_prevents_it(verifies: t.Any, expected: bool) -> None:
-    peers = {"etcd1": "192.0.2.1:2380"}
-    options = roles.options_of(
-        "etcd",
-        "apply/verify_ports.yml",
-        "Verify that the members reach each other, and test the disk",
-        __etcd_plan={
-            **roles.plan_of(etcd_verify_ports=verifies),
-            "new_peers": peers,
-            "new_log_dir": "",
-            "peer_proof": {},
-        },
-        ansible_check_mode=False,
-        ansible_play_hosts=["etcd1"],
-    )
-    assert options["peers"] == (peers if expected else {})
+    hosts = hostvars(observe(world()), etcd1={"verify_ports": verifies})
+    plan = act(HOSTS, variables(hosts))["hosts"]["etcd1"]
+    assert list(port_test_options(plan)["peers"]) == (["etcd2", "etcd3"] if expected else [])
 
 
 @pytest.mark.parametrize(
-    ("check_mode", "dns_hosts", "resolves", "listening"),
-    [(False, ["dns1"], True, ["etcd1"]), (True, [], True, []), (True, ["dns1"], False, [])],
+    ("check_mode", "kind", "given", "expected"),
+    [
+        (False, "converge", {"etcd_dns_hosts": ["dns1"], "etcd_firewall": True}, (["etcd1"], True, ["etcd1"])),
+        (True, "converge", {}, (["etcd1"], True, [])),
+        (True, "converge", {"etcd_dns_hosts": ["dns1"]}, (["etcd1"], False, [])),
+        (True, "restore", {"etcd_dns_hosts": ["dns1"]}, ([], False, [])),
+        (True, "converge", {"etcd_firewall": True}, ([], False, [])),
+    ],
 )
 def test_a_dry_run_does_not_expect_the_listeners_or_records_of_a_real_run(
-    check_mode: bool, dns_hosts: list[str], resolves: bool, listening: list[str]
+    check_mode: bool, kind: str, given: dict[str, t.Any], expected: tuple[list[str], bool, list[str]]
 ) -> None:
-    plan = roles.plan_of()
-    plan = {**plan, "kind": "converge", "spec": {**plan["spec"], "dns_hosts": dns_hosts}}
-    proof = {"resolves": True, "listening": ["etcd1", "failed"]}
-    options = roles.options_of(
-        "etcd",
-        "apply/verify_ports.yml",
-        "Verify that the members reach each other, and test the disk",
-        __etcd_plan={**plan, "new_peers": {"etcd1": "http://etcd1:2380"}, "new_log_dir": "", "peer_proof": proof},
-        ansible_check_mode=check_mode,
-        ansible_play_hosts=["etcd1"],
+    spec = roles.member_spec(**given)
+    plan = HostPlan(
+        desired_member(spec),
+        kind=kind,
+        spec=vars(spec),
+        new_peers={"etcd1": "http://etcd1:2380"},
+        peer_proof={"resolves": True, "listening": ["etcd1", "failed"]},
+        listen_at=("192.0.2.1:2380",),
     )
-    assert (options["resolves"], options["listening"]) == (resolves, listening)
+    if check_mode:
+        plan = with_tests_for_check_mode(plan)
+    options = port_test_options(encode_host_plan(plan))
+    assert (list(options["peers"]), options["resolves"], options["listening"]) == expected
+    assert bool(plan.listen_at) is not check_mode
+
+
+def port_test_options(plan: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Return the options with which a host with this plan tests its connections."""
+    name = "Verify that the members reach each other, and test the disk"
+    return roles.options_of("etcd", "apply/verify_ports.yml", name, __etcd_plan=plan, ansible_play_hosts=["etcd1"])
 
 
 def test_each_source_of_an_image_has_the_timeout_of_the_variable() -> None:

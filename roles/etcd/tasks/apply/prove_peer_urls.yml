@@ -4,8 +4,6 @@
 ---
 # A refused connection can also come from a firewall, so a listener stands in for each server that has not started yet.
 - name: Prove the new peer URLs
-  vars:
-    __etcd_listens: "{{ __etcd_plan.listen_at | length > 0 and not ansible_check_mode }}"
   block:
     - name: Listen at the new ports
       quorum.etcd.peer_listener:
@@ -13,7 +11,7 @@
         lifetime: "{{ 120 + __etcd_plan.spec.dns_timeout }}"
         take_over: "{{ __etcd_plan.takes_over_ports }}"
       register: __etcd_listener
-      when: __etcd_listens | bool
+      when: __etcd_plan.listen_at | length > 0
 
     - name: Verify that the members reach each other
       ansible.builtin.import_tasks: verify_ports.yml

@@ -485,7 +485,7 @@ def test_proxies_do_not_connect_to_members_that_are_removed() -> None:
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)), **leaving)))
     made = Plan("etcd", "nothing", (), proxies=("etcd3",))
     mine = host_part(desired_member(cluster.specs[2]), made, cluster, at_once=True)
-    assert mine["proxy_endpoints"] == ["http://10.0.0.1:2379"]
+    assert mine["proxy_variables"]["endpoints"] == ["http://10.0.0.1:2379"]
 
 
 def test_users_are_managed_through_one_host_that_stays() -> None:
@@ -842,11 +842,13 @@ def test_a_member_to_remove_needs_no_release(action: str, installs: bool) -> Non
 )
 def test_a_proxy_serves_clients_as_members_do(connections: Connections, scheme: str, has_certificates: bool) -> None:
     found = gather("etcd1", HOSTS, variables(hostvars(observe(world()))))
-    cluster = found._replace(specs=tuple(dataclasses.replace(one, connections=connections) for one in found.specs))
+    cluster = found._replace(
+        specs=tuple(dataclasses.replace(one, connections=connections, proxy_kind="grpc-proxy") for one in found.specs)
+    )
     made = Plan("etcd", "nothing", proxies=("etcd3",))
     mine = host_part(desired_member(cluster.specs[2]), made, cluster, at_once=True)
-    assert mine["proxy_endpoints"] == [f"{scheme}://10.0.0.{number}:2379" for number in (1, 2)]
-    assert bool(mine["proxy_certificates"]) == has_certificates
+    assert mine["proxy_variables"]["endpoints"] == [f"{scheme}://10.0.0.{number}:2379" for number in (1, 2)]
+    assert bool(mine["proxy_variables"]["certificates"]) == has_certificates
     assert {one["scheme"] for one in mine["expected"]} == {connections.peers}
 
 

@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.proxy impo
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.packages import may_lack_bridge_packages
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.installations import list_installations
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.proxies import (
     list_proxy_removals,
@@ -32,6 +33,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.prox
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.proxy_unit import render_proxy_unit
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.proxy_variables import derive_proxy_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, HostStep, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
@@ -122,8 +124,10 @@ def test_the_packages_for_a_bridge_are_announced_without_an_image() -> None:
 
 @pytest.fixture(scope="module")
 def proxy_plan() -> HostPlan:
-    fields = {"proxy": True, "proxy_endpoints": ("https://10.0.0.1:2379",), "proxy_certificates": CERTIFICATES}
-    return host_plan({"etcd_proxy_kind": "grpc-proxy"}, certificate_files={"path": "/tls"}, **fields)
+    given = {"etcd_proxy_kind": "grpc-proxy"}
+    spec = dataclasses.replace(member_spec(**given), connections=Connections(("https",), "https", files=True))
+    derived = derive_proxy_variables(spec, desired_member(spec), ["https://10.0.0.1:2379"], CERTIFICATES)
+    return host_plan(given, certificate_files={"path": "/tls"}, proxy=True, proxy_variables=derived)
 
 
 def render(plan: HostPlan, **inventory: t.Any) -> str | None:
@@ -186,7 +190,7 @@ def test_a_proxy_restarts_for_a_certificate_that_it_loads(
 
 
 def test_a_proxy_without_its_certificate_removes_protection(proxy_plan: HostPlan, unit: str) -> None:
-    plain = dataclasses.replace(proxy_plan, proxy_certificates={})
+    plain = dataclasses.replace(proxy_plan, proxy_variables={**proxy_plan.proxy_variables, "certificates": {}})
     (change,) = compare(plain, running_proxy(unit), render(plain))
     assert change.warning
 

@@ -275,8 +275,9 @@ def test_snapshot_names_a_wrong_ca_of_an_instance_before_the_timeout(lab: Lab, v
         path = str(tmp_path / "backups")
         return cell.run("snapshot", path=path, config_dir=str(tmp_path), _ansible_check_mode=check_mode)
 
+    # The first call of a module also loads its code, so that call is not timed.
+    assert take_snapshot(lab.authority, check_mode=True)["changed"]
     started = time.monotonic()
     with pytest.raises(TaskFailed, match="x509"):
         take_snapshot(lab.other_authority, check_mode=False)
     assert time.monotonic() - started < ETCDCTL_TIMEOUT_SECONDS
-    assert take_snapshot(lab.authority, check_mode=True)["changed"]

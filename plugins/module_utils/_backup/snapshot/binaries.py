@@ -136,9 +136,9 @@ class Binaries:
         """
         if self.endpoint.startswith("http://"):
             return
-        anonymous = {name: value for name, value in self.connection.items() if name not in _LOGIN}
-        probe = Binaries(self.directory, {**anonymous, "ETCDCTL_DIAL_TIMEOUT": _TLS_CHECK_TIMEOUT}, owner=self.owner)
-        code, _out, problem = probe._run("etcdctl", f"--command-timeout={_TLS_CHECK_TIMEOUT}", "endpoint", "status")
+        overrides = {**dict.fromkeys(_LOGIN, ""), "ETCDCTL_DIAL_TIMEOUT": _TLS_CHECK_TIMEOUT}
+        words = (f"--command-timeout={_TLS_CHECK_TIMEOUT}", "endpoint", "status")
+        code, _out, problem = self._run("etcdctl", *words, overrides=overrides)
         if code:
             self._raise_tls_failure(problem)
 
@@ -207,9 +207,11 @@ class Binaries:
         if code:
             raise SnapshotError(f"{path} cannot be restored: {failure_reason(problem, code)}")
 
-    def _run(self, name: str, *words: str, endpoint: str = "") -> tuple[int, str, str]:
+    def _run(
+        self, name: str, *words: str, endpoint: str = "", overrides: t.Mapping[str, str] | None = None
+    ) -> tuple[int, str, str]:
         """Run a binary as the current user with the connection variables. Return exit code, stdout and stderr."""
-        variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint}
+        variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint, **(overrides or {})}
         with self._reporting(name, words[0]):
             require_trusted_binary(self.path(name))
             done = run_until_stalled(

@@ -4,12 +4,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare the run time of the role with minimal baselines.
 
-    tests/bench/rollout.py [--rounds N] [--keep] [--against RELEASE]
+    tests/bench/rollout.py [--rounds N] [--keep] [--against RELEASE | --only-bootstrap-methods]
 
 On three test hosts, the benchmark measures a first rollout, a run without changes, and rolling changes of a setting and
 of the patch version while a client writes. These runs turn TLS off, so that they do the same as tests/bench/floor.sh.
-The first rollout and the run without changes are also measured with the default, which is TLS, and with the inventory
-of examples/production. A run without changes is compared with a play with one module that does nothing.
+The first rollout and the run without changes are also measured with the default, which is TLS, with DNS bootstrap, with
+a discovery service on a fourth host, and with the inventory of examples/production. A run without changes is compared
+with a play with one module that does nothing. For the bootstrap methods, the report also has the number of tasks and
+the controller's CPU time. With --only-bootstrap-methods, the benchmark measures nothing else.
 
 Wall-clock times depend on the machine and its load, so the measurements alternate, and ratios are computed within each
 round. The report shows medians.
@@ -17,7 +19,7 @@ round. The report shows medians.
 With --against, the baseline is another version of the collection. The two versions take turns to create each kind of
 cluster with TLS, to run without changes, and to change a setting.
 
-The benchmark fails if a write is lost, or if there are more remote tasks than expected. Ratios are only reported.
+The benchmark fails if a write is lost, or if there are more tasks than expected. Ratios are only reported.
 """
 
 from __future__ import annotations
@@ -27,6 +29,7 @@ import contextlib
 import dataclasses
 import json
 import os
+import resource
 import shutil
 import statistics
 import subprocess
@@ -49,6 +52,8 @@ ROOT = Path(__file__).resolve().parents[2]
 LAB, BENCH, CACHE = ROOT / "tests/lab", ROOT / "tests/bench", ROOT / ".cache"
 NAME, SUBNET, MIRROR = "bench", "10.77.30.0/24", "http://10.77.30.2"
 HOSTS = {f"etcd{number}": f"10.77.30.1{number}" for number in (1, 2, 3)}
+SERVICES_ADDRESS = "10.77.30.14"  # the host of the discovery service and of the upstream nameserver
+DOMAIN = "bench.test"
 BEFORE, AFTER = EARLIER_ETCD_3_6, ETCD_3_6
 SSH = (
     "-o ControlMaster=auto -o ControlPersist=60s -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null "
@@ -95,6 +100,12 @@ def play(directory: Path, *words: str | Path, **env: str) -> float:
     return time.monotonic() - begun
 
 
+def read_cpu_seconds() -> float:
+    """Return the CPU time of all finished child processes, which does not include the test hosts."""
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
 def control(directory: Path) -> str:
     """Return the SSH options for test hosts, with the control sockets in ``directory``."""
     return f"{SSH} -o ControlPath={directory}/%C -i {CACHE}/lab/id"
@@ -111,6 +122,19 @@ def build_inventory(**variables: t.Any) -> dict[str, t.Any]:
     return {"etcd": {"hosts": hosts, "vars": {**needed, **variables}}}
 
 
+def build_dns_inventory() -> dict[str, t.Any]:
+    """Return an inventory whose members serve their own records, as in examples/dns."""
+    members = build_inventory(etcd_bootstrap="dns", etcd_dns_domain=DOMAIN, dnsmasq_manage_resolv_conf=True)
+    return {**members, "dns": {"hosts": dict.fromkeys(HOSTS)}}
+
+
+def build_discovery_inventory() -> dict[str, t.Any]:
+    """Return an inventory with a self-hosted discovery service."""
+    service = build_inventory(etcd_cluster_name="registry")["etcd"]
+    service["hosts"] = {"registry": {"ansible_host": SERVICES_ADDRESS}}
+    return {**build_inventory(etcd_bootstrap="discovery"), "etcd_discovery": service}
+
+
 def build_production_inventory(repository: str) -> dict[str, t.Any]:
     """Return the inventory of examples/production for the test hosts, with its secrets in plain text."""
     example = yaml.safe_load((ROOT / "examples/production/inventory.yml").read_text())
@@ -124,10 +148,13 @@ class Figures:
     """The measurements of one operation in all rounds.
 
     ``walls`` are durations in seconds, ``results`` are the numbers of remote task results per host, and ``gaps`` are
-    the client's longest gaps between writes.
+    the client's longest gaps between writes. ``cpu_seconds`` is the controller's CPU time, and ``tasks`` are the
+    numbers of tasks, including skipped tasks.
     """
 
     walls: list[float] = dataclasses.field(default_factory=list)
+    cpu_seconds: list[float] = dataclasses.field(default_factory=list)
+    tasks: set[int] = dataclasses.field(default_factory=set)
     results: set[int] = dataclasses.field(default_factory=set)
     gaps: list[float] = dataclasses.field(default_factory=list)
     lost: int = 0
@@ -156,6 +183,9 @@ class Bench:
 
     def play(self, what: str, playbook: str, **variables: t.Any) -> None:
         record = self.directory / "results"
+        log = self.directory / "log"
+        log.write_text("")
+        cpu_seconds_before = read_cpu_seconds()
         wall = play(
             self.directory,
             f"--inventory={self.inventory}",
@@ -164,12 +194,28 @@ class Bench:
             ANSIBLE_CALLBACK_PLUGINS=str(LAB / "callbacks"),
             ANSIBLE_CALLBACKS_ENABLED="record",
             ANSIBLE_COLLECTIONS_PATH=str(self.collections),
+            ANSIBLE_LOG_PATH=str(log),
             RECORD_FILE=str(record),
         )
         self.of(what).walls.append(wall)
+        self.of(what).cpu_seconds.append(read_cpu_seconds() - cpu_seconds_before)
+        self.of(what).tasks.add(log.read_text().count("| TASK ["))
         lines = [json.loads(line) for line in record.read_text().splitlines()]
         for host in HOSTS:
             self.of(what).results.add(sum(line["remote"] for line in lines if line["host"] == host))
+
+    def run_on(self, address: str, command: str) -> str:
+        """Run a shell command on a test host, and return its output."""
+        return call("ssh", *self.control.split(), f"root@{address}", command)
+
+    def prepare_dns(self) -> None:
+        """Install the packages for DNS, whose download is not measured, and keep the test domain inside the lab."""
+        install = "apt-get -qq install --yes --no-install-recommends dnsmasq-base python3-dnspython"
+        for address in (*HOSTS.values(), SERVICES_ADDRESS):
+            self.run_on(address, f"apt-get -qq update && {install}")
+        self.run_on(SERVICES_ADDRESS, "dnsmasq --no-hosts --domain-needed --bogus-priv --local=/test/")
+        for address in HOSTS.values():
+            self.run_on(address, f"echo nameserver {SERVICES_ADDRESS} >/etc/resolv.conf")
 
     def floor(self, what: str, *arguments: str | Path) -> None:
         pairs = [f"{host}={address}" for host, address in HOSTS.items()]
@@ -205,13 +251,21 @@ class Bench:
             self.play(f"again {kind}", SITE)
             self.play(f"trivial {kind}", str(BENCH / "trivial.yml"))
 
+    def create_clusters_with_services(self, suffix: str = "") -> None:
+        """Measure the DNS bootstrap and the discovery bootstrap, and remove their services."""
+        self.create_cluster(f"dns{suffix}", build_dns_inventory())
+        self.forget()
+        self.play("removal of dnsmasq", str(BENCH / "remove_dnsmasq.yml"))
+        self.create_cluster(f"discovery{suffix}", build_discovery_inventory())
+        call(LAB / "reset", SERVICES_ADDRESS)
+
     def round(self, number: int) -> None:
         self.create_cluster("default", build_inventory())
+        self.create_clusters_with_services()
         self.create_cluster("production", build_production_inventory(f"{REPOSITORIES}/{number}"))
         self.create_cluster("plain", build_inventory(etcd_tls=False))
         unit = self.directory / "unit"
-        first = f"root@{HOSTS['etcd1']}"
-        unit.write_text(call("ssh", *self.control.split(), first, "cat /etc/systemd/system/etcd.service"))
+        unit.write_text(self.run_on(HOSTS["etcd1"], "cat /etc/systemd/system/etcd.service"))
         # The time that etcd needs to close peer connections depends on earlier restarts. To be comparable, all measured
         # rolling changes therefore use the same cluster, and each follows another rolling change.
         self.play("first setting", SITE, **SETTINGS[0])
@@ -252,7 +306,34 @@ class Bench:
             gaps = ", ".join(f"{gap:.2f}" for gap in one.gaps)
             print(f"longest gap between acknowledged writes, {label}: {gaps} s; lost {one.lost}")
             well = well and one.lost == 0
-        return well
+        return self.report_bootstrap_methods() and well
+
+    def report_bootstrap_methods(self) -> bool:
+        """Print the controller's work for each method, and return whether no run had more tasks than expected."""
+        rows = (("static", "default", 4), ("DNS", "dns", 14), ("discovery", "discovery", 10))
+        print(f"{'':10}{'first rollout, CPU s':>22}{'nothing to do, CPU s':>22}{'ratio to static':>17}{'tasks':>7}")
+        has_passed = True
+        for label, kind, max_tasks in rows:
+            first, again = self.of(f"first {kind}"), self.of(f"again {kind}")
+            pairs = zip(again.cpu_seconds, self.of("again default").cpu_seconds)
+            ratio = statistics.median(seconds / static_seconds for seconds, static_seconds in pairs)
+            medians = f"{statistics.median(first.cpu_seconds):22.1f}{statistics.median(again.cpu_seconds):22.1f}"
+            print(f"{label:10}{medians}{ratio:17.2f}{max(again.tasks):7}")
+            if max(again.tasks) > max_tasks:
+                print(f"bench: {label}: more than {max_tasks} tasks in a run without changes")
+                has_passed = False
+        return has_passed
+
+
+class BootstrapComparison(Bench):
+    """A benchmark that only compares the bootstrap methods."""
+
+    def round(self, number: int) -> None:
+        self.create_cluster("default", build_inventory())
+        self.create_clusters_with_services()
+
+    def report(self) -> bool:
+        return self.report_bootstrap_methods()
 
 
 class ReleaseComparison(Bench):
@@ -271,13 +352,20 @@ class ReleaseComparison(Bench):
         for side in sides:
             self.collections = self._collections_by_side[side]
             self.create_cluster(f"production {side}", build_production_inventory(f"{REPOSITORIES}/{side}-{number}"))
+        for side in sides:
+            self.collections = self._collections_by_side[side]
+            self.create_clusters_with_services(f" {side}")
 
     def report(self) -> bool:
         """Print the table, and return whether the checkout ran no more remote tasks than the release."""
         rows = {
             "first rollout, default": "first default",
             "first rollout, production": "first production",
+            "first rollout, DNS": "first dns",
+            "first rollout, discovery": "first discovery",
             "nothing to do, default": "again default",
+            "nothing to do, DNS": "again dns",
+            "nothing to do, discovery": "again discovery",
             "nothing to do, production": "again production",
             "setting, rolling": "setting",
             "empty play (noise)": "trivial default",
@@ -299,14 +387,16 @@ def main() -> int:
     parser = argparse.ArgumentParser(description="What the role costs, beside the smallest thing that does the same.")
     parser.add_argument("--rounds", type=int, default=3, help="how often everything is done (default: %(default)s)")
     parser.add_argument("--keep", action="store_true", help="leave the test hosts up")
-    parser.add_argument("--against", metavar="RELEASE", help="compare the checkout with this tag or commit")
+    selection = parser.add_mutually_exclusive_group()
+    selection.add_argument("--only-bootstrap-methods", action="store_true", help="compare static, DNS and discovery")
+    selection.add_argument("--against", metavar="RELEASE", help="compare the checkout with this tag or commit")
     options = parser.parse_args()
     try:
         release_collections = released.checkout(options.against) if options.against else None
     except LookupError as error:
         parser.error(str(error))
     os.environ["PATH"] = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
-    pairs = [f"{host}={address}" for host, address in HOSTS.items()]
+    pairs = [f"{host}={address}" for host, address in {**HOSTS, "services": SERVICES_ADDRESS}.items()]
     with contextlib.ExitStack() as cleanup:
         directory = Path(tempfile.mkdtemp(prefix="qe-"))
         cleanup.callback(shutil.rmtree, directory)
@@ -318,7 +408,10 @@ def main() -> int:
         if options.keep:
             cleanup.pop_all()
             print(f"The test hosts will stay up. Their restic repositories are in {repositories}.")
-        bench = ReleaseComparison(directory, release_collections) if release_collections else Bench(directory)
+        bench = BootstrapComparison(directory) if options.only_bootstrap_methods else Bench(directory)
+        if release_collections:
+            bench = ReleaseComparison(directory, release_collections)
+        bench.prepare_dns()
         for number in range(options.rounds):
             print(f"round {number + 1} of {options.rounds}, load {os.getloadavg()[0]:.1f}", flush=True)
             bench.round(number)

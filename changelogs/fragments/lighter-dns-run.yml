@@ -6,3 +6,7 @@ minor_changes:
     other service. If the inventory has the group ``etcd``, and an earlier play adds the hosts of a service with
     ``add_host`` or ``group_by``, declare the service's group as an empty group in the inventory.
   - dnsmasq - return the firewall that blocks the port in ``blocked_by``.
+bugfixes:
+  - >-
+    dnsmasq role - do not write the line ``None`` into the configuration if there are no records and
+    ``dnsmasq_addresses`` is ``hosts-file``.

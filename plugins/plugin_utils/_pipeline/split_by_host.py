@@ -170,6 +170,7 @@ def build_host_plan(
         upgrade=_find_upgrade_step(cluster),
         releases=tuple(list_releases_to_install(desired, cluster_plan, cluster, replaces=replaces)),
         prepares_bridge=any(step.starts for step in own_steps) and may_lack_bridge_packages(spec, observed),
+        installs_dnspython=_installs_dnspython(spec, observed, own_steps),
         # The settings are in the desired environment, and the task that manages users needs them unmasked.
         spec={name: value for name, value in fields.items() if name not in ("settings", "users")},
         closed_ports=closed_ports(spec, cluster, cluster_plan),
@@ -319,6 +320,12 @@ def _operation_fields(
         **({} if desired.places.has_default_wal else {"wal_dir": desired.places.log}),
     }
     return {"operation": options, "local": cluster.source.path}
+
+
+def _installs_dnspython(spec: MemberSpec, observed: ObservedHost, steps: t.Iterable[Step]) -> bool:
+    """Return whether the role installs dnspython for a DNS bootstrap. Without root, the user has to install it."""
+    bootstraps_by_dns = spec.bootstrap == "dns" and any(step.action == "bootstrap" for step in steps)
+    return bootstraps_by_dns and observed.system.uid == 0 and "dnspython" in spec.packages
 
 
 def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[str, t.Any]:

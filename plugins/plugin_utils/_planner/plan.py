@@ -373,6 +373,7 @@ class HostPlan:
         otherwise empty.
     :ivar releases: the releases that the host lacks and must install.
     :ivar prepares_bridge: whether the host tests Podman's bridge network, and installs packages if the test fails.
+    :ivar installs_dnspython: whether the host installs dnspython to verify the SRV records before a bootstrap.
     :ivar closed_ports: the ports to open in the firewall.
     :ivar new_peers: the peer URLs, by host, whose reachability must be verified.
     :ivar peer_proof: the further options of the module ``peer_ports`` for these URLs.
@@ -411,6 +412,7 @@ class HostPlan:
     upgrade: tuple[str, ...] = ()
     releases: tuple[dict[str, t.Any], ...] = ()
     prepares_bridge: bool = False
+    installs_dnspython: bool = False
     closed_ports: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     new_peers: dict[str, str] = dataclasses.field(default_factory=dict)
     peer_proof: dict[str, t.Any] = dataclasses.field(default_factory=dict)

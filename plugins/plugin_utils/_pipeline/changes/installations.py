@@ -35,8 +35,7 @@ def list_installations(plan: HostPlan, observed: ObservedHost) -> t.Iterator[Pla
         yield PlannedChange("release-install", f"etcd {release['version']}", (host,), description, verb="install")
     if plan.prepares_bridge:
         yield _make_package_change("for podman's networks", host, certain=False)
-    bootstraps = any(own is not None and own.step.action == "bootstrap" for own in plan.steps)
-    if bootstraps and spec["bootstrap"] == "dns" and observed.system.uid == 0 and "dnspython" in spec["packages"]:
+    if plan.installs_dnspython:
         yield _make_package_change("dnspython", host, certain=False)
 
 

@@ -7,14 +7,11 @@
 - name: Check DNS on this host
   when: not ansible_check_mode
   block:
-    # Without root, the user has to install dnspython.
     - name: Install dnspython
       ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/packages.yml"
       vars:
         __etcd_packages_for: dnspython
-      when:
-        - __etcd_observed.server.system.uid == 0
-        - "'dnspython' in __etcd_family_packages"
+      when: __etcd_plan.installs_dnspython
 
     # If one host cannot resolve one record, etcd silently forms a smaller cluster.
     - name: Verify the SRV records on this host

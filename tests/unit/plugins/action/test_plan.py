@@ -796,6 +796,19 @@ def test_the_cluster_is_planned_again_after_a_cold_start() -> None:
         gather("etcd1", HOSTS, variables(theirs, active=["etcd1", "etcd2"]), rounds=1)
 
 
+@pytest.mark.parametrize(
+    ("bootstrap", "package", "installs"),
+    [("dns", "dnspython", True), ("dns", "etcd", False), ("static", "dnspython", False)],
+)
+def test_dnspython_is_installed_for_a_dns_bootstrap_if_it_has_a_package(
+    bootstrap: str, package: str, installs: bool
+) -> None:
+    spec = {"bootstrap": bootstrap, "dns_domain": "example.com", "packages": {package: [package]}}
+    specs: dict[str, t.Any] = {host: {**spec, "address": f"{host}.example.com"} for host in HOSTS}
+    _cluster, parts = planned(observe(world()), **specs)
+    assert parts["etcd1"]["installs_dnspython"] is installs
+
+
 def test_the_host_plan_lists_the_expected_srv_records() -> None:
     """Hosts to remove do not take part in a first start."""
     spec = {"bootstrap": "dns", "dns_domain": "example.com", "dns_hosts": ["etcd1"], "remove": ["etcd3"]}

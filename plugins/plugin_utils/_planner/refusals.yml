@@ -99,8 +99,14 @@ Backups and restores:
   quorum-present:
     page: |
       `etcd_restore=survivors` is only for a cluster that has lost its quorum.
-    reason: the cluster has a quorum, so there is no need to recover it from the data of surviving members
-    remedy: Run quorum.etcd.site. To restore a snapshot instead, set etcd_restore to latest or to a file.
+    same-hosts:
+      reason: the cluster has a quorum, so there is no need to recover it from the data of surviving members
+      remedy: Run quorum.etcd.site. To restore a snapshot instead, set etcd_restore to latest or to a file.
+    other-hosts:
+      reason: "the cluster has a quorum and needs no recovery, but these members are not in the inventory: {members}"
+      remedy: >-
+        If their machines have returned, put them back into the inventory in place of any replacements. Then run
+        quorum.etcd.site. Name members that are gone for good in etcd_remove_members.
 
   backup-directory-unresponsive:
     page: |
@@ -959,6 +965,13 @@ Members that join, move or leave:
     too-few:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Set etcd_allow_downtime to true: writes then stop during the restart."
+    absent-host:
+      reason: >-
+        {subject} must restart, but the cluster would lose its quorum: {reason}. These hosts of the inventory have no
+        member, and were not observed: {hosts}
+      remedy: >-
+        Run again with these hosts reachable and included, so that they can join first. Or set etcd_allow_downtime to
+        true: writes then stop during the restart.
     unchecked:
       reason: start checks are skipped, but the quorum depends on the start of {subject}
       remedy: >-

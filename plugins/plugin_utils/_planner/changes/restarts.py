@@ -9,10 +9,12 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._cluster.quorum import evaluate_quorum_gate, tolerates_restart
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ..broken_links import find_broken_links, list_cut_off_peers
 from ..draft import make_step
 from ..hosts.adoption import list_adoption_changes
+from ..hosts.matching import read_roster
 from ..hosts.roster import IS_UNREACHABLE
 from ..messages import Message, PlanWarning
 from ..plan import Step, classify_host
@@ -76,17 +78,28 @@ def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, 
         members, forecast.up, step.member_id, self_healthy=True, allow_downtime=view.options.allow_downtime
     )
     if not verdict.passes:
-        is_large_enough = tolerates_restart(members, step.member_id)
-        code = "member-cannot-be-spared/others-down" if is_large_enough else "member-cannot-be-spared/too-few"
-        refusal = make_refusal(code, desired.host, reason=verdict.reason)
-        return forecast.with_messages([refusal])
+        return forecast.with_messages([_refuse_restart(view, members, step, verdict.reason)])
     if verdict.downtime and view.options.skip_start_checks and not view.options.allow_downtime:
         return forecast.with_messages([make_refusal("member-cannot-be-spared/unchecked", desired.host)])
     if verdict.downtime:
         forecast = forecast.with_messages([PlanWarning(f"writes stop while {desired.host} restarts: {verdict.reason}")])
-    forecast = forecast.with_messages(_warn_of_unreachable_members(view, forecast, step.member_id))
-    turn_reason = "writes stop during the restart" if verdict.downtime else "the quorum holds without it"
-    return _add_restart(forecast, desired, step, turn_reason)
+    doubts = list(_warn_of_unreachable_members(view, forecast, step.member_id))
+    if verdict.downtime:
+        turn_reason = "writes stop during the restart"
+    else:
+        turn_reason = "only if the quorum holds without it" if doubts else "the quorum holds without it"
+    return _add_restart(forecast.with_messages(doubts), desired, step, turn_reason)
+
+
+def _refuse_restart(view: ClusterView, members: t.Sequence[Member], step: Step, reason: str) -> Problem:
+    """Return the refusal of a restart that would lose the quorum, with a way around the downtime if there is any."""
+    if tolerates_restart(members, step.member_id):
+        return make_refusal("member-cannot-be-spared/others-down", step.host, reason=reason)
+    absent = [entry for entry in read_roster(view).entries if entry.absence and entry.name not in view.options.remove]
+    joinable = [entry.host for entry in absent if entry.member is None]
+    if joinable:
+        return make_refusal("member-cannot-be-spared/absent-host", step.host, reason=reason, hosts=", ".join(joinable))
+    return make_refusal("member-cannot-be-spared/too-few", step.host, reason=reason)
 
 
 def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_id: str) -> t.Iterator[Message]:

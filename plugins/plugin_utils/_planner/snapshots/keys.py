@@ -19,7 +19,7 @@ from ..step_options import (
     UsageOptions,
 )
 from ..view import ClusterView
-from .restore import check_source, make_provide_options, make_provide_step
+from .restore import check_source, make_provide_options, make_provide_step, refuse_needless_recovery
 
 
 def draft_usage(view: ClusterView) -> Draft:
@@ -46,7 +46,7 @@ def draft_key_restore(view: ClusterView) -> Draft:
     if not voters:
         raise make_refusal_error(view, make_refusal("no-healthy-member/keys", view.options.cluster))
     if source.kind == "data":
-        raise make_refusal_error(view, make_refusal("quorum-present", view.options.cluster))
+        raise make_refusal_error(view, refuse_needless_recovery(view))
     host = view.choose_follower(voters, source.host)
     turns = []
     key_source: KeySource

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, quorum
+from ....module_utils._cluster.quorum import cluster_id, initial_cluster, listed_members, member_id, quorum
 from ....module_utils._core.branches import COPY, REPLACEMENT
 from ....module_utils._core.errors import InvalidInput, Problem
 from ....module_utils._core.former_members import LostMember, Succession
@@ -23,6 +23,7 @@ from ..draft import Draft
 from ..hosts.damaged_data import has_recoverable_data, refuse_possible_loss
 from ..hosts.data_directory import make_space
 from ..hosts.decommissioned import as_decommissioned
+from ..hosts.matching import read_roster
 from ..hosts.participants import select_proxies
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
 from ..plan import RESTORE, Step, Turn
@@ -280,10 +281,19 @@ def _is_copy_onto_original(view: ClusterView) -> bool:
     return (source.kind != "restic" or source.wanted.is_named) and source.restore.overwrites_original(source.cluster)
 
 
+def refuse_needless_recovery(view: ClusterView) -> Problem:
+    """Return the refusal to recover a cluster that has a quorum, whose inventory may already have replacements."""
+    members = read_roster(view, listed_members(view.observed.values(), with_quorum=True)).members_without_host
+    if not members:
+        return make_refusal("quorum-present/same-hosts", view.options.cluster)
+    labels = ", ".join(member.label for member in members)
+    return make_refusal("quorum-present/other-hosts", view.options.cluster, members=labels)
+
+
 def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
     """Yield the refusals and warnings about data that a restore would lose."""
     if view.options.source.kind == "data" and view.healthy_voters():
-        yield make_refusal("quorum-present", view.options.cluster)
+        yield refuse_needless_recovery(view)
     for risk in _find_data_loss_risks(view):
         if view.options.check_mode and not view.options.allow_data_loss:
             yield PlanWarning(f"{risk.reason}. This is only a dry run. {risk.remedy}")

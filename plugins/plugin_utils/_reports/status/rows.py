@@ -12,6 +12,7 @@ import typing as t
 from ....module_utils._cluster.health import ServersView, member_health
 from ....module_utils._core.model import Member, ObservedData, ObservedHost, dataclass_from_mapping, format_size
 from ....module_utils._core.settings.environment import STANDS_BY
+from ....module_utils._core.text import format_extra_vars_option
 from ....module_utils._machine.systemd.jobs import describe_awaited_units
 from ..._controller_state.tls.own import first_expiry
 from ..._desired.variables import observed_cluster_id
@@ -73,6 +74,11 @@ def unobserved_row(entry: RosterEntry, roster: Roster) -> Row:
         )
     may_be_on_absent_host = any(other.relation is Relation.ABSENT and not other.member for other in roster.entries)
     problem = entry.absence or ("on none of the observed hosts" if may_be_on_absent_host else "not in the inventory")
+    if not (entry.host or member.started or may_be_on_absent_host) and roster.member_list.is_current:
+        problem += (
+            f"; was added at {', '.join(member.peer_urls)}, and has never started. To remove the member, run "
+            f"quorum.etcd.site with {format_extra_vars_option('etcd_remove_members', [member.id])}"
+        )
     role = "learner (unobserved)" if member.is_learner else "unobserved"
     return Row(member.label, entry.host, role, healthy=False, id=member.id, problem=problem)
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._core.model import ObservedHost, decode
+from ....module_utils._core.settings.data_directories import is_staging_path
 from ..._ansible.hosts import OBSERVED, KnownHost, PlayHost, describe_failed_observation
 from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN
 from ..._planner.hosts.roster import IS_EXCLUDED, InventoryHost, Relation, Roster, RosterEntry
@@ -57,6 +58,8 @@ def classify_members(roster: Roster) -> ClusterState:
 def _classify_other_host(entry: RosterEntry, roster: Roster) -> str:
     if entry.relation is Relation.REMOVED:
         return REMOVED_EARLIER
+    if entry.observed is not None and is_staging_path(entry.observed.data.path):
+        return ""  # An unfinished restore has only prepared this data.
     # A second inventory host for a member's machine, such as a DNS host, only seems to have a copy of the data.
     is_other_cluster = entry.observed is not None and entry.observed.data.cluster_id != roster.member_list.cluster_id
     return IN_OTHER_CLUSTER if entry.relation is Relation.FOREIGN and is_other_cluster else ""

@@ -129,6 +129,18 @@ def site(scene: Scene) -> None:
     scene.observe()
 
 
+def with_needless_replacement() -> Scene:
+    """Return a cluster whose third machine has returned after the inventory has replaced it."""
+    scene = Scene().more(4)
+    del scene.desired[2], scene.observed["etcd3"]
+    return scene
+
+
+def put_back_returned_host(scene: Scene) -> None:
+    scene.desired[2] = make_desired(3)
+    del scene.observe().observed["etcd4"]
+
+
 def site_then(operation: str) -> Follow:
     """Return a remedy that runs ``quorum.etcd.site``, and then repeats the refused operation."""
 
@@ -527,7 +539,15 @@ CASES: dict[str, Case] = {
             "allow_data_loss": True,
         },
     ),
-    "quorum-present": Case(
+    "quorum-present/other-hosts": Case(
+        with_needless_replacement,
+        {
+            "put them back, and run `quorum.etcd.site`": put_back_returned_host,
+            "name them in `etcd_remove_members`": lambda _scene: {"operation": CONVERGE, "remove": ("etcd3",)},
+        },
+        {"operation": RESTORE, "source": SURVIVOR},
+    ),
+    "quorum-present/same-hosts": Case(
         Scene,
         {
             "run `quorum.etcd.site`": again,
@@ -1145,6 +1165,10 @@ CASES: dict[str, Case] = {
     ),
     "member-cannot-be-spared/too-few": Case(
         lambda: Scene(2).set_desired(0, settings=CHANGED), {"set `etcd_allow_downtime` to true": again}
+    ),
+    "member-cannot-be-spared/absent-host": Case(
+        lambda: Scene(2).more(3).set_desired(0, settings=CHANGED).leave_out(3),
+        {"reach these hosts": lambda scene: scene.absent.clear(), "set `etcd_allow_downtime` to true": again},
     ),
     "member-cannot-be-spared/unchecked": Case(
         lambda: Scene(1).set_desired(0, settings=CHANGED),

@@ -376,3 +376,10 @@ def test_members_that_use_a_public_ca_for_peers_can_restart() -> None:
     for number in (1, 2, 3):
         scene.relist(number, peer_urls=scene.desired[number - 1].peer_urls)
     assert len(scene.plan().turns) == 3
+
+
+@pytest.mark.parametrize(("size", "is_certain"), [(3, False), (5, True)])
+def test_a_plan_does_not_promise_a_quorum_that_needs_an_unreachable_host(size: int, is_certain: bool) -> None:
+    scene = Scene(size).set_desired(0, settings=CHANGED)
+    promise = scene.plan().turns[0].reason
+    assert (scene.leave_out(size).plan().turns[0].reason == promise) is is_certain

@@ -384,6 +384,13 @@ def test_an_unknown_quorum_has_a_reason() -> None:
     assert mentions(headline(status_of({"etcd1": answering(1, healthy=True)})), "quorum unknown", "member list")
 
 
+@pytest.mark.parametrize("is_learner", [True, False])
+def test_a_member_that_was_added_by_hand_and_never_started_is_explained(is_learner: bool) -> None:
+    listed = (*MEMBERS, Member("4a", "", ("http://192.0.2.4:2380",), (), is_learner=is_learner))
+    row = status_of({"etcd1": host(1, members=listed)}).rows[-1]
+    assert mentions(row.problem, "http://192.0.2.4:2380", "etcd_remove_members=4a")
+
+
 def test_learners_that_only_the_member_list_shows_have_rows() -> None:
     listed = (*MEMBERS, *(Member(f"{n}a", f"etcd{n}", (), ("u",), is_learner=True) for n in (4, 5, 6)))
     observed = {"etcd1": host(1, members=listed), "etcd6": hidden(6)}

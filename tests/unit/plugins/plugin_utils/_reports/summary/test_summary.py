@@ -280,6 +280,11 @@ def test_a_host_with_other_data_is_not_a_stopped_member(data: Result, state: str
     assert f"{state}: etcd3" in run.text()
 
 
+def test_data_that_a_restore_has_only_prepared_is_in_no_cluster() -> None:
+    scene = Scene().down(3).unlist(3).change(3, "data", cluster_id="f", path="/var/lib/etcd.aside-restored")
+    assert IN_OTHER_CLUSTER not in Run(scene=scene).text()
+
+
 def test_a_reboot_summarizes_a_discovery_service_with_the_name_of_the_cluster_separately() -> None:
     run = Run()
     run.groups["etcd_discovery"] = ["etcd3"]

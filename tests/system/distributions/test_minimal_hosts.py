@@ -160,7 +160,7 @@ def serve_releases_over_https(host: Host, directory: Path) -> None:
     files = "-keyout mirror.key -out mirror.crt"
     subprocess.run(["openssl", *request.split(), *files.split()], cwd=directory, capture_output=True, check=True)
     (directory / "serve.py").write_text(HTTPS_MIRROR)
-    (directory / f"v{VERSION}").symlink_to(ROOT / ".cache" / "mirror" / f"v{VERSION}")
+    shutil.copytree(ROOT / ".cache" / "mirror" / f"v{VERSION}", directory / f"v{VERSION}")
     copy_directory(directory, host, "/srv/mirror")
     host.write("/usr/local/share/ca-certificates/mirror.crt", (directory / "mirror.crt").read_text())
     host.run("systemd-run python3 /srv/mirror/serve.py")

@@ -7,7 +7,8 @@
     __etcd_rebooted: >-
       {{ 'rebooted' if hostvars[__etcd_together | first].__etcd_machine.rebooted | default(false)
       or hostvars[__etcd_together | first].__etcd_machine_unscheduled.rebooted | default(false) else 'not rebooted' }}
-    __etcd_cannot_schedule: "{{ 'Failed to schedule shutdown' in __etcd_machine.msg | default('') }}"
+    __etcd_cannot_schedule: >-
+      {{ __etcd_machine.msg | default('') is search('Failed to (schedule shutdown|connect to (system scope )?bus)') }}
   block:
     - name: Stop the member
       quorum.etcd.server_state:
@@ -44,7 +45,8 @@
         - __etcd_reboots_it
         - not __etcd_reboot.step.stays
 
-    # The module's default command asks systemd-logind to schedule the reboot, which Debian's SELinux policy prevents.
+    # The module's default command asks systemd-logind to schedule the reboot. That fails on a host without D-Bus, and
+    # with Debian's SELinux policy.
     - name: Reboot without scheduling the shutdown
       ansible.builtin.reboot:
         reboot_command: systemctl reboot

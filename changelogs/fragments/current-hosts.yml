@@ -19,6 +19,7 @@ bugfixes:
   - etcd role - recognize a full disk and missing root privileges if the host or the controller uses another language.
   - etcd role - do not pass a host's IP address to the controller's resolver.
   - dnsmasq role - install ``iproute2`` with dnsmasq on Debian, which the role needs to find members in other subnets.
+  - dnsmasq role - answer members in other subnets also if the DNS host has no D-Bus.
   - reboot playbook - reboot a host that has no D-Bus.
   - reboot playbook - start the member after ``etcd_reboot_tasks`` have removed the Python that Ansible has discovered,
     also with a fact cache. If the member stays stopped, the summary says so, and names ``etcd-away --back``.

@@ -9,6 +9,7 @@ Each test gets a new host, and must not install any package there itself.
 
 from __future__ import annotations
 
+import shlex
 import shutil
 import subprocess
 import sys
@@ -18,6 +19,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.server.other_subnets import can_filter
 from ansible_collections.quorum.etcd.tests.system.harness import (
     APT,
     KEY,
@@ -164,6 +166,17 @@ def serve_releases_over_https(host: Host, directory: Path) -> None:
     copy_directory(directory, host, "/srv/mirror")
     host.write("/usr/local/share/ca-certificates/mirror.crt", (directory / "mirror.crt").read_text())
     host.run("systemd-run python3 /srv/mirror/serve.py")
+
+
+def test_the_packet_filter_for_dnsmasq_is_detected_without_dbus(minimal: Cluster) -> None:
+    def run(command: t.Sequence[str]) -> tuple[int, str, str]:
+        return int(minimal.host("etcd1").run(f"{shlex.join(command)}; echo $?")), "", ""
+
+    def run_without_filter(command: t.Sequence[str]) -> tuple[int, str, str]:
+        return run([argument for argument in command if "IPAddressDeny" not in argument])
+
+    assert can_filter(run, "")
+    assert not can_filter(run_without_filter, "")
 
 
 @pytest.mark.parametrize("suite", PACKAGED_VERSIONS)

@@ -49,10 +49,10 @@ def can_filter(run: RunCommand, installed_unit: str) -> bool:
     if _MEMBERS_HEADER in installed_unit:
         return True
     settings = ["--property=IPAddressDeny=any", f"--property=IPAddressAllow={_LOOPBACK}"]
+    # systemd-run returns the result of a oneshot service. Its option --wait would need D-Bus.
+    command = ["systemd-run", "--quiet", "--collect", "--property=Type=oneshot", *settings]
     with contextlib.suppress(OSError):
-        return (
-            run(["systemd-run", "--quiet", "--wait", "--collect", *settings, "/bin/bash", "-c", _FILTER_TEST])[0] == 0
-        )
+        return run([*command, "/bin/bash", "-c", _FILTER_TEST])[0] == 0
     return False
 
 

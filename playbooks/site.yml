@@ -9,8 +9,12 @@
 #   _clusters.yml      the role etcd on the group etcd
 #   _dns_cleanup.yml   the role dnsmasq again, to remove the records that members no longer use
 #
-# The lookup selects _all.yml, which imports these four playbooks. If the inventory lacks the group for a service, it
-# selects _clusters_with_dns.yml, _clusters_with_discovery.yml or _clusters.yml, which have no plays for that service.
+# The lookup selects _all.yml, which imports these four playbooks, or a playbook without the plays that would be empty:
+#
+#   _clusters.yml                  if the inventory has no group for DNS or discovery
+#   _clusters_with_dns.yml         if the inventory has only one of these groups, and the command line runs only
+#   _clusters_with_discovery.yml   quorum.etcd.site. In your own playbook, an earlier play may add the other group.
+#
 # With -e etcd_inventory_group=GROUP, it selects only the playbook for that group.
 - name: Manage DNS, the discovery service and the etcd clusters
   ansible.builtin.import_playbook: "_{{ lookup('quorum.etcd.site', 'scope') }}.yml"

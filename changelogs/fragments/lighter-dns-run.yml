@@ -3,8 +3,7 @@ minor_changes:
   - site playbook - a run with DNS hosts or a discovery service needs fewer tasks and less CPU time on the controller.
   - >-
     site playbook - leave out the plays for DNS or for the discovery service if the inventory only has a group for the
-    other service. If the inventory has the group ``etcd``, and an earlier play adds the hosts of a service with
-    ``add_host`` or ``group_by``, declare the service's group as an empty group in the inventory.
+    other service. A playbook that imports ``quorum.etcd.site`` keeps these plays.
   - dnsmasq - return the firewall that blocks the port in ``blocked_by``.
 bugfixes:
   - >-

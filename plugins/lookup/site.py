@@ -54,7 +54,7 @@ import typing as t
 from ansible.errors import AnsibleUndefinedVariable
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._ansible.compat import LookupFailed
+from ..plugin_utils._ansible.compat import LookupFailed, command_line_option
 from ..plugin_utils._pipeline.required_group import require_hosts
 from ..plugin_utils._pipeline.site_hosts import DISCOVERY_GROUP, MEMBERS_GROUP, Site
 from ..plugin_utils._reports.summary.dns import has_final_summary
@@ -74,6 +74,7 @@ class LookupModule(LookupBase):
             groups=variables.get("groups", {}),
             selected_group=self._evaluate(variables, "etcd_inventory_group") or MEMBERS_GROUP,
             dns_group=self._evaluate(variables, "etcd_dns_group"),
+            runs_first=list(command_line_option("args") or ()) == ["quorum.etcd.site"],
         )
 
         def require(group: str) -> str:

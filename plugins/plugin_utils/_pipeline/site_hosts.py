@@ -21,17 +21,21 @@ class Site:
 
     :ivar selected_group: the value of ``etcd_inventory_group``, or its default.
     :ivar dns_group: the value of ``etcd_dns_group``, or ``None`` if that variable is not set.
+    :ivar runs_first: whether it is certain that no other play runs before the playbook.
     """
 
     groups: t.Mapping[str, t.Sequence[str]]
     selected_group: str = MEMBERS_GROUP
     dns_group: str | None = None
+    runs_first: bool = False
 
     @property
     def scope(self) -> str:
         """Return the name of the private playbook that has the plays that the run needs."""
         if self.selected_group == DISCOVERY_GROUP:
             return "discovery"
+        if self.manages_services and not self.runs_first:
+            return "all"  # an earlier play may add the group of the other service
         if self.may_serve_dns:
             return "all" if self.may_serve_discovery else "clusters_with_dns"
         return "clusters_with_discovery" if self.may_serve_discovery else "clusters"

@@ -102,9 +102,22 @@ def test_syntax_is_checked_without_an_inventory(playbook: Path, monkeypatch: pyt
         (EMPTY, "_all.yml"),  # an earlier play may add the hosts
     ],
 )
-def test_plays_for_services_are_left_out_where_there_are_none(groups: dict[str, list[str]], playbook: str) -> None:
+def test_plays_for_services_are_left_out_where_there_are_none(
+    groups: dict[str, list[str]], playbook: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(context, "CLIARGS", {"args": ("quorum.etcd.site",)})
     (chosen,) = load_templates(ROOT / "playbooks/site.yml")
     assert evaluated(chosen["ansible.builtin.import_playbook"], groups) == playbook
+
+
+@pytest.mark.parametrize("started", [("site.yml",), ("machines.yml", "quorum.etcd.site")])
+@pytest.mark.parametrize("group", ["dns", "etcd_discovery"])
+def test_an_earlier_play_can_add_the_other_service(
+    started: tuple[str, ...], group: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(context, "CLIARGS", {"args": started})
+    (chosen,) = load_templates(ROOT / "playbooks/site.yml")
+    assert evaluated(chosen["ansible.builtin.import_playbook"], {"etcd": ["etcd1"], group: ["other"]}) == "_all.yml"
 
 
 @pytest.mark.parametrize("name", ["restore", "failover"])

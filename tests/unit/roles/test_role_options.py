@@ -162,8 +162,8 @@ def test_backups_can_be_turned_off_with_a_word(every: object, is_scheduled: bool
     ("failover_to", "lost"), [("ams", ["fra1"]), (1, ["ams1"]), ("1", ["ams1"]), ("typo", []), ("", [])]
 )
 def test_only_the_lost_data_center_may_be_unreachable(failover_to: object, lost: list[str]) -> None:
-    hostvars = {"fra1": {"etcd_datacenter": 1}, "ams1": {"etcd_datacenter": "ams"}, "other": {}}
+    hosts: dict[str, t.Any] = {"fra1": {"etcd_datacenter": 1}, "ams1": {"etcd_datacenter": "ams"}, "other": {}}
     (failover,) = load_templates(roles.ROOT / "roles/etcd/tasks/failover.yml")
-    play = {"hostvars": hostvars, "ansible_play_hosts_all": list(hostvars), "etcd_failover_to": failover_to}
+    play = {"hostvars": hosts, "ansible_play_hosts_all": list(hosts), "etcd_failover_to": failover_to}
     play["keyword"] = failover["block"][0]["ignore_unreachable"]
-    assert [host for host, own in hostvars.items() if roles.value_of("etcd", "keyword", **play, **own)] == lost
+    assert [host for host, own in hosts.items() if roles.value_of("etcd", "keyword", **play, **own)] == lost

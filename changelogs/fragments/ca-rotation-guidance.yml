@@ -9,3 +9,6 @@ bugfixes:
   - etcd role - during a CA rotation without a cross-signature, refuse a new address that the member's certificate would
     lack (``address-not-certified``), or give a member that is down a certificate from the new CA. The plan warns of
     other missing names, and of members that applications cannot use yet.
+  - etcd role - if ``previous-ca.crt`` was deleted before the members trusted the new CA, say how to put the file back,
+    instead of advising another rotation. The finding ``ca-rotation-unfinished`` no longer advises that early deletion.
+  - etcd role - a host that stops because another host has failed no longer claims that it was not changed.

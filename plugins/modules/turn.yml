@@ -84,8 +84,8 @@ RETURN:
     type: bool
     sample: false
   left:
-    description: Whether the host was not changed because another host had failed.
-    returned: if the host was not changed for this reason
+    description: Whether the host has skipped its step because another host had failed.
+    returned: if the host has skipped its step for this reason
     type: bool
     sample: true
   turn:

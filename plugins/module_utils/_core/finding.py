@@ -114,7 +114,8 @@ KINDS = {
     ),
     "ca-rotation-unfinished": Kind(
         "a CA rotation is unfinished",
-        "Once all applications have new certificates, remove any previous-ca.crt there, and run quorum.etcd.site.",
+        "Once quorum.etcd.site has succeeded on all members, and all applications have new certificates, remove any "
+        "previous-ca.crt there, and run quorum.etcd.site again.",
     ),
     "discovery-service-down": Kind(
         "the discovery service does not respond",

@@ -318,7 +318,9 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         notes += describe_omitted_v2_keys(cluster.observed, desired)
     install_only = is_install_only(run.variables)
     notes += _note_postponed_changes(cluster, secured, install_only=install_only)
-    ca_advice = advise_on_cas(cluster, secured, directory, check_mode=run.check_mode, install_only=install_only)
+    ca_advice = advise_on_cas(
+        cluster, cluster_plan, secured, directory, check_mode=run.check_mode, install_only=install_only
+    )
     notes += ca_advice.notes
     if any("https" in spec.connections.clients for spec in specs) and not run.check_mode:
         notes += update_operator_files(directory, cluster, desired, now)
@@ -482,6 +484,7 @@ def _make_cluster_plan(
         members=tuple(table),
         ca_files_advice=ca_advice.files,
         ca_rotation_advice=ca_advice.rotation,
+        ca_failure_advice=ca_advice.rotation_after_failure,
         replaces_cluster=is_known_replacement(hosts),
         restored_peer_urls=list_restored_peer_urls(hosts),
     )

@@ -14,6 +14,7 @@ import datetime as dt
 import os
 import typing as t
 
+from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.branches import COPY
 from ...module_utils._core.model import Desired
 from .._controller_state.ownership import claim
@@ -32,7 +33,7 @@ from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, next_change, 
 from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_upgrade_steps
 from .._planner.lost_members import find_lost_members, list_desired_addresses
-from .._planner.plan import CONVERGE, RESTORE
+from .._planner.plan import CONVERGE, RESTORE, Plan
 from .._planner.refusals import Refusals
 from .gather_clusters import is_fully_observed, raise_if_invalid
 from .split_by_host import Cluster
@@ -175,10 +176,11 @@ class CaAdvice(t.NamedTuple):
     notes: t.Sequence[str] = ()
     files: str = ""
     rotation: str = ""
+    rotation_after_failure: str = ""
 
 
 def advise_on_cas(
-    cluster: Cluster, secured: Secured, directory: Directory, *, check_mode: bool, install_only: bool
+    cluster: Cluster, plan: Plan, secured: Secured, directory: Directory, *, check_mode: bool, install_only: bool
 ) -> CaAdvice:
     """Return what the user must know about the CAs. Call this before ``update_operator_files`` encrypts the keys."""
     if not secured.trusts:
@@ -193,9 +195,20 @@ def advise_on_cas(
         notes,
         files=advise_on_changed_files(directory) if writes_cas or encrypts_keys else "",
         rotation=advise_on_rotation(
-            secured, directory, reaches_all_members=is_fully_observed(cluster) and not install_only
+            secured, directory, reaches_all_members=_reaches_all_members(cluster, plan) and not install_only
         ),
+        rotation_after_failure=advise_on_rotation(secured, directory, reaches_all_members=False),
     )
+
+
+def _reaches_all_members(cluster: Cluster, plan: Plan) -> bool:
+    """Return whether every member that remains after the plan is on an observed host."""
+    steps = [step for turn in plan.turns for step in turn.steps]
+    reached_ids = {observed.data.member_id for observed in cluster.observed.values()}
+    reached_ids.update(member_id for step in steps for member_id in (step.member_id, step.remove))
+    listed_ids = {member.id for member in listed_members(cluster.observed.values(), with_quorum=True)}
+    leaving = {*cluster_values(cluster.specs).remove, *(step.removed_label for step in steps)}
+    return listed_ids <= reached_ids and all(leaving & {absent.host, absent.name} for absent in cluster.absent)
 
 
 def update_operator_files(

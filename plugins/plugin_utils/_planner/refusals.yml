@@ -1132,8 +1132,8 @@ TLS:
   authority-missing:
     page: |
       The controller lacks the cluster's [CA directory](../guides/tls.md#the-ca-directory), so it cannot issue
-      certificates that the members trust. Usually, this clone is older than a CA rotation, the cluster was created
-      from another controller, or
+      certificates that the members trust. Usually, this clone is older than a CA rotation, `previous-ca.crt` was
+      deleted before the first step of a rotation had succeeded, the cluster was created from another controller, or
       [another tool issued its certificates](../guides/tls.md#replace-certificates-of-another-tool). If the directory is
       lost, [rotate the CA](../guides/tls.md#rotate-the-ca).
     directory:
@@ -1143,6 +1143,13 @@ TLS:
         pull the latest commits, because someone may have rotated the CA. A job that starts without these files can pass
         their contents in etcd_tls_authorities. If the directory is lost, {aside}run once with -e
         etcd_tls_new_authority=true.
+    previous:
+      reason: >-
+        previous-ca.crt is missing from {subject}, but the first step of the CA rotation is unfinished: the members do
+        not trust the new CA yet
+      remedy: >-
+        Put previous-ca.crt back, from git or as a copy of {path} on a member. Then run quorum.etcd.site on all members,
+        and keep the file until the summary tells you to delete it.
     outdated:
       reason: "{subject} is an outdated copy: a CA rotation has replaced its CAs"
       remedy: >-

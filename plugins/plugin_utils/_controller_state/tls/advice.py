@@ -14,6 +14,7 @@ from .secure import Secured
 
 # Most CI systems set CI. Jenkins and Azure Pipelines have their own variables.
 _CI_VARIABLES = ("CI", "JENKINS_URL", "TF_BUILD")
+_KEEP_PREVIOUS_CA = f"Keep previous-{CLIENTS}.crt until quorum.etcd.site has succeeded on all members."
 
 
 def advise_on_changed_files(directory: Directory) -> str:
@@ -36,12 +37,17 @@ def warn_of_ci_job(directory: Directory, environment: t.Mapping[str, str]) -> li
 
 
 def advise_on_rotation(secured: Secured, directory: Directory, *, reaches_all_members: bool) -> str:
-    """Return the step of a CA rotation that follows a successful run, or an empty string outside a rotation."""
+    """Return the step of a CA rotation that follows a run, or an empty string outside a rotation."""
     if not secured.trusts:
         return ""
     has_previous_ca, dropped = bool(secured.trusts[CLIENTS].previous), secured.client_ca.dropped
-    if not reaches_all_members and (has_previous_ca or dropped):
-        return "Some members may still need the change of CAs. Run quorum.etcd.site on all members."
+    if not reaches_all_members and has_previous_ca:
+        return f"The CA rotation is UNFINISHED, and some members may not trust the new CA yet. {_KEEP_PREVIOUS_CA}"
+    if not reaches_all_members and dropped:
+        return (
+            f"Some members may still accept certificates from {', '.join(map(ascii, dropped))}. Run quorum.etcd.site "
+            "on all members, without etcd_tls_new_authority."
+        )
     if has_previous_ca:
         return (
             "The CA rotation is UNFINISHED: members still accept certificates from the previous CA. Issue new "
@@ -68,4 +74,6 @@ def advise_after_issuing(directory: Directory) -> str:
     """Return the next step after an application has got a new certificate, or an empty string outside a rotation."""
     if not directory.read(f"previous-{CLIENTS}.crt"):
         return ""
-    return f"To finish the CA rotation, make all applications load new certificates. {describe_last_step(directory)}"
+    advice = f"To finish the CA rotation, make all applications load new certificates. {describe_last_step(directory)}"
+    # The first step of a rotation ends with the removal of the previous peer CA.
+    return f"{_KEEP_PREVIOUS_CA} {advice}" if directory.read(f"previous-{PEERS}.crt") else advice

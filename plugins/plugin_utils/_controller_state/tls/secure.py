@@ -16,6 +16,7 @@ from ....module_utils._core.duration import duration_text
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
+from ....module_utils._core.text import escape_unprintable
 from ..._desired.settings import settings
 from ..._desired.spec_fields import cluster_values
 from ..._desired.tls import TlsChange, is_managed, server_environment
@@ -140,6 +141,7 @@ def _plan_tls(
     if trusted and trusts is not None and not adopts and is_from_before_rotation(trusts, observed.values()):
         refusals.refuse("authority-missing/outdated", directory.path)
     if is_unknown and not adopts and not is_explained and (trusts is not None or not new_authority):
+        _refuse_early_retirement(files, trusts, directory, refusals)
         _refuse_missing_ca("the members accept", trusts, directory, refusals)
     if not new_authority and not trusted and is_begun_with_other_cas(specs, observed, trusts):
         _refuse_missing_ca("the hosts have the files of", trusts, directory, refusals)
@@ -186,14 +188,20 @@ def _plan_tls(
     )
     notes += _note_kept_certificates(certificates_needed, trusts, directory.path)
     notes += _note_expiring_cas(trusts, directory.path, now)
-    after = with_connections(specs, change, trusts)
     needed_update = None if directory_after is directory else update
     update_notes = tuple(
         f"members keep trusting the CA {name}, which is copied to {directory.path}" for name in taken_over
     )
     client_ca = compare_client_cas(trusted.get(CLIENTS, ()), trusts[CLIENTS])
     return Secured(
-        after, certificates_needed, needed_update, tuple(notes), change.unfinished, update_notes, client_ca, trusts
+        with_connections(specs, change, trusts),
+        certificates_needed,
+        needed_update,
+        tuple(notes),
+        change.unfinished,
+        update_notes,
+        client_ca,
+        trusts,
     )
 
 
@@ -491,6 +499,27 @@ def _has_unknown_cas(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | 
     :param trusts: the CAs in the directory, or ``None`` if they are missing.
     """
     return any(texts and not any(_has_known_ca(text, trusts) for text in texts) for texts in trusted.values())
+
+
+def _refuse_early_retirement(
+    files: t.Mapping[str, t.Sequence[TrustedFile]], trusts: Trusts | None, directory: Directory, refusals: Refusals
+) -> None:
+    """Refuse the run if the members' client CA is only unknown because ``previous-ca.crt`` was deleted too early.
+
+    The cross-signature or the previous peer CA then shows that the directory's CAs succeed the members' CAs.
+    """
+    if trusts is None or trusts[CLIENTS].previous:
+        return
+    cross_signed = directory.read(f"{CLIENTS}-cross.crt") or ""
+    for client_file, peer_file in zip(files[CLIENTS], files[PEERS]):
+        client_cas = certificates.readable_certificates(client_file.text) if client_file.is_intact else ()
+        peer_cas = certificates.readable_certificates(peer_file.text)
+        has_cross_signed = any(certificates.has_issued(authority, cross_signed) for authority in client_cas)
+        has_previous_peer_ca = any(certificates.is_among(authority, peer_cas) for authority in trusts[PEERS].previous)
+        lacks_new_ca = client_cas and not certificates.is_among(trusts[CLIENTS].authority, client_cas)
+        if lacks_new_ca and (has_cross_signed or has_previous_peer_ca):
+            subject = "etcd_tls_authorities" if directory.is_given else directory.path
+            refusals.refuse("authority-missing/previous", subject, path=escape_unprintable(client_file.path))
 
 
 def _refuse_missing_ca(location: str, trusts: Trusts | None, directory: Directory, refusals: Refusals) -> None:

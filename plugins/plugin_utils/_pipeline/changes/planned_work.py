@@ -53,6 +53,7 @@ class PlanRecord:
     :ivar members: the lines of the table of members, for the end of a successful run.
     :ivar ca_files_advice: what to do with the CA files that the run has changed.
     :ivar ca_rotation_advice: the step of a CA rotation that follows if the run succeeds.
+    :ivar ca_failure_advice: how a CA rotation continues if the run fails.
     :ivar replaces_cluster: whether the run is a restore or a failover that replaces a cluster. The summary adds
         what the hosts have found in the snapshot.
     :ivar restored_peer_urls: the peer URLs of the members that start with restored data.
@@ -67,6 +68,7 @@ class PlanRecord:
     members: tuple[str, ...] = ()
     ca_files_advice: str = ""
     ca_rotation_advice: str = ""
+    ca_failure_advice: str = ""
     replaces_cluster: bool = False
     restored_peer_urls: tuple[str, ...] = ()
 
@@ -138,6 +140,7 @@ def continue_records(earlier: t.Mapping[str, t.Any], latest: t.Mapping[str, t.An
                 source=before.source,
                 ca_files_advice=now.ca_files_advice or before.ca_files_advice,
                 ca_rotation_advice=now.ca_rotation_advice or before.ca_rotation_advice,
+                ca_failure_advice=now.ca_failure_advice or before.ca_failure_advice,
                 earlier=before.work_before_next_plan,
                 replaces_cluster=before.replaces_cluster,
                 restored_peer_urls=before.restored_peer_urls,

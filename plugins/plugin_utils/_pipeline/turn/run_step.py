@@ -69,7 +69,8 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
     blocking = find_blocking_hosts(host_step.required_hosts, active, variables)
     if blocking and request.phase != "wait":  # a server that has started is still awaited
         host = variables["inventory_hostname"]
-        return {"failed": True, "left": True, "msg": f"{', '.join(blocking)} failed earlier. {host} was not changed."}
+        message = f"{', '.join(blocking)} failed earlier. {host} skips its remaining steps."
+        return {"failed": True, "left": True, "msg": message}
 
     has_discovery_login = request.discovery_password and plan.spec["discovery_user"]
     calls = generate_step_calls(

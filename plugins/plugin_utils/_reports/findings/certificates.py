@@ -49,5 +49,5 @@ def diagnose_cas(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], stat
     }
     if retiring:
         names = " and ".join(f'"{name}"' for name in sorted(retiring))
-        evidence = f"members still trust {names}, besides the current CAs in {state.path}"
+        evidence = f"members still trust {names}, which the current CAs in {state.path} replace"
         yield finding("ca-rotation-unfinished", cluster, evidence)

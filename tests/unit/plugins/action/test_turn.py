@@ -245,7 +245,7 @@ def test_an_earlier_failure_prevents_the_step() -> None:
     turn = Turn([])
     result = turn.run(task_vars=variables(LEAVING, "etcd2", "etcd3", etcd2={"__etcd_result": {"left": True}}, etcd3={}))
     assert (result["failed"], result["left"]) == (True, True)
-    assert result["msg"] == "etcd3 failed earlier. etcd1 was not changed."
+    assert result["msg"] == "etcd3 failed earlier. etcd1 skips its remaining steps."
     assert turn.called == []
 
 
@@ -256,7 +256,7 @@ def test_a_failure_that_was_rescued_prevents_the_step() -> None:
     known["hostvars"]["etcd2"]["planned"] = {"rescued": rescued_failure_digest(known["hostvars"]["etcd2"])}
     assert "failed" not in Turn([{}, {}]).run(task_vars=known)
     known["hostvars"]["etcd2"]["ansible_failed_result"] = {"msg": "not healthy"}
-    assert Turn([]).run(task_vars=known)["msg"] == "etcd2 failed earlier. etcd1 was not changed."
+    assert Turn([]).run(task_vars=known)["msg"] == "etcd2 failed earlier. etcd1 skips its remaining steps."
 
 
 def test_a_started_server_is_waited_for_despite_other_failures() -> None:

@@ -163,6 +163,41 @@ def test_a_clone_from_before_the_rotation_is_told_to_update(cluster: Cluster, tm
     cluster.run()
 
 
+@pytest.mark.parametrize("source", ["git", "member"])
+@pytest.mark.parametrize(
+    ("is_ca_lost", "deleted"), [(False, "previous-ca.crt"), (False, "previous-*"), (True, "previous-ca.crt")]
+)
+def test_a_previous_ca_that_was_deleted_too_early_can_be_put_back(
+    cluster: Cluster, is_ca_lost: bool, deleted: str, source: str
+) -> None:
+    if is_ca_lost:
+        shutil.rmtree(cluster.directory.path)
+    interrupted = cluster.plan(new_authority=True, absent=["etcd3"])
+    for host, leaves in interrupted.needed.leaves.items():
+        cluster.certify(interrupted, host, leaves)
+    previous = Path(cluster.directory.path, "previous-ca.crt")
+    committed = previous.read_text()
+    for file in previous.parent.glob(deleted):
+        file.unlink()
+
+    for new_authority in (False, True):
+        assert refused_cases(cluster, new_authority=new_authority) == ["authority-missing/previous"]
+    on_member = Path(cluster.environments["etcd1"]["ETCD_TRUSTED_CA_FILE"])
+    with pytest.raises(PlanRefused, match=str(on_member)):
+        cluster.plan()
+
+    previous.write_text(committed if source == "git" else cluster.files["etcd1"][on_member.name])
+    finish_rotation(cluster)
+    assert certificates.has_issued(interrupted.trusts["ca"].authority, cluster.files["etcd3"]["server.crt"])
+
+
+def test_an_application_certificate_does_not_complete_the_first_step(cluster: Cluster) -> None:
+    cluster.run(new_authority=True, absent=["etcd3"])
+    assert "all members" in advice.advise_after_issuing(cluster.directory)
+    cluster.run()
+    assert "all members" not in advice.advise_after_issuing(cluster.directory)
+
+
 def test_a_clone_is_outdated_without_a_cross_signature_too(cluster: Cluster, tmp_path: Path) -> None:
     clone = str(shutil.copytree(cluster.directory.path, tmp_path / "clone"))
     rotate_lost_ca(cluster)
@@ -254,6 +289,7 @@ def test_each_step_names_the_next_step(cluster: Cluster) -> None:
     assert mentions(advise(), str(previous), "quorum.etcd.site")
     assert mentions(advice.advise_after_issuing(cluster.directory), str(previous), "quorum.etcd.site")
     previous.unlink()
+    assert mentions(advise(reaches_all_members=False), previous_name, "quorum.etcd.site")
     assert mentions(advise(), previous_name, "Applications", "commit")
     cluster.run()
     assert advise() == ""

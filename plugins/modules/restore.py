@@ -237,6 +237,12 @@ snapshot:
   returned: if O(state=provided) and the snapshot was built from the WAL archive
   type: dict
   sample: {"revision": 53201, "time": 1797523200.0, "proven": true, "problem": ""}
+rejects_login:
+  description: Whether the restored cluster will reject the login, because the snapshot has other users or passwords.
+  returned: if O(rehearse=true), and the rejection is certain
+  type: bool
+  sample: true
+  version_added: 1.5.0
 replaces_cluster:
   description: Whether the restore replaces the cluster on the hosts or the cluster of the snapshot.
   returned: if O(succession) is set, and the snapshot is on the host

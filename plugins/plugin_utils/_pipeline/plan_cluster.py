@@ -75,7 +75,7 @@ from .inputs.consents import refuse_disputed_consents, without_objected_permissi
 from .inputs.plan_options import plan_options
 from .peer_proof import with_tests_for_check_mode
 from .plan_data import encode_host_plan
-from .plan_users import note_unread_users, with_planned_users
+from .plan_users import note_restored_password, note_unread_users, with_planned_users
 from .prepare_tls import (
     CaAdvice,
     OpenDirectory,
@@ -308,6 +308,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *cluster_plan.warnings,
         *note_kept_nameservers(common, cluster_plan),
         *note_unread_users(cluster, cluster_plan),
+        *note_restored_password(cluster, cluster_plan),
         *list_client_notes(cluster, cluster_plan, desired, run.variables, secured.client_ca),
     ]
     accepted = set.intersection(*(set(spec.accepted_findings) for spec in specs))

@@ -47,6 +47,18 @@ def note_unread_users(cluster: Cluster, cluster_plan: Plan) -> list[str]:
     return [f"the users could not be read: {accounts.problem}"] if accounts is not None and accounts.problem else []
 
 
+def note_restored_password(cluster: Cluster, cluster_plan: Plan) -> list[str]:
+    """Return a note if a restore may bring back a previous password of the run's own user."""
+    common = cluster_values(cluster.specs)
+    if cluster_plan.kind != RESTORE or cluster.source.kind == "data" or not common.auth_user:
+        return []
+    note = (
+        f"the backup brings back its own password of {common.auth_user}, which the run needs to verify the cluster "
+        "and to set the users. The test of the snapshot compares the passwords, also with --check"
+    )
+    return [note]
+
+
 def _plan_cluster_users(cluster: Cluster, cluster_plan: Plan) -> UsersPlan:
     request = build_auth_request(cluster_values(cluster.specs))
     is_new = cluster_plan.kind == "bootstrap"

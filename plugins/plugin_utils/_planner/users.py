@@ -79,8 +79,10 @@ def _describe_request(request: AuthRequest) -> t.Iterator[PlannedChange]:
             yield _change("user-set", user.name, f"will be set if different, {_summarize(user)}", certain=False)
         else:
             yield _change("user-remove", user.name, "will be removed if it exists", certain=False)
-    if request.user and (request.new_password or request.state == "enabled"):
+    if request.user and request.new_password:
         yield _change("user-password", request.user, _PASSWORD_IF_DIFFERENT, certain=False)
+    elif request.user and request.state == "enabled":
+        yield _change("user-password", request.user, "password will be set if authentication is off", certain=False)
     if request.state == "enabled":
         yield PlannedChange(
             "auth-enable", _AUTHENTICATION, (), f"will be turned on if it is off, {_TURNED_ON}", certain=False

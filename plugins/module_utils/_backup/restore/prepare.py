@@ -16,6 +16,7 @@ from ..._machine.service_user import Owner
 from ..snapshot.database import measure_database
 from .base_snapshot import stage_base_snapshot
 from .find_binaries import find_binaries
+from .login import REJECTED_LOGIN_WARNING, rejects_login
 from .previous_members import complete_record
 from .provided_files import history_path, read_history, remove_kept_snapshot
 from .request import RestoreRequest, Result
@@ -60,6 +61,8 @@ def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
             result[key] = list(map(encode, completed.others))
             result["replaces_cluster"] = completed.replaces_cluster
         content = stage_restored_data(programs, snapshot, member, places, owner, rehearse=request.rehearse)
+        if request.rehearse and rejects_login(snapshot, request):
+            result.update(rejects_login=True, warnings=[REJECTED_LOGIN_WARNING])
         if not request.check_mode:
             stage_base_snapshot(programs, request.config_dir, places, member)
     except BaseException:

@@ -49,8 +49,12 @@ class RestoreRequest:
     planned: Restore = dataclasses.field(default_factory=Restore)
     restic: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict, repr=False)
     skip_entries: tuple[str, ...] = ()
+
+    # The login of the run
     user: str = ""
     password: str = dataclasses.field(default="", repr=False)
+    new_password: str = dataclasses.field(default="", repr=False)
+    client_cert: str = ""
 
     # The member whose data is prepared
     name: str = ""

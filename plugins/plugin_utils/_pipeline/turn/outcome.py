@@ -38,6 +38,8 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
         lines.append(result["msg"])
     if step.action == "prepare" and "revision" in result:
         lines.append(f"a test start of etcd with this data has succeeded, at revision {result['revision']:,}")
+    if step.action == "prepare" and result.get("rejects_login"):
+        lines.append("THIS DATA DOES NOT ACCEPT THE INVENTORY'S LOGIN: see the warning about the backup's passwords")
     return "\n".join(f"cluster {cluster}: {line}" for line in lines)
 
 

@@ -23,8 +23,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Obs
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_users import list_user_changes
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_users import (
+    list_user_changes,
+    note_restored_password,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Source
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import observing
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
@@ -246,3 +249,19 @@ def test_no_fallback_is_tried_without_a_use_or_without_a_member_that_answers() -
         build_run(observed)._replace(operation="backup"),
     ):
         assert "users_fallbacks" not in plan(run)
+
+
+@pytest.mark.parametrize(
+    ("kind", "source", "spec", "is_noted"),
+    [
+        ("restore", "file", SPEC, True),
+        ("restore", "file", {}, False),
+        ("restore", "data", SPEC, False),
+        ("converge", "file", SPEC, False),
+    ],
+)
+def test_the_plan_says_that_a_backup_has_its_own_password(
+    kind: str, source: str, spec: dict[str, t.Any], is_noted: bool
+) -> None:
+    cluster = gather("etcd1", HOSTS, build_run(with_accounts(None), spec).variables)._replace(source=Source(source))
+    assert bool(note_restored_password(cluster, Plan("etcd", kind))) == is_noted

@@ -174,3 +174,9 @@ def test_the_users_of_a_new_cluster_are_certain() -> None:
         ("user-add", "user root"),
         ("auth-enable", "authentication"),
     ]
+
+
+@pytest.mark.parametrize("new_password", ["", "***"])
+def test_only_a_new_password_is_promised_while_authentication_may_be_on(new_password: str) -> None:
+    change = plan_users(dataclasses.replace(REQUEST, users=(), new_password=new_password), None).changes[0]
+    assert ("authentication" in change.description) == (not new_password)

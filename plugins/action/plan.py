@@ -21,6 +21,7 @@ from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run
 from ..plugin_utils._pipeline.plan_run import APPLY, evaluate_spec_again, fail_all_hosts, plan_run
 from ..plugin_utils._pipeline.releases.choose_releases import collect_release_answers
+from ..plugin_utils._planner.member_options import with_advice_on_combining
 from ..plugin_utils._planner.plan import CONVERGE
 from ..plugin_utils._reports.findings.planned_remedies import PlannedMember, PlannedRemedies
 from ..plugin_utils._reports.protection import Protection, assess_clusters, encode_protection, format_protection
@@ -71,6 +72,7 @@ class ActionModule(Action):
         if reports and result["next"] == APPLY:
             result = _with_findings(result, reports, run)
         if result.get("msg"):
+            result = {**result, "msg": with_advice_on_combining(result["msg"])}
             show(result["msg"])
         return {**result, "release_answers": answers} if answers else result
 

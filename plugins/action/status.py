@@ -15,6 +15,7 @@ from ..plugin_utils._ansible.inventory_dir import inventory_sources, move_out_of
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter
 from ..plugin_utils._controller_state.tls.directory import open_ca_directory
+from ..plugin_utils._planner.member_options import with_advice_on_combining
 from ..plugin_utils._reports.protection import describe_failure
 from ..plugin_utils._reports.status.collect import CaAccess, build_cluster_statuses
 from ..plugin_utils._reports.status.table import format_status
@@ -37,7 +38,7 @@ class ActionModule(Action):
             lambda host, path: open_ca_directory(self._loader, self._templar, variables_of(host), path),
         )
         clusters = build_cluster_statuses([str(host) for host in arguments["hosts"]], variables, variables_of, cas)
-        text = "\n\n".join(format_status(cluster, time.time()) for cluster in clusters)
+        text = with_advice_on_combining("\n\n".join(format_status(cluster, time.time()) for cluster in clusters))
         show(text)
         paths = {os.path.expanduser(arguments["file"]): "etcd_status_file"} if arguments["file"] else {}
         _notes, warnings = move_out_of_inventory(paths, inventory_sources(variables), check_mode=self._task.check_mode)

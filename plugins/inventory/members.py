@@ -52,7 +52,7 @@ from ansible.plugins.inventory import BaseInventoryPlugin, Cacheable
 
 from ..module_utils._client.cluster import request_from_any
 from ..module_utils._core.address import parse_url
-from ..module_utils._core.errors import QuorumError
+from ..module_utils._core.errors import QuorumError, with_outage_remedy
 from ..plugin_utils._ansible.compat import mark_unsafe
 from ..plugin_utils._ansible.inventory_dir import existing_path
 from ..plugin_utils._ansible.plugin_connection import open_plugin_clients, warn_about_unknown_options
@@ -107,7 +107,7 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
             with open_plugin_clients({**self.get_options(), **self._files}) as clients:
                 listed, leader = request_from_any(clients, lambda client: (client.members(), client.status().leader_id))
         except QuorumError as error:
-            raise AnsibleParserError(str(error)) from None  # Ansible would add the message of each cause
+            raise AnsibleParserError(str(with_outage_remedy(error))) from None  # Ansible would print each cause
         labels = [member.label for member in listed]
         return [
             {

@@ -83,7 +83,7 @@ import typing as t
 from ansible.plugins.lookup import LookupBase
 
 from ..module_utils._client.keys import read_keys
-from ..module_utils._core.errors import QuorumError
+from ..module_utils._core.errors import QuorumError, with_outage_remedy
 from ..plugin_utils._ansible.compat import LookupFailed, flatten_terms
 from ..plugin_utils._ansible.plugin_connection import open_plugin_clients, warn_about_unknown_options
 
@@ -110,7 +110,7 @@ class LookupModule(LookupBase):
                     self._read(clients, str(key), required="default" not in options) for key in flatten_terms(terms)
                 ]
         except QuorumError as error:
-            raise LookupFailed(str(error)) from None  # Ansible would add the message of each cause
+            raise LookupFailed(str(with_outage_remedy(error))) from None  # Ansible would print each cause
 
     def _read(self, clients: t.Sequence[t.Any], key: str, *, required: bool) -> t.Any:
         """Return the value of a key or, with the option ``prefix``, a dictionary of all keys with that prefix."""

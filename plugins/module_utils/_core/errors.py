@@ -14,6 +14,10 @@ import contextlib
 import dataclasses
 import typing as t
 
+OUTAGE_REMEDY = (
+    "Check that the members are reachable and have a quorum. Start any members that are down, and run again."
+)
+
 
 @dataclasses.dataclass(frozen=True)
 class Problem:
@@ -165,3 +169,13 @@ def not_a_member_error(endpoint: str, intermediary: str) -> NotAMember:
         endpoint=endpoint,
         remedy="Connect directly to the client URLs of the members.",
     )
+
+
+def with_outage_remedy(error: QuorumError) -> QuorumError:
+    """Return the error, with a general remedy if it is an unserved request that has no remedy of its own.
+
+    Call this only for an error that ends a task, because reports and other errors quote failed requests.
+    """
+    if error.remedy or not isinstance(error, (Unavailable, Unreachable)):
+        return error
+    return type(error)(error.message, remedy=OUTAGE_REMEDY, **error.details)

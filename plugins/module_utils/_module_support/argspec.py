@@ -17,7 +17,7 @@ from ansible.module_utils.errors import AnsibleFallbackNotFound
 
 from .._client.options import endpoints_from_params, login_from_environment
 from .._client.transport import Connection
-from .._core.errors import InvalidInput, QuorumError
+from .._core.errors import InvalidInput, QuorumError, with_outage_remedy
 from .._core.model import dataclass_from_mapping
 from .._core.text import without_control_characters
 from .._machine.bugs import describe_bug
@@ -59,7 +59,7 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     try:
         result = {"changed": False, **act(module)}
     except QuorumError as error:
-        _fail(module, error)
+        _fail(module, with_outage_remedy(error))
     except errors as error:
         _fail(module, QuorumError(str(error)))
     except Exception as error:  # noqa: BLE001 - Ansible's own report does not say that this is a bug

@@ -18,7 +18,7 @@ import struct
 import time
 import typing as t
 
-from .._core.errors import QuorumError
+from .._core.errors import QuorumError, with_outage_remedy
 from .._machine.bugs import describe_bug
 from .._machine.process import detach_from_module
 from .._machine.waiting import Waiting
@@ -107,7 +107,7 @@ def _run_job(work: t.Callable[[], Result], listener: socket.socket) -> None:
     try:
         outcome: Result = {"result": work()}
     except QuorumError as error:
-        outcome = {"message": error.message, "remedy": error.remedy, "details": error.details}
+        outcome = {"message": error.message, "remedy": with_outage_remedy(error).remedy, "details": error.details}
     except Exception as error:  # noqa: BLE001 - the module reports it
         bug = describe_bug(error)
         outcome = {"message": bug.message, "remedy": bug.remedy, "details": bug.details}

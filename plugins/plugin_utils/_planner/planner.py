@@ -21,6 +21,7 @@ from ...module_utils._core.model import Desired, Member, ObservedHost
 from .changes.connections import check_links, with_peer_checks
 from .changes.downgrade import plan_downgrade_cancellation
 from .changes.fence_record import check_lost_members_stay_fenced, with_merged_fence_record
+from .changes.joins import merge_member_options
 from .changes.member_changes import find_member_changes
 from .changes.membership_checks import check_foreign_cluster, check_learner_limit, mark_joins_if_unknown_members
 from .changes.order import order_changes
@@ -76,7 +77,7 @@ from .plan import (
 )
 from .snapshots.backup import append_version_backup, draft_backup
 from .snapshots.keys import draft_key_restore, draft_usage
-from .snapshots.restore import draft_restore
+from .snapshots.restore import CLIENT_ADVICE, draft_restore
 from .startup.bootstrap import draft_bootstrap
 from .startup.cold_start import draft_cold_start
 from .startup.lagging_members import admit_lagging_followers
@@ -95,6 +96,11 @@ __all__ = (
     "plan",
     "plan_text",
     "step_text",
+)
+
+_AFTER_INTERRUPTED_FAILOVER = (
+    "if you are repeating an interrupted failover, point the applications at the members in this data center. "
+    + CLIENT_ADVICE.rstrip(".")
 )
 
 
@@ -189,7 +195,7 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member], proxies: 
 
     # Find out what each member needs, and whether that is safe.
     changes, found = find_member_changes(view, listed, skip=refused_hosts)
-    messages += found
+    messages += merge_member_options(view, found)
     joining = {step.host for step in changes.joins}
     staying = [desired for desired in view.desired if desired.host in listed and desired.host not in joining]
     version_paths, found = check_version_changes(view, staying, has_quorum=True)
@@ -233,6 +239,8 @@ def _plan_failover(view: ClusterView, earlier_messages: t.Sequence[Message]) -> 
         return dataclasses.replace(failover, warnings=(*failover.warnings, *describe_unreached_hosts(view)))
 
     messages = [*earlier_messages, PlanNote(f"{datacenter} serves already")]
+    if not view.options.again:
+        messages.append(PlanWarning(_AFTER_INTERRUPTED_FAILOVER))
     if not has_survivors_with_other_cluster_id(survivors):
         return finish_plan(Draft(survivors, "nothing"), messages)
     # The hosts that the interrupted run did not reach join as new members.

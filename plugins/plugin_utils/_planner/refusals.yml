@@ -28,8 +28,8 @@ Backups and restores:
       reason: >-
         the cluster is running, and has already been restored since the snapshot was taken. Later writes would be lost
       remedy: >-
-        If you are repeating an interrupted restore, run quorum.etcd.site to finish it. To restore again anyway, add -e
-        etcd_allow_data_loss=true.
+        If you are repeating an interrupted restore, run quorum.etcd.site to finish it. {client_advice} To restore
+        again anyway, add -e etcd_allow_data_loss=true.
     disks:
       reason: "{subject} still has data that may be newer than the snapshot"
       remedy: >-
@@ -102,6 +102,11 @@ Backups and restores:
     same-hosts:
       reason: the cluster has a quorum, so there is no need to recover it from the data of surviving members
       remedy: Run quorum.etcd.site. To restore a snapshot instead, set etcd_restore to latest or to a file.
+    restored:
+      reason: the cluster has a quorum and needs no recovery. The restore of {time} has taken effect
+      remedy: >-
+        Run quorum.etcd.site. If that restore was interrupted, also attend to the clients. {client_advice} To restore a
+        snapshot instead, set etcd_restore to latest or to a file.
     other-hosts:
       reason: "the cluster has a quorum and needs no recovery, but these members are not in the inventory: {members}"
       remedy: >-
@@ -822,8 +827,8 @@ Members that join, move or leave:
     reason: >-
       {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}
     remedy: >-
-      Start these voters, and run again. If their machines are permanently lost, name the voters in etcd_remove_members.
-      If only their data is lost, name the voters in etcd_replace_members.
+      Start these voters, and run again. If their machines are permanently lost, add the voters to etcd_remove_members.
+      If only their data is lost, add the voters to etcd_replace_members.
 
   learner-in-the-way:
     page: |

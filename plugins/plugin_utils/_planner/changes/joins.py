@@ -21,12 +21,15 @@ from ..draft import make_step
 from ..hosts.data_directory import describe_missing_data, move_aside_hint
 from ..hosts.matching import read_roster, replace_option
 from ..hosts.roster import Relation
-from ..messages import Message, PlanNote
+from ..member_options import add_names, read_names
+from ..messages import Message, PlanNote, select_refusals
 from ..plan import Step, classify_host
 from ..refusals import make_refusal
 from ..upgrades.version_checks import forgets_promotions
 from ..view import ClusterView
 from .lost_data import LostMembers, explain_why_not_replaced
+
+_UNUSABLE_DATA_CODES = ("data-of-another-member", "member-data-damaged", "member-data-lost", "member-was-removed")
 
 
 def make_join_step(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Step | None:
@@ -70,6 +73,27 @@ def note_needless_replacement(view: ClusterView, desired: Desired, member: Membe
             f"{desired.name} (etcd_replace_members) has its data (member {member.id}) and is not replaced; to "
             f"replace it anyway, stop {desired.service} there and {move_aside_hint(observed)}"
         )
+
+
+def merge_member_options(view: ClusterView, messages: t.Sequence[Message]) -> list[Message]:
+    """Give the refusals about hosts with unusable data the same option, which names all of these hosts.
+
+    A member that may be alive or have newer data keeps its own option, because it needs a separate decision.
+    """
+    refusals = [refusal for refusal in select_refusals(messages) if refusal.code in _UNUSABLE_DATA_CODES]
+    merged = [refusal for refusal in refusals if _is_known_to_be_dead(view, refusal.subject)]
+    names = read_names(refusal.remedy for refusal in merged)
+    rewritten: dict[Message, Message] = {
+        refusal: dataclasses.replace(refusal, remedy=add_names(refusal.remedy, names)) for refusal in merged
+    }
+    return [rewritten.get(message, message) for message in messages]
+
+
+def _is_known_to_be_dead(view: ClusterView, host: str) -> bool:
+    """Return whether a host's member runs nowhere, and has no data that is newer than the cluster."""
+    observed = view.observed[host]
+    may_run = observed.process is not None or read_roster(view).get_entry(host).may_run_elsewhere
+    return not may_run and not _is_of_newer_cluster(view, observed.data)
 
 
 def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Problem:

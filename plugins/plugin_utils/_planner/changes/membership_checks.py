@@ -90,7 +90,9 @@ def check_foreign_cluster(
             here=", ".join(managed),
             others=", ".join(f"{member.label} ({', '.join(member.peer_urls)})" for member in others),
             leave=format_extra_vars_option("etcd_remove_members", [listed[host].label for host in managed]),
-            join=format_extra_vars_option("etcd_replace_members", [new.name for new in joining]),
+            join=format_extra_vars_option(
+                "etcd_replace_members", [*view.options.replace, *(new.name for new in joining)]
+            ),
         )
 
 

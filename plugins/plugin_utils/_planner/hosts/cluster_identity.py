@@ -53,7 +53,8 @@ def choose_cluster(view: ClusterView, hosts: t.Iterable[Desired]) -> ClusterView
     named = set(view.options.replace if view.options.operation == CONVERGE else ())
     kept = [cluster_id for cluster_id, names in clusters.items() if len(clusters) == 1 or set(names.values()) - named]
     if clusters and len(kept) != 1:
-        raise make_refusal_error(view, refuse_several_clusters(view.options.cluster, clusters, view.observed.values()))
+        refusal = refuse_several_clusters(view.options.cluster, clusters, view.observed.values(), view.options.replace)
+        raise make_refusal_error(view, refusal)
     return dataclasses.replace(view, cluster_id=next(iter(kept), ""))
 
 
@@ -122,11 +123,15 @@ def cluster_id_on(view: ClusterView, host: str) -> str:
 
 
 def refuse_several_clusters(
-    subject: str, clusters: t.Mapping[str, t.Mapping[str, str]], observed: t.Iterable[ObservedHost]
+    subject: str,
+    clusters: t.Mapping[str, t.Mapping[str, str]],
+    observed: t.Iterable[ObservedHost],
+    replace: t.Sequence[str] = (),
 ) -> Problem:
     """Return the refusal for hosts that are in several clusters.
 
     :param clusters: the member names by host, for each cluster ID. Clusters of two inventories may share names.
+    :param replace: the names in etcd_replace_members.
     """
     details = "; ".join(f"{', '.join(hosts)} in {cluster}" for cluster, hosts in clusters.items())
     every_name = [name for names in clusters.values() for name in names.values()]
@@ -136,9 +141,15 @@ def refuse_several_clusters(
     options = []
     for cluster in [cluster for cluster in clusters if cluster not in former_ids] or clusters:
         others = [name for other, names in clusters.items() if other != cluster for name in names.values()]
-        option = format_extra_vars_option("etcd_replace_members", others)
+        option = _format_option_to_keep(clusters[cluster].values(), replace, others)
         options.append(f"{option} keeps the cluster of {', '.join(clusters[cluster])}")
     return make_refusal("clusters-mixed/members", subject, details=details, options=", and ".join(options))
+
+
+def _format_option_to_keep(kept: t.Collection[str], given: t.Iterable[str], others: t.Iterable[str]) -> str:
+    """Return the option that replaces the other clusters' members, and the given members outside the kept cluster."""
+    names = dict.fromkeys([*(name for name in given if name not in kept), *others])
+    return format_extra_vars_option("etcd_replace_members", list(names))
 
 
 def _refuse_split_clusters(view: ClusterView, clusters: t.Sequence[t.Sequence[Desired]]) -> Problem:
@@ -155,7 +166,7 @@ def _refuse_split_clusters(view: ClusterView, clusters: t.Sequence[t.Sequence[De
             for cluster, revision in zip(clusters, revisions)
         ),
         kept=", ".join(desired.host for desired in kept),
-        option=format_extra_vars_option("etcd_replace_members", others),
+        option=_format_option_to_keep([desired.name for desired in kept], view.options.replace, others),
     )
 
 

@@ -11,6 +11,7 @@ import typing as t
 
 from ....module_utils._cluster.quorum import cluster_id, initial_cluster, listed_members, member_id, quorum
 from ....module_utils._core.branches import COPY, REPLACEMENT
+from ....module_utils._core.duration import time_text
 from ....module_utils._core.errors import InvalidInput, Problem
 from ....module_utils._core.former_members import LostMember, Succession
 from ....module_utils._core.lineage import Restore, WantedCluster, choose_token, distance, is_related
@@ -47,6 +48,11 @@ from .v2_keys import check_v2_keys
 # No cluster sustains a higher write rate, so the revisions of a restored cluster are higher than all earlier revisions.
 _REVISIONS_PER_SECOND = 100_000
 _MIN_REVISION_BUMP = 1_000_000_000
+
+CLIENT_ADVICE = (
+    "Writes after the restored revision are lost, and watchers must read their keys again. Restart the applications "
+    "that cannot do that or that cache keys, such as Kubernetes. With etcd 3.4, restart all clients."
+)
 
 
 def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draft:
@@ -284,10 +290,15 @@ def _is_copy_onto_original(view: ClusterView) -> bool:
 def refuse_needless_recovery(view: ClusterView) -> Problem:
     """Return the refusal to recover a cluster that has a quorum, whose inventory may already have replacements."""
     members = read_roster(view, listed_members(view.observed.values(), with_quorum=True)).members_without_host
-    if not members:
-        return make_refusal("quorum-present/same-hosts", view.options.cluster)
-    labels = ", ".join(member.label for member in members)
-    return make_refusal("quorum-present/other-hosts", view.options.cluster, members=labels)
+    if members:
+        labels = ", ".join(member.label for member in members)
+        return make_refusal("quorum-present/other-hosts", view.options.cluster, members=labels)
+    restored_at = max(view.observed[desired.host].data.restored for desired, _status in view.healthy_voters())
+    if restored_at and not view.options.keys:
+        return make_refusal(
+            "quorum-present/restored", view.options.cluster, time=time_text(restored_at), client_advice=CLIENT_ADVICE
+        )
+    return make_refusal("quorum-present/same-hosts", view.options.cluster)
 
 
 def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
@@ -341,7 +352,14 @@ def _refuse_lost_revisions(view: ClusterView) -> Problem:
         code = "data-would-be-lost/foreign"
     elif any(view.observed[desired.host].data.restored > source.time for desired, _status in voters):
         code = "data-would-be-lost/restored"  # the revision has grown by the restore, not by writes
-    return make_refusal(code, view.options.cluster, revision=f"{revision:,}", lost=lost, foreign=source.foreign)
+    return make_refusal(
+        code,
+        view.options.cluster,
+        revision=f"{revision:,}",
+        lost=lost,
+        foreign=source.foreign,
+        client_advice=CLIENT_ADVICE,
+    )
 
 
 def _may_have_newer_data(observed: ObservedHost) -> bool:

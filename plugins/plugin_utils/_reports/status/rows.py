@@ -20,6 +20,7 @@ from ..._planner.hosts.data_directory import describe_missing_mounts
 from ..._planner.hosts.roster import Relation, Roster, RosterEntry
 
 _WAL_SEGMENT_BYTES = 64 * 2**20  # the space that etcd needs for a new WAL file
+NOT_RUNNING = "its server is not running"
 HIDDEN = "cannot be observed without --become"
 
 
@@ -202,7 +203,7 @@ def _why_down(observed: ObservedHost) -> str:
         return f"its server is not running: its data is damaged or outdated ({service.error or observed.data.damage})"
     if is_empty(observed) and not service.error:
         return "its server is not running, and it has no data"
-    return "its server is not running" + (f" (etcd logged: {service.error})" if service.error else "")
+    return NOT_RUNNING + (f" (etcd logged: {service.error})" if service.error else "")
 
 
 def _role_of_host(observed: ObservedHost, member: Member | None) -> str:

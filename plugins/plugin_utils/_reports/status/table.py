@@ -15,7 +15,7 @@ from ....module_utils._core.duration import duration_text, time_text
 from ....module_utils._core.model import format_size
 from ....module_utils._core.text import format_table
 from ..._planner.hosts.roster import IS_UNREACHABLE
-from .rows import HIDDEN, Row
+from .rows import HIDDEN, NOT_RUNNING, Row
 from .status import ClusterChange, ClusterStatus
 
 _REMEDIES = {
@@ -51,6 +51,9 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
     text = [title, *(f"  {kind}: {_REMEDIES[kind]}" for kind in status.alarms if kind in _REMEDIES)]
     if status.has_no_data:
         text.append("  run quorum.etcd.restore to get lost data back, or quorum.etcd.site for a new cluster")
+    stopped = ", ".join(_find_stopped_voters_for_quorum(status))
+    if stopped:
+        text.append(f"  to regain the quorum, start {stopped}: run quorum.etcd.site")
     missing = ", ".join(_find_missing_majority(status))
     if missing:
         text.append(
@@ -115,6 +118,16 @@ def _title(status: ClusterStatus) -> str:
     if status.unidentified:
         title += f". Not known whether in {'this' if status.id else 'one'} cluster: {', '.join(status.unidentified)}"
     return title
+
+
+def _find_stopped_voters_for_quorum(status: ClusterStatus) -> list[str]:
+    """Return the stopped voters without a known fault, if they would form a quorum with the running voters."""
+    if status.quorum or any(row.healthy or row.denied for row in status.rows):
+        return []
+    voters = [row for row in status.rows if row.is_member and not (row.stands_by or row.role.startswith("learner"))]
+    stopped = [row.host for row in voters if row.role == "down" and row.problem == NOT_RUNNING]
+    running_count = sum(row.role in ("leader", "follower") for row in voters)
+    return stopped if running_count + len(stopped) >= quorum(len(voters)) else []
 
 
 def _find_missing_majority(status: ClusterStatus) -> list[str]:

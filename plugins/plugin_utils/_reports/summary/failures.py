@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ....module_utils._core.errors import OUTAGE_REMEDY
 from ..._ansible.hosts import OBSERVED
 from ..._pipeline.changes.planned_work import (
     FIREWALL,
@@ -110,7 +111,9 @@ def _find_server_state(name: str, result: Result) -> str:
         return HEALTHY
     if "log" in result:
         return NOT_HEALTHY
-    return UNKNOWN if result.get("changed") or not result.get("remedy") else ""
+    # An outage can interrupt a step at any point.
+    is_unforeseen = not result.get("remedy") or result["remedy"] == OUTAGE_REMEDY
+    return UNKNOWN if result.get("changed") or is_unforeseen else ""
 
 
 def _split_message(result: Result) -> tuple[tuple[str, ...], tuple[str, ...]]:

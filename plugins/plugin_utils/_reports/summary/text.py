@@ -13,7 +13,9 @@ import typing as t
 
 from ..._pipeline.changes.planned_work import HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
 from ..._pipeline.turn.reports import LEFT_OUT_PREFIX
+from ..._planner.member_options import advise_on_combining
 from ..._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE
+from ..._planner.snapshots.restore import CLIENT_ADVICE
 from ..._planner.titles import join_phrases, name_hosts
 from .judge import IN_OTHER_CLUSTER, MEMBER_STATES, REMOVED_EARLIER, ClusterState, Failure, Progress
 
@@ -27,10 +29,6 @@ _NAMES_A_RUN = re.compile(r"\bagain\b|quorum\.etcd\.")
 _STATE_ORDER = (*MEMBER_STATES, REMOVED_EARLIER, IN_OTHER_CLUSTER)
 _SERVICE = {True: "serves clients", False: "does NOT serve clients", None: "it is unknown whether the cluster serves"}
 _RUN_NAMES = {CONVERGE: "the run", DEFRAGMENT: "the defragmentation", DESTROY: "the removal", "unadopt": "the return"}
-_AFTER_RESTORE = (
-    "Writes after the restored revision are lost, and watchers must read their keys again. Restart the applications "
-    "that cannot do that or that cache keys, such as Kubernetes. With etcd 3.4, restart all clients."
-)
 _AFTER_FAILOVER = "Point the applications at the members in this data center."
 
 
@@ -61,7 +59,10 @@ class Summary:
 
 def format_summaries(summaries: t.Iterable[Summary]) -> str:
     """Format the summaries, with the failures last."""
-    return "\n".join(map(format_summary, sorted(summaries, key=lambda summary: bool(summary.failures))))
+    ordered = sorted(summaries, key=lambda summary: bool(summary.failures))
+    advice = [remedy for summary in ordered for failure in summary.failures for remedy in failure.remedies]
+    advice += [report for summary in ordered for report in summary.reports]
+    return "\n".join([*map(format_summary, ordered), *_paragraphs("options", advise_on_combining(advice))])
 
 
 def format_summary(summary: Summary) -> str:
@@ -178,7 +179,7 @@ def _advise_applications(summary: Summary) -> list[str]:
     has_restored = summary.record.kind == RESTORE and any(work.effect == HEALTHY for work in summary.progress.done)
     if not has_restored or summary.check_mode:
         return []
-    return [f"{_AFTER_FAILOVER} {_AFTER_RESTORE}" if summary.operation == FAILOVER else _AFTER_RESTORE]
+    return [f"{_AFTER_FAILOVER} {CLIENT_ADVICE}" if summary.operation == FAILOVER else CLIENT_ADVICE]
 
 
 def _advise_on_ca_rotation(summary: Summary) -> list[str]:

@@ -10,11 +10,12 @@ import dataclasses
 
 from ....module_utils._core.text import format_extra_vars_option
 from ..._planner.hosts.roster import Roster
+from ..._planner.member_options import MemberNames, add_names
 from .judge import Failure
 from .text import Summary
 
 
-def advise_on_unreachable_hosts(summary: Summary, roster: Roster) -> Summary:
+def advise_on_unreachable_hosts(summary: Summary, roster: Roster, given: MemberNames) -> Summary:
     """Offer the replacement of each unreachable host, and count a host whose member was removed as no failure."""
     absent = [entry for entry in roster.entries if entry.absence and roster.member_list.named_members]
     names = {entry.host: entry.member.name if entry.member else "" for entry in absent}
@@ -25,7 +26,7 @@ def advise_on_unreachable_hosts(summary: Summary, roster: Roster) -> Summary:
         if failure.is_unreachable and failure.host in removed:
             reminders.append(f"Delete the unreachable host {failure.host} from the inventory.")
         elif failure.is_unreachable and failure.host in names and is_serving:
-            failures.append(_offer_replacement(failure, names[failure.host]))
+            failures.append(_offer_replacement(failure, names[failure.host], given))
         else:
             failures.append(failure)
     return dataclasses.replace(summary, failures=tuple(failures), reminders=tuple(reminders))
@@ -36,10 +37,10 @@ def list_removed_hosts(summary: Summary) -> set[str]:
     return {work.removes for work in summary.progress.done if work.removes}
 
 
-def _offer_replacement(failure: Failure, member: str) -> Failure:
+def _offer_replacement(failure: Failure, member: str, given: MemberNames) -> Failure:
     option = f" with {format_extra_vars_option('etcd_remove_members', [member])}" if member else ""
     remedy = (
         f"Make {failure.host} reachable for Ansible, and run again. If the machine is lost, replace it with a new host "
         f"in the inventory, and run quorum.etcd.site{option}."
     )
-    return dataclasses.replace(failure, remedies=(remedy,))
+    return dataclasses.replace(failure, remedies=(add_names(remedy, given),))

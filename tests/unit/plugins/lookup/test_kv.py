@@ -7,6 +7,7 @@ from __future__ import annotations
 import sys
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 from ansible.errors import AnsibleError
@@ -95,3 +96,9 @@ def test_a_missing_grpc_library_is_named(tmp_path: Path, monkeypatch: pytest.Mon
     plugin = lookup_loader.get("quorum.etcd.kv", loader=DataLoader(), templar=Templar(DataLoader(), {}))
     with pytest.raises(AnsibleError, match="pip install etcd3"):
         plugin.run(["/a"], {}, endpoints="127.0.0.1:1", transport="grpc")
+
+
+def test_an_outage_has_a_remedy(lookup: Lookup, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_keys, "connect", mock.Mock(side_effect=Unreachable("No answer.")))
+    with pytest.raises(AnsibleError, match="a quorum"):
+        lookup("/a/1")

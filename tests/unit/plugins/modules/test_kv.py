@@ -8,6 +8,7 @@ import dataclasses
 import json
 import types
 import typing as t
+from unittest import mock
 
 import pytest
 
@@ -15,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client import keys
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
 from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import to_bytes
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import write
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, Unavailable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, Unavailable, Unreachable
 from ansible_collections.quorum.etcd.plugins.modules import kv, kv_info
 from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster, FakeTransport
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
@@ -434,3 +435,13 @@ def test_no_condition_is_ignored(cluster: FakeCluster, call: Call, valid: Result
     cluster.client("n1").put(b"k", b"v")
     tried(lambda: call(**valid, **addition), lambda: call(**valid, _ansible_check_mode=True))
     assert value_of(cluster, b"k") == b"v"
+
+
+@pytest.mark.parametrize("error", [Unavailable("context deadline exceeded."), Unreachable("No answer.")])
+@pytest.mark.parametrize(("module", "options"), [(kv, {"key": "k", "value": "v"}), (kv_info, {"key": "k"})])
+def test_an_outage_has_a_remedy(call: Call, module: types.ModuleType, options: Result, error: Exception) -> None:
+    def call_without_quorum() -> Result:
+        with mock.patch.object(FakeTransport, "call", side_effect=error):
+            return call(module, **options)
+
+    tried(call_without_quorum, lambda: call(module, **options), mentions=["quorum"])

@@ -450,7 +450,7 @@ CASES: dict[str, Case] = {
     ),
     "data-would-be-lost/restored": Case(
         lambda: Scene().change(1, "data", restored=2000),
-        {"run `quorum.etcd.site`": again, "`-e etcd_allow_data_loss=true`": again},
+        {"run `quorum.etcd.site`, and restart `Kubernetes`": again, "`-e etcd_allow_data_loss=true`": again},
         {"operation": RESTORE, "source": SNAPSHOT},
     ),
     "data-would-be-lost/disks": Case(
@@ -544,6 +544,14 @@ CASES: dict[str, Case] = {
         {
             "put them back, and run `quorum.etcd.site`": put_back_returned_host,
             "name them in `etcd_remove_members`": lambda _scene: {"operation": CONVERGE, "remove": ("etcd3",)},
+        },
+        {"operation": RESTORE, "source": SURVIVOR},
+    ),
+    "quorum-present/restored": Case(
+        lambda: Scene().change(1, "data", restored=2000),
+        {
+            "run `quorum.etcd.site`, and restart `Kubernetes`": again,
+            "set `etcd_restore` to `latest`": lambda _scene: {"source": SNAPSHOT, "allow_data_loss": True},
         },
         {"operation": RESTORE, "source": SURVIVOR},
     ),
@@ -1471,8 +1479,7 @@ def test_a_voter_on_an_absent_host_is_not_missing_from_the_inventory() -> None:
 def test_the_option_to_replace_a_member_keeps_the_names_already_given() -> None:
     """Otherwise each of two members without data is refused in turn, with the option for that member alone."""
     scene = Scene(5).down(4, 5).wipe(4, 5)
-    options = typed(scene.refused().refusals[0].remedy)
-    options = typed(scene.refused(**options).remedy)
+    options = typed(scene.refused(replace=("etcd4",)).remedy)
     assert options["replace"] == ("etcd4", "etcd5")
     assert scene.plan(**options).turns
 

@@ -74,3 +74,11 @@ def test_the_status_fails_for_bad_health_or_protection(third: ObservedHost | Non
     failure = protection.describe_failure([dataclasses.replace(found, findings=(finding(code, "etcd", "evidence"),))])
     assert bool(failure) == bool(reason)
     assert reason in failure
+
+
+@pytest.mark.long
+def test_a_finding_keeps_the_given_names() -> None:
+    play = Play(1, etcd_replace_members="etcd2")
+    play.answers["etcd1"]["server"]["obstacles"] = [{**OBSTACLE, "remedy": "Add -e etcd_replace_members=etcd1."}]
+    planned = play.observe_all(installs_client=True).run_once(plan)[0]
+    assert "etcd_replace_members=etcd2,etcd1." in planned["msg"]

@@ -68,5 +68,10 @@ def test_a_repeated_failover_changes_no_settings() -> None:
     assert Scene().set_desired(0, settings=CHANGED).plan(**FAILOVER).kind == "nothing"
 
 
+def test_a_repeated_failover_advises_on_clients_only_in_its_first_plan() -> None:
+    assert any("Kubernetes" in warning for warning in Scene().plan(**FAILOVER).warnings)
+    assert not Scene().plan(**FAILOVER, again=True).warnings
+
+
 def test_other_operations_ignore_the_target_of_a_failover() -> None:
     assert Scene().plan(operation=BACKUP, failover_to="ams").kind == BACKUP

@@ -266,3 +266,10 @@ def test_a_plan_that_replaces_a_fenced_member_does_not_ask_for_that_again() -> N
     scene = after_failover().down(3).change(3, fence=ObservedFence(stop="ams1 serves"))
     scene.change(3, "data", cluster_id="9", member_id="abc")
     assert "ams1 serves" not in warned(scene.plan(fencing=True, replace=("etcd3",)))
+
+
+def test_fencing_keeps_a_rejoining_member_in_the_record() -> None:
+    record = FenceRecord({"etcd1": peer_url(1), "etcd4": peer_url(4)})
+    made = after_failover(record).more(4).plan(fencing=True)
+    assert made.fence_record == record
+    assert [step.action for turn in made.turns for step in turn.steps] == ["join"]

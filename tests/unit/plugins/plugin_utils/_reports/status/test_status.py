@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedProcess,
     ObservedService,
     PastChange,
+    Status,
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
@@ -194,6 +195,19 @@ def test_a_host_with_a_proxy_is_not_counted() -> None:
     found = status_of({"etcd1": host(1), "new": proxy})
     assert (found.rows[1].role, found.rows[1].problem) == ("proxy", "")
     assert ": 1 of 3 " in format_status(found)
+
+
+@pytest.mark.parametrize(("data", "is_advised"), [("initialised", True), ("absent", False)])
+def test_a_stopped_member_is_to_be_started_if_that_regains_the_quorum(data: str, is_advised: bool) -> None:
+    leaderless = Status("3a", "c1", "3.6.18")
+    survivor = answering(3, problem=NO_LEADER, versions=VERSIONS, status=leaderless)
+    found = status_of({"etcd1": stopped(1, data=data), "etcd3": survivor}, {"etcd2": "is unreachable"})
+    assert mentions(format_status(found).splitlines()[1], "etcd1", "quorum.etcd.site") is is_advised
+
+
+def test_the_start_of_a_minority_is_not_advised() -> None:
+    found = status_of({"etcd1": stopped(1)}, dict.fromkeys(("etcd2", "etcd3"), "is unreachable"))
+    assert "quorum.etcd.site" not in format_status(found)
 
 
 def test_a_lost_quorum_is_reported() -> None:

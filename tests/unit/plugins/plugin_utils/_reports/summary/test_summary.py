@@ -7,12 +7,14 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 from pathlib import Path
 
 import pytest
 import yaml
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import OUTAGE_REMEDY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.planned_work import (
@@ -30,7 +32,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
     Work,
     continue_records,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.reports import with_earlier_reports
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.reports import (
+    TURN_RESULT,
+    with_earlier_reports,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.collect import collect_summaries
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.dns import (
     list_replacing_peer_urls,
@@ -509,3 +514,17 @@ def test_a_failed_reboot_says_how_to_start_a_member_that_stays_stopped(
         run.register(name, result, "etcd1")
     assert conclude(run, "reboot")[2] == [state, HEALTHY, HEALTHY]
     assert ("etcd-away-events --back" in " ".join(run.text("reboot").split())) == names_command
+
+
+def test_options_for_unreachable_hosts_keep_the_given_names_and_stay_separate() -> None:
+    run = Run(scene=Scene(5)).register("__etcd_observed", UNREACHABLE, "etcd2")
+    run.register("__etcd_observed", {**UNREACHABLE, "msg": "Timed out"}, "etcd3")
+    run.hostvars["etcd1"]["__etcd_observed"]["spec"]["remove"] = ["old"]
+    assert re.findall(r"etcd_remove_members=([\w,]+)", run.text()) == ["old,etcd2", "old,etcd3"]
+    assert "options:" in run.text()
+
+
+def test_an_outage_during_a_step_leaves_the_server_in_an_unknown_state() -> None:
+    failure = {"failed": True, "msg": f"No leader. {OUTAGE_REMEDY}", "remedy": OUTAGE_REMEDY, "turn": 0}
+    (summary,) = Run(*RESTARTS).register(TURN_RESULT, failure, "etcd1").summarize()
+    assert summary.failures[0].server == UNKNOWN

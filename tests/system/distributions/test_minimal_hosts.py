@@ -169,11 +169,11 @@ def serve_releases_over_https(host: Host, directory: Path) -> None:
 
 
 def test_the_packet_filter_for_dnsmasq_is_detected_without_dbus(minimal: Cluster) -> None:
-    def run(command: t.Sequence[str]) -> tuple[int, str, str]:
-        return int(minimal.host("etcd1").run(f"{shlex.join(command)}; echo $?")), "", ""
+    def run(args: t.Sequence[str], *_options: t.Any, **_named_options: t.Any) -> tuple[int, str, str]:
+        return int(minimal.host("etcd1").run(f"{shlex.join(args)}; echo $?")), "", ""
 
-    def run_without_filter(command: t.Sequence[str]) -> tuple[int, str, str]:
-        return run([argument for argument in command if "IPAddressDeny" not in argument])
+    def run_without_filter(args: t.Sequence[str], *_options: t.Any, **_named_options: t.Any) -> tuple[int, str, str]:
+        return run([argument for argument in args if "IPAddressDeny" not in argument])
 
     assert can_filter(run, "")
     assert not can_filter(run_without_filter, "")

@@ -15,6 +15,7 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.errors import InvalidInput, Refused
 from ...module_utils._core.model import ObservedHost, ValidationError
+from ...module_utils._core.text import escape_unprintable
 from ...module_utils._core.version import Version
 from .._ansible.hosts import PlayHost
 from .._ansible.inventory_dir import common_default_directory
@@ -28,7 +29,7 @@ from .._desired.spec_fields import cluster_values
 from .._desired.validation.validate_cluster import check_conflicts_between_clusters
 from .._desired.variables import MemberSpec
 from .._planner.hosts.roster import HAS_FAILED_EARLIER
-from .._planner.plan import BACKUP, CONVERGE, RESTORE, SWITCHOVER, AbsentHost
+from .._planner.plan import BACKUP, CONVERGE, RESTORE, SWITCHOVER, AbsentHost, Plan
 from .._planner.refusals import refusal_headline
 from .._planner.upgrade_steps import list_intermediate_versions
 from .split_by_host import Cluster
@@ -242,6 +243,16 @@ def is_fully_observed(cluster: Cluster) -> bool:
     observed_members = {observed.data.member_id for observed in cluster.observed.values()}
     listed = {member.id for member in listed_members(cluster.observed.values(), with_quorum=True)}
     return not cluster.absent and listed <= observed_members
+
+
+def list_unreached_members(cluster: Cluster, plan: Plan) -> list[str]:
+    """Return the labels of the members that remain after the plan, and that are on no observed host."""
+    hosts = [host for host in cluster.observed.values() if host.data.cluster_id == plan.cluster_id]
+    steps = [step for turn in plan.turns for step in turn.steps]
+    reached_ids = {host.data.member_id for host in hosts}
+    reached_ids.update(member_id for step in steps for member_id in (step.member_id, step.remove))
+    members = listed_members(hosts, with_quorum=True)
+    return sorted(escape_unprintable(member.label) for member in members if member.id not in reached_ids)
 
 
 def warn_of_skipped_clusters(hosts: t.Sequence[PlayHost], *, destroys: bool) -> list[str]:

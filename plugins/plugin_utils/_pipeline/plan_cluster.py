@@ -69,7 +69,14 @@ from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .dns.changes import DNS_PLAN, decode_changes, read_previous_addresses
 from .dns.notes import may_change_nameservers, note_kept_nameservers
-from .gather_clusters import Evaluate, gather_cluster, is_fully_observed, raise_if_invalid, read_spec
+from .gather_clusters import (
+    Evaluate,
+    gather_cluster,
+    is_fully_observed,
+    list_unreached_members,
+    raise_if_invalid,
+    read_spec,
+)
 from .inputs.backup_directory import with_own_backup_directory
 from .inputs.consents import refuse_disputed_consents, without_objected_permissions
 from .inputs.plan_options import plan_options
@@ -348,8 +355,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     if install_only:
         return _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies, ca_advice=ca_advice)
     shows_members = (cluster_plan.turns or cluster.round) and run.operation == CONVERGE
-    staying = [own for own in desired if own.host not in cluster_plan.proxies and own.name not in common.remove]
-    table = format_members(staying, cluster_plan.proxies) if shows_members else []
+    table = _format_remaining_members(cluster, cluster_plan, desired) if shows_members else []
     changes += tuple(list_step_changes(shown, desired, cluster.observed))
     planned = _make_cluster_plan(
         cluster, text, hosts, changes, table, proxies=cluster_plan.proxies, ca_advice=ca_advice
@@ -455,6 +461,13 @@ def _with_kept_names(
         tuple(renamed.get(spec.host, spec) for spec in specs),
         tuple(desired_member(renamed[member.host]) if member.host in renamed else member for member in desired),
     )
+
+
+def _format_remaining_members(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence[Desired]) -> list[str]:
+    """Return the table of the members that the cluster has after the plan."""
+    removed = cluster_values(cluster.specs).remove
+    staying = [own for own in desired if own.host not in cluster_plan.proxies and own.name not in removed]
+    return format_members(staying, cluster_plan.proxies, list_unreached_members(cluster, cluster_plan))
 
 
 def _make_cluster_plan(

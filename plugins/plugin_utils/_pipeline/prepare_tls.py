@@ -14,7 +14,6 @@ import datetime as dt
 import os
 import typing as t
 
-from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.branches import COPY
 from ...module_utils._core.model import Desired
 from .._controller_state.ownership import claim
@@ -35,7 +34,7 @@ from .._desired.validation.validate_cluster import check_upgrade_steps
 from .._planner.lost_members import find_lost_members, list_desired_addresses
 from .._planner.plan import CONVERGE, RESTORE, Plan
 from .._planner.refusals import Refusals
-from .gather_clusters import is_fully_observed, raise_if_invalid
+from .gather_clusters import is_fully_observed, list_unreached_members, raise_if_invalid
 from .split_by_host import Cluster
 
 OpenDirectory = t.Callable[[str], Directory]
@@ -204,11 +203,9 @@ def advise_on_cas(
 def _reaches_all_members(cluster: Cluster, plan: Plan) -> bool:
     """Return whether every member that remains after the plan is on an observed host."""
     steps = [step for turn in plan.turns for step in turn.steps]
-    reached_ids = {observed.data.member_id for observed in cluster.observed.values()}
-    reached_ids.update(member_id for step in steps for member_id in (step.member_id, step.remove))
-    listed_ids = {member.id for member in listed_members(cluster.observed.values(), with_quorum=True)}
     leaving = {*cluster_values(cluster.specs).remove, *(step.removed_label for step in steps)}
-    return listed_ids <= reached_ids and all(leaving & {absent.host, absent.name} for absent in cluster.absent)
+    keeps_absent_host = any(leaving.isdisjoint((absent.host, absent.name)) for absent in cluster.absent)
+    return not keeps_absent_host and not list_unreached_members(cluster, plan)
 
 
 def update_operator_files(

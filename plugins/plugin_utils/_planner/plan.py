@@ -39,7 +39,7 @@ from .step_options import (
     VerifyOptions,
 )
 
-RECORD_CHANGE_KEY = "record of previous members"
+RECORD_CHANGE_KEY = "record of the members before a restore"
 
 _PRIVATE_MODE = "0700"
 

@@ -70,8 +70,11 @@ def step_text(step: Step) -> str:
     return step.reason if step.reason.partition(",")[0] == label else f"{label} ({step.reason})"
 
 
-def format_members(members: t.Sequence[Desired], proxies: t.Sequence[str]) -> list[str]:
-    """Format the members of a cluster as a table, followed by the hosts that run a proxy."""
+def format_members(
+    members: t.Sequence[Desired], proxies: t.Sequence[str], unobserved: t.Sequence[str] = ()
+) -> list[str]:
+    """Format the members of a cluster as a table, followed by the unobserved members and the hosts with a proxy."""
     rows = [(member.name, member.version, ",".join(member.client_urls)) for member in members]
-    also = [f"  proxies for clients: {', '.join(proxies)}"] if proxies else []
+    also = [f"  members outside this run: {', '.join(unobserved)}"] if unobserved else []
+    also += [f"  proxies for clients: {', '.join(proxies)}"] if proxies else []
     return [*format_table([("NAME", "VERSION", "CLIENTS CONNECT TO"), *rows]), *also]

@@ -84,8 +84,8 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
     # etcd adds no members while too many members are down.
     forecast = add_unhealthy_member_restarts(view, forecast, changes.restarts)
     for step in changes.early_removals:
-        is_alive = step.decommission and view.is_healthy(step.host)
-        reason = "one member at a time" if is_alive else "a dead member leaves"
+        may_be_alive = not step.decommission or view.is_healthy(step.host)
+        reason = "one member at a time" if may_be_alive else "a dead member leaves"
         forecast = forecast.with_turn([step], reason).after_removal(step.remove)
     forecast = add_healthy_member_restarts(view, forecast, urgent_restarts, leaving_ids)
     forecast = _add_peer_url_turns(view, forecast, urgent_updates)

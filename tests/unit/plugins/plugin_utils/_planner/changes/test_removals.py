@@ -326,7 +326,7 @@ def test_a_member_outside_the_inventory_gets_no_warning_while_it_is_removed() ->
     scene = Scene()
     made = scene.members(*scene.listed, OLD).plan(remove=("old",))
     assert made.warnings == ()
-    assert "dead" in made.turns[0].reason
+    assert "dead" not in made.turns[0].reason
 
 
 def test_the_warning_names_the_member_whose_removal_is_postponed() -> None:

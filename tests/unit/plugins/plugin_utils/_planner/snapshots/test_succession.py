@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ServerAtLostAddress,
     StoredMember,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.outcome import list_reports
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.outcome import describe_outcome, list_reports
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.lost_members import find_lost_members
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Plan, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import PrepareOptions
@@ -229,3 +229,11 @@ def test_a_member_that_was_lost_without_fencing_blocks_nothing(fencing: bool) ->
     scene = restored(record=dataclasses.replace(RECORD, members={**RECORD.members, "etcd1": peer_url(1)}))
     assert scene.plan(remove=("etcd1",), fencing=fencing).turns
     assert [member.is_fenced for member in find_lost_members(scene.observed.values())] == [False]
+
+
+@pytest.mark.parametrize("rejects_login", [False, True])
+def test_the_summary_repeats_that_the_data_rejects_the_login(rejects_login: bool) -> None:
+    (step,) = [step for step in steps_of(restore(with_one_survivor())) if step.action == "prepare"]
+    result = {"revision": 1, "rejects_login": rejects_login}
+    reports = list_reports(step, result, describe_outcome("etcd", step, result), "etcd")
+    assert any("LOGIN" in report for report in reports) == rejects_login

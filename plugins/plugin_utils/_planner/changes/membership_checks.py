@@ -111,7 +111,8 @@ def mark_joins_if_unknown_members(
         is_down = "" if member.started or member.is_learner else ", counts as a voter that is down,"
         warning = PlanWarning(
             f"member {member.label} ({member.id}, {', '.join(member.peer_urls)}) is listed{is_down} and is not in "
-            "the inventory; it is left unchanged. If it is permanently down, no member can join until it is "
+            "the inventory; it is left unchanged. If a colleague has added the member, this inventory is outdated: "
+            "update it, for example with git pull. If the member is permanently down, no member can join until it is "
             f"removed with {format_extra_vars_option('etcd_remove_members', [member.label])}"
         )
         warnings.append(warning)

@@ -56,6 +56,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.lab.load import measure_slowdown
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
+from ansible_collections.quorum.etcd.tests.tools.playbook_coverage import record_run
 
 ROOT = Path(__file__).resolve().parents[2]
 LAB = ROOT / "tests" / "lab"
@@ -554,6 +555,11 @@ class Cluster:
         assert "Ignored undocumented keys" not in run.output or self.has_hostile_host, "add the key to RETURN"
         if fails is not None:
             assert (run.code != 0) == fails, f"the playbook {'succeeded' if fails else 'failed'}: {run.messages}"
+        is_real_run = self.collections == ROOT / ".cache" and "--check" not in options
+        # Unreachable hosts, as in a failover, can change the exit status of a successful run.
+        has_succeeded = run.code == 0 or (bool(run.changes) and not run.failures)
+        if isinstance(playbook, str) and is_real_run and has_succeeded:
+            record_run(playbook)
         return run
 
     def site(self, *options: str, fails: bool | None = False, **variables: t.Any) -> Run:

@@ -189,7 +189,8 @@ def _system_stage() -> Stage:
     paths = {path.stem.removeprefix("test_"): path for path in ROOT.glob("tests/system/*/test_*.py")}
     others = [name for name in sorted(paths) if name not in (*_LONGEST_SYSTEM_TESTS, *SYSTEM_TESTS_ONLY_IN_SOAK)]
     files = [str(paths[name].relative_to(ROOT)) for name in (*_LONGEST_SYSTEM_TESTS, *others)]
-    return Stage("system", ((*PYTEST, "-n2", "--dist=loadfile", "--no-loadscope-reorder", *files),), needs=TEST_HOSTS)
+    options = ("-n2", "--dist=loadfile", "--no-loadscope-reorder", "-p", "tests.tools.playbook_coverage")
+    return Stage("system", ((*PYTEST, *options, *files),), needs=TEST_HOSTS)
 
 
 # These stages use the CPU time that is left while other tests wait for clusters.

@@ -110,3 +110,15 @@ def test_the_members_are_adopted_with_their_settings_after_a_refusal_and_a_rollb
         assert server.environment["ETCD_QUOTA_BACKEND_BYTES"] == str(QUOTA)
         assert cluster.state()[host].healthy
     assert not cluster.site().changes
+
+
+def test_unadopt_returns_the_members_to_their_previous_units(cluster: Cluster) -> None:
+    cluster.etcdctl("put color green")
+
+    cluster.play("quorum.etcd.unadopt")
+    cluster.is_rolled_out = False
+
+    after = cluster.servers()
+    assert {server.executable for server in after.values()} == {f"{PLACE}/etcd"}
+    for host in cluster.hosts.values():
+        assert host.run(f"{PLACE}/etcdctl --command-timeout=60s get color --print-value-only") == "green\n"

@@ -45,6 +45,13 @@ def test_the_units_work_in_their_sandboxes(cluster: Cluster) -> None:
     assert host.run("systemctl is-active etcd-fence etcd-backup-log").split() == ["active", "active"]
 
 
+def test_the_history_is_read_from_the_archive_of_the_sandboxed_unit(cluster: Cluster) -> None:
+    cluster.etcdctl("put /app/color green")
+    run = cluster.play("quorum.etcd.history", etcd_history_keys="/app/")
+    assert re.search(r"/app/color .*\b5 B", run.output)
+    assert not run.changes
+
+
 def test_a_snapshot_is_verified_as_the_service_user(cluster: Cluster) -> None:
     watch = """systemctl start etcd-backup & unit=$!
         while kill -0 $unit 2>/dev/null; do ps -C etcd,etcdutl -o user=,pid=; done; wait $unit"""

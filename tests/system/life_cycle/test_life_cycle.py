@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.tests.system.life_cycle.sequence import Seq
 from ansible_collections.quorum.etcd.tests.system.life_cycle.world import COLLECTIONS_VARIABLE
 
 SEQUENCES_VARIABLE = "LIFE_CYCLE"
-SHORT_SEQUENCE = "two-datacenters:1:failover,return-lost-side,restore-latest:wal-inside,data-linked"
+SHORT_SEQUENCE = "two-datacenters:1:failover,return-lost-side,restore-latest,switchover:wal-inside,data-linked"
 
 
 def selected_sequences() -> list[Sequence]:

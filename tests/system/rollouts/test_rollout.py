@@ -12,7 +12,7 @@ import urllib.request
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.firmware import power
+from ansible_collections.quorum.etcd.tests.system.firmware import need_reboot, power
 from ansible_collections.quorum.etcd.tests.system.harness import (
     BAD_SETTINGS,
     ROOT,
@@ -60,6 +60,16 @@ def refusal_codes(run: Run) -> set[str]:
     return {refusal["code"] for failure in run.failures for refusal in failure.result.get("refusals", ())}
 
 
+def raise_nospace_alarm(cluster: Cluster) -> None:
+    host = cluster.hosts["etcd1"]
+    alarm = {"action": "ACTIVATE", "memberID": str(cluster.state()["etcd1"].id), "alarm": "NOSPACE"}
+    request = urllib.request.Request(f"http://{host.address}:2379/v3/maintenance/alarm", json.dumps(alarm).encode())
+    with urllib.request.urlopen(request, timeout=30):
+        pass
+    with pytest.raises(HostCommandError, match="database space exceeded"):
+        cluster.etcdctl("put key value")
+
+
 def test_members_are_reached_past_the_proxy_of_the_machine(cluster: Cluster) -> None:
     health = "/etc/etcd/release/etcdctl endpoint health --cluster 2>&1"
     found = cluster.hosts["etcd1"].run(f"export HTTPS_PROXY={PROXY}; . /etc/etcd/etcdctl.env; {health}")
@@ -94,6 +104,41 @@ def test_a_setting_that_etcd_exits_on_is_rolled_back(cluster: Cluster, writer: W
     running = {host: (server.executable, server.environment) for host, server in before.items()}
     assert {host: (server.executable, server.environment) for host, server in after.items()} == running
     assert configuration(cluster) == files
+
+
+def test_usage_shows_the_largest_prefix(cluster: Cluster) -> None:
+    cluster.etcdctl(*(f"put /large/{name} {'x' * 20_000}" for name in ("first", "second")))
+    run = cluster.play("quorum.etcd.usage")
+    assert "/large/" in run.output
+    assert not run.changes
+
+
+def test_defragment_lets_the_cluster_write_again(cluster: Cluster) -> None:
+    raise_nospace_alarm(cluster)
+    cluster.play("quorum.etcd.defragment")
+    assert "alarms" not in cluster.etcdctl("alarm list")[0]
+    cluster.etcdctl("put key value")
+
+
+def test_stop_affects_only_the_selected_member(cluster: Cluster) -> None:
+    host, before = cluster.hosts[cluster.followers[0]], cluster.servers()
+    cluster.play("quorum.etcd.stop", f"--limit={host.name}")
+    assert host.run("systemctl is-active etcd", check=False) == "inactive\n"
+    host.run("systemctl start etcd")
+    assert restarted(before, cluster.servers()) == [host.name]
+
+
+def test_reboot_affects_only_the_machine_that_needs_a_reboot(cluster: Cluster, writer: Writer) -> None:
+    host, before = cluster.hosts[cluster.leader], cluster.servers()
+    need_reboot(cluster, host.name)
+    with power(host) as firmware:
+        try:
+            boot_id = host.run("cat /proc/sys/kernel/random/boot_id")
+            cluster.play("quorum.etcd.reboot")
+        finally:
+            firmware.terminate()
+    assert host.run("cat /proc/sys/kernel/random/boot_id") != boot_id
+    assert [name for name, server in cluster.servers().items() if server != before[name]] == [host.name]
 
 
 def test_a_member_that_could_not_start_again_keeps_running(cluster: Cluster) -> None:
@@ -227,12 +272,7 @@ def test_the_unit_is_hardened(cluster: Cluster) -> None:
 @soak
 def test_a_raised_quota_lets_the_cluster_write_again(cluster: Cluster) -> None:
     host = cluster.hosts["etcd1"]
-    alarm = {"action": "ACTIVATE", "memberID": str(cluster.state()["etcd1"].id), "alarm": "NOSPACE"}
-    request = urllib.request.Request(f"http://{host.address}:2379/v3/maintenance/alarm", json.dumps(alarm).encode())
-    with urllib.request.urlopen(request, timeout=30):
-        pass
-    with pytest.raises(HostCommandError, match="database space exceeded"):
-        cluster.etcdctl("put key value")
+    raise_nospace_alarm(cluster)
     assert re.search(r"NOSPACE.* 3 of 3", cluster.play("quorum.etcd.status").output)
     settings = {"quota-backend-bytes": 4 * 2**30, "memory-mlock": True}
     cluster.site(etcd_settings=settings)

@@ -25,4 +25,4 @@
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/plan/{{ __etcd_plans.next | default('repeat_skipped') }}.yml"
   vars:
     ansible_pipelining: "{{ __etcd_observed.pipelining }}"
-  when: __etcd_made_plans is skipped or inventory_hostname in __etcd_plans.hosts
+  when: __etcd_plans | default({}) is skipped or inventory_hostname in __etcd_made_plans.hosts

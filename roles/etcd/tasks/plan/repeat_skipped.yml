@@ -6,7 +6,7 @@
 # and the summary for all hosts. Only hosts that run the role include this file, so these tasks are not skipped here.
 - name: Plan the cluster, and apply the plan
   block:
-    - name: Plan the cluster
+    - name: Repeat the skipped planning
       ansible.builtin.include_tasks: "{{ role_path }}/tasks/plan.yml"
   always:
     - name: Summarize the run

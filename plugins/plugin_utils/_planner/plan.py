@@ -235,6 +235,7 @@ class Step:
         etcd then rejects the addition.
     :ivar move: whether to change the member's peer URLs to the desired URLs.
     :ivar promote: whether to promote the learner to a voter.
+    :ivar only_promotes: whether the learner already runs as desired, so that ``start`` only waits for its health.
     :ivar token: the discovery token to create for the turn.
     :ivar downgrade: the minor version for which the cluster's downgrade must be enabled before the server stops, or
         ``CANCEL_DOWNGRADE``.
@@ -267,6 +268,7 @@ class Step:
     strangers: bool = False
     move: bool = False
     promote: bool = False
+    only_promotes: bool = False
     token: str = ""
     downgrade: str = ""
     snapshot: int = 0

@@ -66,7 +66,7 @@ def _format_turns(turns: t.Sequence[Turn], prefix: str, *, diff: bool) -> t.Iter
 
 def step_text(step: Step) -> str:
     """Format a step as "label (reason)", or as the reason alone if the reason up to its first comma is the label."""
-    label = _ACTION_LABELS.get(step.action, step.action)
+    label = "promote" if step.only_promotes else _ACTION_LABELS.get(step.action, step.action)
     return step.reason if step.reason.partition(",")[0] == label else f"{label} ({step.reason})"
 
 

@@ -32,6 +32,11 @@ _PHRASES = {
     SWITCHOVER: "move the votes to the standby members through {}",
     DESTROY: "destroy the server on {}",
 }
+_PROMOTION_PHRASES = {
+    "bootstrap": "start and promote {}",
+    "start": "start and promote {}",
+    "restart": "restart and promote {}",
+}
 
 
 def step_phrase(step: Step) -> str:
@@ -44,8 +49,8 @@ def step_phrase(step: Step) -> str:
         return "decommission the server on {}"
     if step.action == "sync_files" and step.move:
         return "change the peer URL of {}"
-    if step.action == "sync_files" and step.promote:
-        return "promote {}"
+    if step.promote and step.action in _PROMOTION_PHRASES:
+        return "promote {}" if step.only_promotes else _PROMOTION_PHRASES[step.action]
     if isinstance(step.options, ProvideOptions) and step.options.kind == "data":
         return "read the surviving data on {}"
     return _PHRASES[step.action]

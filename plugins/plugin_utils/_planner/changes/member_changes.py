@@ -171,6 +171,7 @@ def _make_start_step(view: ClusterView, desired: Desired, member: Member) -> Ste
         wait_for_quorum=action == "restart",
         move=set(member.peer_urls) != set(desired.peer_urls),
         promote=_needs_promotion(view, desired, member),
+        only_promotes=action == "start" and observed.process is not None,
     )
 
 

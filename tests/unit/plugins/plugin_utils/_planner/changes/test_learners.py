@@ -9,6 +9,8 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.text import step_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.titles import step_phrase
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
     ELSEWHERE,
@@ -33,12 +35,15 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import ho
 def test_a_learner_is_promoted_once_it_serves(down: tuple[int, ...]) -> None:
     step = step_of(Scene().down(*down).relist(2, is_learner=True).plan(), "etcd2")
     assert (step.action, step.promote, step.wait_for_quorum) == ("start", True, False)
+    assert "promote" in step_phrase(step)
+    assert ("start" in step_phrase(step)) == ("start" in step_text(step)) == bool(down)
 
 
 def test_a_learner_with_different_settings_is_restarted_first() -> None:
     scene = Scene().relist(2, is_learner=True).set_desired(2, settings=CHANGED)
     step = step_of(scene.plan(), "etcd2")
     assert (step.action, step.promote, step.wait_for_quorum) == ("restart", True, True)
+    assert {"restart", "promote"} <= set(step_phrase(step).split())
 
 
 def test_a_learner_is_not_promoted_while_its_promotion_would_be_forgotten() -> None:

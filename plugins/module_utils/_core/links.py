@@ -81,7 +81,9 @@ def link_remedy(fault: str) -> str:
     if fault == UNRESOLVED:
         return (
             "Add the name to DNS or to /etc/hosts so that all members resolve it, or correct etcd_address, "
-            "etcd_bootstrap or etcd_dns_domain."
+            "etcd_bootstrap or etcd_dns_domain. If the name is in DNS, correct /etc/resolv.conf on the host that "
+            "cannot resolve it. With dnsmasq_manage_resolv_conf, quorum.etcd.site does that unless --limit excludes "
+            "the host."
         )
     if fault == WRONG_SCHEME:
         return (

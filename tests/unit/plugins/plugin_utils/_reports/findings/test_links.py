@@ -142,4 +142,5 @@ def test_the_remedy_of_a_link_clears_its_finding(fault: str) -> None:
         for finding in status_of({"etcd1": linked(host(1), {2: present_fault}), "etcd2": host(2)}).findings:
             raise QuorumError(finding.reason, remedy=finding.remedy)
 
-    tried(lambda: check(fault), lambda: check(""))
+    mentions = ["/etc/resolv.conf", "--limit"] if fault == UNRESOLVED else []
+    tried(lambda: check(fault), lambda: check(""), mentions=mentions)

@@ -225,7 +225,7 @@ options:
       - Whether to verify that the member and the other voters can open new connections to each other, before a healthy
         server stops and as O(peer_check) says. The command C(etcd-away) uses the value of the last update.
       - With O(state=unadopted), whether to verify that the previous unit's certificates can connect to the other
-        members.
+        members, and that the host reaches enough voters for a quorum.
     type: bool
     version_added: 1.3.0
     default: true

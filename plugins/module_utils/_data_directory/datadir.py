@@ -19,7 +19,7 @@ import typing as t
 
 from .._core.errors import DataError
 from .._core.former_members import combine_members
-from .._core.model import ObservedData
+from .._core.model import Member, ObservedData
 from .._core.settings.data_directories import ASIDE, STAGING_SUFFIX, DataDirectories
 from .._machine.files import list_directory_strict, remove_path, reporting_os_errors, sync, write_atomically
 from .._machine.pinned_paths import open_pinned, pinned_directory, read_pinned
@@ -136,15 +136,33 @@ def read_database_members(database_path: str) -> dict[str, dict[str, t.Any]]:
         return {entry.key.decode(): json.loads(entry.value) for entry in database.entries(b"members")}
 
 
+def read_stored_members(path: str) -> tuple[Member, ...]:
+    """Return the members in the database of the data directory ``path``, or nothing if the database is unreadable."""
+    try:
+        entries = read_members(path)
+    except (DataError, IndexError, OSError, ValueError, struct.error):  # the database is missing or changing
+        return ()
+    return tuple(
+        Member(
+            member_id,
+            entry.get("name", ""),
+            tuple(entry.get("peerURLs") or ()),
+            tuple(entry.get("clientURLs") or ()),
+            is_learner=bool(entry.get("isLearner")),
+        )
+        for member_id, entry in entries.items()
+    )
+
+
 def known_members(path: str) -> dict[str, str]:
     """Return one peer URL by member name for the current members and for the members from before a restore.
 
     ``path`` is the data directory. An unreadable database is ignored.
     """
     members = list(read_record(path).members.items())
-    # the database is missing or changing
-    with contextlib.suppress(DataError, IndexError, OSError, ValueError, struct.error):
-        members += [(entry["name"], entry["peerURLs"][0]) for entry in read_members(path).values() if "name" in entry]
+    members += [
+        (member.name, url) for member in read_stored_members(path) if member.name for url in member.peer_urls[:1]
+    ]
     return combine_members(members)
 
 

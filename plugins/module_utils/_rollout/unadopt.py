@@ -26,12 +26,24 @@ from .._core.version import Version
 from .._deployment.data_locations import original_directories
 from .._deployment.files import PreviousFiles
 from .._machine.process import effective_settings
+from .._machine.waiting import poll_until
 from .context import CHECK_TIMEOUT_SECONDS, LOGIN_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
 from .gate import Gate
+from .missing_quorum import describe_missing_quorum
 from .relocate import Relocation
 from .wait import ExpectedProcess, NotHealthy, Wait, read_log_since
 
 _CONNECTING = {PEER_SIDE.listen_urls: "other members", CLIENT_SIDE.listen_urls: "clients"}
+_VOTERS_PAUSE_SECONDS = 1.0
+_QUORUM_REMEDY = (
+    "Start the missing members, for example with quorum.etcd.site, or repair the network. Then run "
+    "quorum.etcd.unadopt again."
+)
+_PREVIOUS_UNIT_REMEDY = "Correct the previous unit or its files. Certificates or addresses may have changed since."
+_NEITHER_UNIT_REMEDY = (
+    "The server fails with both units, so first repair what quorum.etcd.status reports. Then run quorum.etcd.unadopt "
+    "again."
+)
 
 
 class Unadoption:
@@ -53,6 +65,7 @@ class Unadoption:
         self._any_process = ExpectedProcess(request.environment, unmanaged=True)
         self._check_mode = check_mode
         self._verifies_connections = request.verify_ports
+        self._start_timeout_seconds = request.start_timeout
         self._result = UpdateResult()
         self._servers = Servers(context)
         self._gate = Gate(context, request.gate, self._servers, self._result)
@@ -65,7 +78,8 @@ class Unadoption:
         The data moves back to its original directories. If the previous unit fails, the collection's unit is started
         again.
 
-        :raises Refused: no previous unit is saved, or that unit could not read the data or connect to the cluster.
+        :raises Refused: no previous unit is saved, that unit could not read the data or connect to the cluster, or a
+            running server would have no quorum.
         :raises ServerFailed: the previous unit did not become healthy. The message says whether the collection's unit
             is running again.
         """
@@ -101,6 +115,7 @@ class Unadoption:
         # before the server stops.
         effective_settings({}, [word.strip("\"'") for word in (former.unit or "").split()], "/")
         if self._check_mode:
+            self._warn_of_missing_quorum()
             return
         present = context.service.unit()
         returns = process is None or DIGEST in process.environment
@@ -171,9 +186,51 @@ class Unadoption:
                     + SKIP_CONNECTION_CHECKS,
                 )
 
+    def _describe_missing_quorum(self, settings: t.Mapping[str, str]) -> str:
+        """Return why the server cannot have a quorum, or an empty string if a quorum is possible."""
+        if not self._verifies_connections:
+            return ""
+        return describe_missing_quorum(self._context, self._servers, settings)
+
+    def _warn_of_missing_quorum(self) -> None:
+        """Warn instead of refusing, because the same run may start the missing members before this member's turn."""
+        missing_quorum = self._describe_missing_quorum(self._settings)
+        if missing_quorum:
+            self._result.warnings.append(
+                f"{self._gate.request.name} cannot return to its previous unit until more members run: "
+                f"{missing_quorum}."
+            )
+
+    def _wait_for_voters(self) -> None:
+        """Wait for the voters that the server needs, for as long as the previous unit would be given to find them.
+
+        The quorum gate lets an unhealthy server pass, although no unit can make the server healthy without a quorum.
+
+        :raises Refused: the voters are still missing.
+        """
+        missing_quorum = poll_until(
+            lambda: self._describe_missing_quorum(self._settings),
+            lambda reason: not reason,
+            self._start_timeout_seconds,
+            _VOTERS_PAUSE_SECONDS,
+            clock=self._context.clock,
+        )
+        if missing_quorum:
+            raise Refused(
+                f"{self._gate.request.name} was not restarted, because it cannot become healthy with any unit: "
+                f"{missing_quorum} (waited {self._start_timeout_seconds:g} s).",
+                code="unadopt-needs-quorum",
+                remedy=f"{_QUORUM_REMEDY} {SKIP_CONNECTION_CHECKS}",
+                temporary=True,
+            )
+
     def _stop(self, process: ObservedProcess | None) -> None:
-        """Stop the collection's service, after the quorum gate if the server is running."""
+        """Stop the collection's service, after the quorum gate if the server is running.
+
+        A stopped server waits for no voters, because other stopped members may be returning at the same time.
+        """
         if process is not None:
+            self._wait_for_voters()
             self._gate.wait(process.environment, "")
             self._gate.confirm_lock()
         self._context.service.stop()
@@ -199,13 +256,17 @@ class Unadoption:
         ``present`` is the text of that unit. Return the error to raise.
         """
         log = read_log_since(self._context, failure.since)
-        remedy = "Correct the previous unit or its files. Certificates or addresses may have changed since."
+        remedy = _PREVIOUS_UNIT_REMEDY
         if present == former.unit:
             outcome = "An interrupted run had already removed the unit of the collection."
+            missing_quorum = self._describe_missing_quorum(self._previous_settings())
+            if missing_quorum:
+                outcome += f" The server cannot become healthy with any unit: {missing_quorum}."
+                remedy = _QUORUM_REMEDY
             remedy = f"To run it as before, run the playbook quorum.etcd.site. {remedy}"
         else:
             try:
-                outcome = self._restore_managed_unit(present)
+                outcome, remedy = self._restore_managed_unit(present)
             except QuorumError as error:
                 outcome = f"The rollback failed: {error}"
         return ServerFailed(
@@ -214,11 +275,11 @@ class Unadoption:
             log=list(log),
         )
 
-    def _restore_managed_unit(self, present: str | None) -> str:
+    def _restore_managed_unit(self, present: str | None) -> tuple[str, str]:
         """Stop the server, return its data to the collection's directories, and start the restored unit ``present``.
 
         ``present`` is the text of the collection's unit, which is written and enabled. Return a sentence that says
-        whether the server is healthy.
+        whether the server is healthy, and the remedy that follows from that.
         """
         service = self._context.service
         service.stop()
@@ -226,13 +287,20 @@ class Unadoption:
         service.write_unit(present)
         service.enable()
         service.start()
+        missing_quorum = self._describe_missing_quorum(self._settings)
+        if missing_quorum:
+            return (
+                f"It was started as before, but cannot become healthy with any unit: {missing_quorum}.",
+                _QUORUM_REMEDY,
+            )
         try:
             self._wait.until_healthy(self._any_process, old=0)
         except NotHealthy as failure:
-            return f"It was started as before, but is not healthy either: {failure.reason.rstrip('.')}."
+            reason = failure.reason.rstrip(".")
+            return f"It was started as before, but is not healthy either: {reason}.", _NEITHER_UNIT_REMEDY
         self._relocation.finish()
         self._context.files.finish_update()
-        return "It runs as before."
+        return "It runs as before.", _PREVIOUS_UNIT_REMEDY
 
 
 def unadopt_server(context: Context, unadoption: Unadoption, schedule: Schedule, *, check_mode: bool) -> UpdateResult:

@@ -806,6 +806,12 @@ Adopting a cluster:
       a managed server can take
     remedy: "Adopt it with its current version first: set etcd_version to a release of {old} and run again."
 
+  unadopt-needs-quorum:
+    page: |
+      `quorum.etcd.unadopt` does not restart a member that reaches
+      [too few voters for a quorum](../guides/takeover.md#if-members-are-down), because the member could not become
+      healthy with its previous unit.
+
 Members that join, move or leave:
   quorum-would-be-lost:
     page: |

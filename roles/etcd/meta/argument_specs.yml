@@ -899,9 +899,9 @@ argument_specs:
   unadopt:
     short_description: Return adopted members to their previous units
     description:
-      - Runs each server with the unit that ran it before its adoption, and keeps the current data. The other members
-        must have a quorum. If a member is not healthy with its previous unit, the member returns to the collection's
-        unit.
+      - Runs each server with the unit that ran it before its adoption, and keeps the current data. The cluster must
+        have a quorum once the member has started. If a member is not healthy with its previous unit, the member returns
+        to the collection's unit.
     author:
       - the quorum.etcd authors
     options: *options

@@ -235,7 +235,7 @@ def _judge_single_tasks(operation: str, hosts: Hosts, roster: Roster, *, check_m
             phrase = "stop and start {} without a reboot" if step["stays"] else "reboot {}"
             work, names = Work(phrase, host, 0, HEALTHY if has_member else ""), ["__etcd_back"]
         elif operation == UNADOPT and (returned.get("changed") or returned.get("failed")):
-            work, names = Work("return {} to its previous unit", host, 0, HEALTHY), ["__etcd_returned"]
+            work, names = Work("undo the adoption of {}", host, 0, HEALTHY), ["__etcd_returned"]
         else:
             continue
         (done if check_mode or _has_succeeded(own, *names) else not_done).append(work)

@@ -15,15 +15,18 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, ServiceError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Supervisor
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint, Supervisor
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.unadopt import Unadoption, unadopt_server
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
     ME,
+    PEERS,
     THEIRS,
     B,
     C,
+    Client,
     FakeKeepers,
     FakeLock,
     Host,
@@ -38,10 +41,14 @@ from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 @pytest.fixture(params=[None, "theirs", "container"], ids=["packaged unit", "hand-written unit", "container"])
 def adopted(formed: Host, request: pytest.FixtureRequest) -> Host:
     """Return a member that was unmanaged and has been adopted."""
+    return adopt(formed, request.param)
+
+
+def adopt(formed: Host, previous_unit: str | None) -> Host:
     formed.files.clear()
-    formed.written = formed.loaded = None if request.param == "container" else request.param
+    formed.written = formed.loaded = None if previous_unit == "container" else previous_unit
     formed._run()
-    formed.keeper = Supervisor("docker", "etcd1", restarts="always") if request.param == "container" else None
+    formed.keeper = Supervisor("docker", "etcd1", restarts="always") if previous_unit == "container" else None
     update(formed, request_for(formed))
     formed.calls.clear()
     return formed
@@ -333,6 +340,13 @@ def test_managed_unit_that_is_not_healthy_either_is_reported(adopted: Host, monk
     with pytest.raises(ServerFailed, match=rf"no leader.*{ME}"):
         Unadoption(adopted.context(), start_timeout=1.0).run()
 
+    def repair() -> None:
+        monkeypatch.delitem(THEIRS, "ETCD_BEHAVE")
+        adopted.published = True
+        unadopt(adopted)
+
+    tried(Unadoption(adopted.context(), start_timeout=1.0).run, repair, mentions=["quorum.etcd.status"])
+
 
 def test_backup_schedule_is_removed_even_if_a_killed_run_has_done_the_rest(adopted: Host) -> None:
     def unadopt_with_schedule(*, check_mode: bool) -> list[str]:
@@ -352,3 +366,145 @@ def test_certificates_are_not_tried_if_the_previous_settings_are_unknown(formed:
     update(formed, request_for(formed, action="start"))
     Unadoption(dataclasses.replace(formed.context(), untrusted=lambda *_arguments: {"infra2": "no certificate"})).run()
     assert running(formed).environment == THEIRS
+
+
+def store_members(monkeypatch: pytest.MonkeyPatch, members: t.Iterable[Member]) -> None:
+    """Make the database of the local member list these members."""
+    entries = {
+        member.id: {
+            "name": member.name,
+            "peerURLs": member.peer_urls,
+            "clientURLs": member.client_urls,
+            "isLearner": member.is_learner,
+        }
+        for member in members
+    }
+    monkeypatch.setattr(datadir, "read_members", lambda _path: entries)
+
+
+@pytest.fixture
+def alone(formed: Host, monkeypatch: pytest.MonkeyPatch) -> Host:
+    """Return an adopted member whose peers are switched off, and that is only healthy while a peer runs."""
+    adopted = adopt(formed, "theirs")
+    adopted.healthy_peers, adopted.closed = set(), set(PEERS.values())
+    store_members(monkeypatch, adopted.members())
+    check_health = Client.healthy
+
+    def check_health_and_quorum(client: Client, *, timeout: float = 1.5) -> tuple[bool, str]:
+        answer = check_health(client, timeout=timeout)
+        has_peer = adopted.healthy_peers or adopted.closed != set(PEERS.values())
+        return answer if has_peer else (False, "no leader")
+
+    monkeypatch.setattr(Client, "healthy", check_health_and_quorum)
+    return adopted
+
+
+def start_peers(host: Host) -> None:
+    host.healthy_peers, host.closed = {B, C}, set()
+
+
+def start_peers_and_unadopt(host: Host) -> None:
+    start_peers(host)
+    unadopt(host)
+    assert running(host).environment == THEIRS
+
+
+def break_server(host: Host) -> None:
+    running(host).environment["ETCD_BEHAVE"] = "sick"
+
+
+@pytest.mark.parametrize("allow_downtime", [False, True])
+def test_last_member_without_a_quorum_is_not_restarted(alone: Host, allow_downtime: bool) -> None:
+    with pytest.raises(Refused, match="infra2, infra3") as raised:
+        Unadoption(alone.context(), allow_downtime=allow_downtime).run()
+    assert [refusal["code"] for refusal in raised.value.details["refusals"]] == ["unadopt-needs-quorum"]
+    assert alone.calls == []
+    tried(lambda: unadopt(alone), lambda: start_peers_and_unadopt(alone), mentions=["quorum.etcd.site"])
+
+
+def test_learner_in_the_list_of_a_running_server_does_not_complete_the_quorum(
+    alone: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    store_members(monkeypatch, ())
+    learners = [Member(name, name, (f"http://{name}:2380",), is_learner=True) for name in ("d4", "e5")]
+    endpoint = ObservedEndpoint("", healthy=False, last_known=(*alone.members(), *learners))
+    monkeypatch.setattr(Client, "observe", lambda _client: endpoint)
+    with pytest.raises(Refused, match="2 of 3"):
+        unadopt(alone)
+
+
+def test_check_mode_only_warns_because_the_run_may_start_the_missing_members(alone: Host) -> None:
+    (warning,) = unadopt(alone, check_mode=True).warnings
+    assert "infra2, infra3" in warning
+    start_peers(alone)
+    assert unadopt(alone, check_mode=True).warnings == []
+
+
+@pytest.mark.parametrize("is_stopped", [False, True], ids=["broken", "stopped"])
+@pytest.mark.parametrize(
+    ("healthy", "unreachable"),
+    [({B, C}, ()), ((), (C,)), ({B, C}, (B, C))],
+    ids=["others have a quorum", "start completes the quorum", "only the peers can open connections"],
+)
+def test_unhealthy_member_returns_if_it_can_have_a_quorum(
+    alone: Host, healthy: t.Iterable[str], unreachable: t.Iterable[str], is_stopped: bool
+) -> None:
+    alone.healthy_peers, alone.closed = set(healthy), {PEERS[peer] for peer in unreachable}
+    break_server(alone)
+    if is_stopped:
+        alone.stop()
+    assert unadopt(alone, check_mode=True).warnings == []
+    unadopt(alone)
+    assert running(alone).environment == THEIRS
+
+
+def test_learner_in_the_database_may_complete_the_quorum(alone: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    store_members(monkeypatch, [dataclasses.replace(member, is_learner=member.id == B) for member in alone.members()])
+    alone.closed = {PEERS[C]}
+    break_server(alone)
+    unadopt(alone)
+    assert running(alone).environment == THEIRS
+
+
+def test_member_returns_if_the_voters_start_within_the_start_timeout(alone: Host) -> None:
+    peers_start = alone.clock.monotonic() + 110
+    alone.on_sleep = lambda: start_peers(alone) if alone.clock.monotonic() >= peers_start else None
+    unadopt(alone)
+    assert running(alone).environment == THEIRS
+
+
+@pytest.mark.parametrize("case", ["stopped", "unknown members", "check turned off"])
+def test_previous_unit_is_tried_without_reachable_voters(
+    alone: Host, monkeypatch: pytest.MonkeyPatch, case: str
+) -> None:
+    if case == "stopped":
+        alone.stop()
+    elif case == "unknown members":
+        store_members(monkeypatch, ())
+    alone.on_sleep = lambda: start_peers(alone) if running(alone).environment == THEIRS else None
+    Unadoption(alone.context(), verify_ports=case != "check turned off").run()
+    assert running(alone).environment == THEIRS
+
+
+def test_failure_without_a_quorum_names_the_missing_voters_without_a_second_wait(alone: Host) -> None:
+    def attempt() -> None:
+        alone.stop()
+        Unadoption(alone.context(), start_timeout=10.0).run()
+
+    began = alone.clock.monotonic()
+    with pytest.raises(ServerFailed, match="infra2, infra3"):
+        attempt()
+    assert alone.clock.monotonic() - began < 20
+    assert running(alone).environment == ENVIRONMENT
+    tried(attempt, lambda: start_peers_and_unadopt(alone), mentions=["quorum.etcd.unadopt"])
+
+
+def test_failure_after_a_killed_run_names_the_missing_voters(alone: Host) -> None:
+    alone.stop()
+    alone.on_sleep = mock.Mock(side_effect=Killed)
+    with pytest.raises(Killed):
+        unadopt(alone)
+    alone.on_sleep = lambda: None
+    with pytest.raises(ServerFailed, match="infra2, infra3"):
+        unadopt(alone)
+    tried(lambda: unadopt(alone), lambda: start_peers_and_unadopt(alone), mentions=["quorum.etcd.unadopt"])

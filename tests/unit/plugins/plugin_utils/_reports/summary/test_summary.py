@@ -263,6 +263,13 @@ def test_members_outside_the_limit_count_for_the_quorum(stopped: tuple[str, ...]
     assert conclude(run, "stop") == ([*stopped], [], [STOPPED] * len(stopped) + [UNKNOWN] * (3 - len(stopped)), serves)
 
 
+def test_the_return_of_several_members_is_not_described_in_the_singular() -> None:
+    text = Run().register("__etcd_returned", {"changed": True}, *HOSTS).text("unadopt")
+    (done,) = (line for line in text.splitlines() if "done:" in line)
+    assert ", ".join(HOSTS) in done
+    assert "its" not in done.split()
+
+
 def test_a_failed_reboot_names_the_machines_that_were_not_rebooted() -> None:
     run = Run().register("__etcd_reboots", {"steps": {host: {"stays": False} for host in HOSTS}}, *HOSTS)
     run.register("__etcd_back", {"changed": True}, "etcd1").register("__etcd_reboot", LEFT, "etcd3")

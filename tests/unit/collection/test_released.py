@@ -71,6 +71,13 @@ def test_exactly_the_internal_plugins_are_marked() -> None:
     assert {name for name, path in paths.items() if path.match("modules/*.yml")} <= marked
 
 
+def test_new_details_of_a_plan_are_not_promised(today: set[str]) -> None:
+    """See "Pass a detail of a plan to a host" in docs/development/architecture.md."""
+    names, released_names = ({line.partition(":")[0] for line in lines} for lines in (today, released(RELEASES[-1])))
+    added = {name for name in names - released_names if name.startswith("modules server option ")}
+    assert added <= {"modules server option internal"}
+
+
 def test_new_observations_are_not_promised(today: set[str]) -> None:
     """See "Observe something new" in docs/development/architecture.md."""
     added = {line for line in today - released(RELEASES[-1]) if line.startswith("modules server_info result server ")}

@@ -189,6 +189,7 @@ def test_no_included_file_has_a_name_from_a_host() -> None:
         "etcd_reboot_tasks",
         "__etcd_installs[",
         "__etcd_next.tasks",
+        "__etcd_plans.next ",
         "__etcd_read ",
         "__etcd_method ",
     )

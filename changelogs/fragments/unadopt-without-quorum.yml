@@ -6,3 +6,5 @@ bugfixes:
   - unadopt playbook - correct the wording of the summary for several members.
   - site playbook - name the promotion of an existing learner in the plan and the summary, which only reported a start.
   - site, status playbooks - the remedy for a peer name that does not resolve also covers a wrong ``/etc/resolv.conf``.
+  - site playbook - the refusal ``member-data-lost`` no longer says both that a member may not have finished its first
+    start, and that the member has joined the cluster.

@@ -489,8 +489,8 @@ Data:
       mounted. Without its data, the member could vote twice in the same election, so it is not started.
     member:
       reason: >-
-        {loss}. It is member {member} and has joined the cluster before, so it must not start without its
-        data{obstacles}
+        {loss}. The cluster lists it as member {member}, which may have voted or stored writes, and therefore must not
+        start without its data{obstacles}
       remedy: >-
         If its data is on another disk or an unmounted file system, make the data available and run again. If the data
         is lost, replace the member: {option}.

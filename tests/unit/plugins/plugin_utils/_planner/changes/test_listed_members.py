@@ -160,6 +160,14 @@ def test_a_reinstalled_machine_is_a_lost_member() -> None:
     assert scene.refusal() == {"member-data-lost": ["etcd2"]}
 
 
+def test_the_refusal_does_not_claim_that_a_blank_host_has_joined() -> None:
+    """A founding member is listed as started even if its server has never run."""
+    scene = Scene().wipe(2).change(2, "files", environment=None, unit=None, release=None)
+    (refusal,) = scene.refused().refusals
+    assert scene.ids[2] in refusal.reason
+    assert "has joined" not in refusal.reason
+
+
 def test_data_of_another_id_is_refused() -> None:
     assert Scene().down(2).change(2, "data", member_id="abc").refusal() == {"data-of-another-member": ["etcd2"]}
 

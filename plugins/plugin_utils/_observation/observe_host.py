@@ -26,6 +26,8 @@ from .users_reading import plan_users_reading
 
 # Fields that do not depend on the observation, and that may have hundreds of templates or encrypted values.
 _EVALUATED_ONCE = ("users",)
+# If an earlier observation is reused, no other field is needed before the spec is evaluated.
+_FIELDS_FOR_REUSE = ("service", "reached_at")
 
 
 def observe_host(
@@ -48,17 +50,19 @@ def observe_host(
     unknown = sorted({request.spec_variable, *request.computed.values()} - set(variables))
     if unknown:
         raise InvalidInput(f"spec: there is no variable {', '.join(unknown)}.", remedy="Define it.")
-    known = evaluate_spec_fields(variables, request.computed, lambda _fields: DEFAULT_VERSION, OBSERVATION_FIELDS)
     has_version = variables.raw.get(VERSION) is written_version
     users = plan_users_reading(request, variables, variables_of)
-    options = {**_build_options(request, known, has_version=has_version), **users.options}
 
+    known = evaluate_spec_fields(variables, request.computed, lambda _fields: DEFAULT_VERSION, _FIELDS_FOR_REUSE)
     server = decode(ObservedHost, request.earlier["server"]) if request.earlier.get("server") else None
     discovery_hosts = request.earlier.get("spec", {}).get("discovery_hosts", ())
     is_discovery_service = variables.raw.get("inventory_hostname") in discovery_hosts
-    if server is not None and _is_up_to_date(server, options, is_discovery_service=is_discovery_service):
+    wanted = {"service": known.get("service"), **request.module_options, **users.options}
+    if server is not None and _is_up_to_date(server, wanted, is_discovery_service=is_discovery_service):
         observed = dict(request.earlier)
     else:
+        known = evaluate_spec_fields(variables, request.computed, lambda _fields: DEFAULT_VERSION, OBSERVATION_FIELDS)
+        options = {**_build_options(request, known, has_version=has_version), **users.options}
         observed = observer.observe(options, dict(variables.raw))
         if observed.get("failed"):
             return observed

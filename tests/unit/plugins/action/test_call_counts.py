@@ -41,6 +41,7 @@ def test_a_preliminary_observation_leads_to_the_same_result_without_repeated_wor
     assert result == Play(1).observe("etcd1")[0]
     assert (play.module.call_count, calls.decoded["ObservedHost"]) == (1, 1)
     assert (first_calls.evaluated["etcd_tls_dir"], calls.evaluated["etcd_tls_dir"]) == (1, 1)
+    assert calls.evaluated["etcd_config_dir"] == 1
 
 
 @pytest.mark.long

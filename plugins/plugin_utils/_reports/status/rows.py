@@ -18,6 +18,7 @@ from ..._controller_state.tls.own import first_expiry
 from ..._desired.variables import observed_cluster_id
 from ..._planner.hosts.data_directory import describe_missing_mounts
 from ..._planner.hosts.roster import Relation, Roster, RosterEntry
+from ..drained import describe_drain
 
 _WAL_SEGMENT_BYTES = 64 * 2**20  # the space that etcd needs for a new WAL file
 NOT_RUNNING = "its server is not running"
@@ -194,7 +195,7 @@ def _why_down(observed: ObservedHost) -> str:
     """Explain why a server is not running, with the first reason that applies."""
     service = observed.service
     if service.away:
-        return "stopped for a reboot of its machine"
+        return describe_drain(service)
     if service.fenced:
         return "its server has not started yet: fencing cannot rule out a failover"
     if service.queued:

@@ -20,6 +20,7 @@ from ..._pipeline.turn.reports import PLANS, has_found_replacement, read_reports
 from ..._planner.hosts.roster import Roster
 from ..._planner.member_options import add_names, read_given_names
 from ..._planner.plan import CONVERGE, FAILOVER
+from ..drained import describe_drain
 from .failures import find_failed_result, read_failure
 from .judge import ClusterState, Failure, Progress, judge_progress, update_state
 from .observed_state import classify_members, read_latest_roster
@@ -61,9 +62,20 @@ def collect_summaries(
                 summary, failures=tuple(each for each in own_failures if each.host not in expected)
             )
         elif operation == CONVERGE:
-            summary = advise_on_unreachable_hosts(summary, roster, given)
+            summary = _with_drained_members(advise_on_unreachable_hosts(summary, roster, given), roster)
         summaries.append(dataclasses.replace(summary, command=_make_command(own, variables)))
     return [*summaries, *_summarize_lost_discovery_service(operation, variables, check_mode=check_mode)]
+
+
+def _with_drained_members(summary: Summary, roster: Roster) -> Summary:
+    """Return the summary with a reminder of each member that the run has left stopped, because it is drained."""
+    states = summary.state.members if summary.state is not None else {}
+    reminders = [
+        f"{entry.label} is {describe_drain(entry.observed.service)}."
+        for entry in roster.entries
+        if entry.observed is not None and entry.observed.service.away and states.get(entry.label) == STOPPED
+    ]
+    return dataclasses.replace(summary, reminders=(*summary.reminders, *reminders))
 
 
 def _summarize_lost_discovery_service(operation: str, variables: Variables, *, check_mode: bool) -> list[Summary]:

@@ -40,7 +40,7 @@ class Summary:
     :ivar command: the command line for another playbook on the same hosts, with ``{}`` for its short name.
     :ivar dns_work: what the plays for DNS have done.
     :ivar dns_advice: what remains to be done about the SRV records.
-    :ivar reminders: what remains to be done about unreachable hosts that the run did not need.
+    :ivar reminders: what remains to be done about drained members, and unreachable hosts that the run did not need.
     """
 
     subject: str
@@ -195,9 +195,9 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
         return "status", status
     if not summary.progress.done and _is_left_stopped(summary):
         return "to start", summary.command.replace("{}", "site")
-    if not summary.progress.done and not summary.dns_work and not _advise_on_ca_rotation(summary):
+    if not (summary.progress.done or summary.dns_work or summary.reminders or _advise_on_ca_rotation(summary)):
         return "next", f"nothing. To see the details: {status}"
-    if summary.check_mode:
+    if summary.check_mode and (summary.progress.done or summary.dns_work):
         consent = ", and with -e etcd_allow_data_loss=true" if _replaces_served_data(summary) else ""
         return "next", f"To make these changes, run the same command without --check{consent}."
     if summary.operation == "stop":

@@ -511,7 +511,7 @@ def test_machines_that_need_a_reboot_are_listed() -> None:
     observed = {"etcd1": host(1), "etcd2": dataclasses.replace(host(2), system=updated), "etcd3": stopped(3)}
     observed["etcd3"] = dataclasses.replace(observed["etcd3"], service=ObservedService("etcd", True, away=1.0))
     shown = format_status(status_of(observed))
-    assert re.search("\n  etcd3: .*reboot", shown)
+    assert re.search("\n  etcd3: .*quorum.etcd.reboot.*etcd-away --back", shown)
     assert mentions(shown, "quorum.etcd.reboot: etcd2", *updated.reboot)
     assert "reboot" not in format_status(status_of({"etcd1": host(1)}))
 

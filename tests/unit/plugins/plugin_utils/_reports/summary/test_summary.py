@@ -47,7 +47,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.judge
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summaries
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
-from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, tried
 
 ROLES = Path(__file__).parents[6] / "roles"
 HOSTS = ("etcd1", "etcd2", "etcd3")
@@ -114,6 +114,23 @@ def test_servers_that_could_not_be_queried_are_not_reported_as_down() -> None:
 
 def test_a_refusal_during_the_observation_names_its_hosts() -> None:
     assert "etcd1, etcd3: why" in Run().register("__etcd_observed", REFUSED, "etcd1", "etcd3").text()
+
+
+@pytest.mark.parametrize("is_refused", [False, True])
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_a_run_that_leaves_a_member_drained_says_how_it_returns(is_refused: bool, check_mode: bool) -> None:
+    run = Run(scene=Scene().down(2).change(2, "service", away=2e9))
+    if is_refused:
+        run.register("__etcd_plan", REFUSED, *HOSTS)
+    text = format_summaries(run.summarize(check_mode=check_mode))
+    assert_mentions(text, ["quorum.etcd.reboot", "etcd-away"])
+    assert "nothing." not in text
+    assert "--check" not in text
+
+
+def test_a_member_that_runs_again_after_its_drain_needs_no_reminder() -> None:
+    (summary,) = Run(scene=Scene().change(2, "service", away=2e9)).summarize()
+    assert not summary.reminders
 
 
 def test_a_successful_run_has_done_all_work() -> None:

@@ -92,6 +92,34 @@ def test_a_new_dns_host_serves_the_name_of_a_dead_member_until_its_removal(make_
     assert cluster.servers() == servers
 
 
+def test_a_retired_machine_loses_its_dnsmasq_and_gets_its_nameservers_back(make_cluster: MakeCluster) -> None:
+    cluster = make_hosts(make_cluster)
+    use_dns_hosts(cluster, "etcd1", "etcd3")
+    cluster.site()
+    returning = cluster.hosts["etcd3"]
+    returning.run("systemctl stop etcd")
+    del cluster.members["etcd3"]
+    use_dns_hosts(cluster, "etcd1")
+    cluster.site(etcd_remove_members=["etcd3"])
+
+    cluster.add("etcd3")
+    resolv_conf = returning.run("cat /etc/resolv.conf")
+    run = cluster.site(etcd_remove_members=["etcd2", "etcd3"])
+    assert run.output.count("dnsmasq_state: absent") == 2
+    assert returning.run("cat /etc/resolv.conf") == resolv_conf
+
+    # etcd2 has never been a DNS host.
+    use_dns_hosts(cluster, "etcd1", "etcd2", "etcd3")
+    for name in ("etcd2", "etcd3"):
+        del cluster.members[name]
+        cluster.inventory["dns"]["hosts"][name]["dnsmasq_state"] = "absent"
+    cluster.site()
+    for name in ("etcd2", "etcd3"):
+        assert not cluster.hosts[name].run("pidof etcd dnsmasq", check=False)
+        assert cluster.hosts[name].run("cat /etc/resolv.conf") == "nameserver 127.0.0.9\n"
+    cluster.check()
+
+
 def test_one_command_restores_a_cluster_onto_blank_machines(make_cluster: MakeCluster) -> None:
     cluster = make_hosts(make_cluster, members=1, spares=2, etcd_tls=True)
     use_dns_hosts(cluster, "etcd1")

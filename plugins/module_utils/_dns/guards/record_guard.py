@@ -134,8 +134,8 @@ def check_service_removal(
             "dnsmasq was not removed, because members may still get their peers' addresses from it: "
             f"{', '.join(dependents)}.",
             code="nameserver-in-use",
-            remedy="Configure other nameservers on these hosts, for example with dnsmasq_manage_resolv_conf, and run "
-            "quorum.etcd.site on all members.",
+            remedy="Run quorum.etcd.site when all members are reachable. If a host would still use this dnsmasq, first "
+            "give that host other nameservers, for example with dnsmasq_manage_resolv_conf.",
         )
 
 

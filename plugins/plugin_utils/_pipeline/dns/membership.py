@@ -35,12 +35,22 @@ def compare_membership(
     :param names: the desired names, by host.
     :param joining_hosts: the hosts that count as members, because only check mode has kept them from joining.
     """
-    clusters = [_Cluster(own, names) for own in group_by_cluster(hosts) if all(host.name in names for host in own)]
+    clusters = _list_clusters(hosts, names)
     return Membership(
         unlisted_peers=tuple(peer for cluster in clusters for peer in cluster.list_unlisted_peers(joining_hosts)),
         extra_names=_list_names(member for cluster in clusters for member in cluster.list_extra_members()),
         unconfirmed_names=_list_names(member for cluster in clusters for member in cluster.list_unconfirmed_members()),
     )
+
+
+def list_departed_hosts(hosts: t.Iterable[InventoryHost], names: t.Mapping[str, DesiredNames]) -> list[str]:
+    """Return the hosts that ``etcd_remove_members`` names, and that are proven to have no member any more."""
+    return [host for cluster in _list_clusters(hosts, names) for host in cluster.list_departed_hosts()]
+
+
+def _list_clusters(hosts: t.Iterable[InventoryHost], names: t.Mapping[str, DesiredNames]) -> list[_Cluster]:
+    """Return the clusters that bootstrap by DNS."""
+    return [_Cluster(own, names) for own in group_by_cluster(hosts) if all(host.name in names for host in own)]
 
 
 class _Cluster:
@@ -62,8 +72,15 @@ class _Cluster:
         return [
             self._format_peer(host)
             for host in self._hosts
-            if self._can_judge(host) and not any(self._is_host_of(host, member) for member in self._members)
+            if self._has_no_member(host)
             if host.name not in joining_hosts or self._names[host.name].member in host.remove
+        ]
+
+    def list_departed_hosts(self) -> list[str]:
+        """Return the hosts that have no member, and that the run only decommissions."""
+        removed = find_agreed_labels(self._hosts, lambda host: host.remove)
+        return [
+            host.name for host in self._hosts if self._names[host.name].member in removed and self._has_no_member(host)
         ]
 
     def list_extra_members(self) -> list[Member]:
@@ -83,6 +100,10 @@ class _Cluster:
         """
         confirmed_ids = set(self._member_ids.values()) if self._has_quorum else set()
         return [member for member in self._staying if member.id not in confirmed_ids]
+
+    def _has_no_member(self, host: InventoryHost) -> bool:
+        """Return whether the member list proves that a host has no member."""
+        return self._can_judge(host) and not any(self._is_host_of(host, member) for member in self._members)
 
     def _can_judge(self, host: InventoryHost) -> bool:
         """Return whether the member list is recent enough to prove that a host has no member.

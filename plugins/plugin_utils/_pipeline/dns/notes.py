@@ -26,12 +26,14 @@ def may_change_nameservers(changes: t.Iterable[PlannedChange], observed: t.Mappi
 
 
 def note_kept_nameservers(spec: MemberSpec, plan: Plan) -> t.Iterator[str]:
-    """Yield a note for each removed member's host, whose nameservers no later run will update."""
+    """Yield a note for each decommissioned host, whose nameservers and dnsmasq no later run will update."""
     if spec.bootstrap != "dns" or not spec.dns_hosts:
         return
-    for step in (step for turn in plan.turns for step in turn.steps):
-        if step.action == "remove" and step.remove and step.decommission:
+    steps = [step for turn in plan.turns for step in turn.steps]
+    staying = {step.host for step in steps if step.starts}.union(plan.proxies)
+    for step in steps:
+        if step.action == "remove" and step.decommission and step.host not in staying:
             yield (
-                f"{step.host} keeps its nameservers: if they are the cluster's DNS hosts, change them before you "
-                "reuse the machine"
+                f"{step.host} keeps its nameservers, and any dnsmasq. To undo what the collection has set up there, "
+                "move the host to the group of DNS hosts afterwards, with dnsmasq_state: absent, and run again"
             )

@@ -15,7 +15,7 @@ import typing as t
 
 from ....module_utils._core.address import parse_ip
 from ....module_utils._dns.names.usage import Membership, RetainedName, RunIntent
-from .membership import DesiredNames, compare_membership
+from .membership import DesiredNames, compare_membership, list_departed_hosts
 from .shared_names import choose_shared_names, list_desired_addresses
 from .usage import InventoryHost, describe_clusters, find_leaving_names
 
@@ -177,9 +177,12 @@ def _plan_resolvers(view: DnsView) -> DnsPlan:
     shared = choose_shared_names(reported, view.domains, _list_used_names(view))
     names = {retained.name for retained in shared}
     lacking = [host for host in view.servers if names.difference(own.name for own in host.report.retained_names)]
+    resolvers = {host.name: _plan_resolver(host, view) for host in view.clients}
+    # A host that is only cleaned up must not begin to depend on the DNS hosts, because no later run updates that host.
+    departed = () if view.is_recovery else list_departed_hosts(view.members, view.desired_names)
     return DnsPlan(
         servers={host.name: _list_domains(host, view) for host in lacking if host.state != "absent"},
-        clients={host.name: _plan_resolver(host, view) for host in view.clients},
+        clients={host: each for host, each in resolvers.items() if host not in departed or each.state == "absent"},
         intent=dataclasses.replace(_describe_intent(view), retained_names=shared),
         needs_cleanup=_needs_cleanup(view),
         # Only the cleanup removes a marker, because its play selects the hosts by their markers.

@@ -182,3 +182,21 @@ def test_the_previous_addresses_of_all_dns_hosts_reach_the_planner() -> None:
     registered = {"previous_addresses": collect_previous_addresses(view)}
     assert read_previous_addresses(registered) == {DEAD.name: ("192.0.2.1", "192.0.2.9")}
     assert read_previous_addresses(None) == {}
+
+
+@pytest.mark.parametrize(
+    ("removed", "state", "clients"),
+    [
+        ("etcd9", "present", ["etcd2"]),
+        ("etcd9", "absent", ["etcd2", "etcd9"]),
+        ("etcd2", "present", ["etcd2", "etcd9"]),
+    ],
+    ids=["only decommissioned", "restores its nameservers", "still a member, and a joining host"],
+)
+def test_a_host_that_is_only_decommissioned_gets_no_new_nameservers(
+    removed: str, state: str, clients: list[str]
+) -> None:
+    members = (*observe_member(remove=removed), InventoryHost("etcd9", observed=BLANK, remove=(removed,)))
+    names = {host.name: DesiredNames(host.name, f"{host.name}.one.test") for host in members}
+    without_member = dataclasses.replace(MEMBER, name="etcd9", state=state)
+    assert list(plan(RESOLVERS, MEMBER, without_member, OLD, members=members, desired_names=names).clients) == clients

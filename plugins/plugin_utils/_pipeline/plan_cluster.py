@@ -308,7 +308,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     changes_resolvers = may_change_nameservers(decode_changes(run.variables.get(DNS_PLAN)), cluster.observed)
     notes = [
         *note_unread_variable_files(cluster, run),
-        *warnings(specs, voters, is_new=cluster_plan.kind == "bootstrap", is_open=_is_open_to_anyone(cluster)),
+        *_warn_of_variables(cluster, voters, is_new=cluster_plan.kind == "bootstrap"),
         *note_single_dns_host(common, voters, cluster.observed.values(), changes_resolvers=changes_resolvers),
         *secured.notes,
         *filter(None, [authorities_note]),
@@ -384,11 +384,11 @@ def _note_postponed_changes(cluster: Cluster, secured: Secured, *, install_only:
         yield "with --tags install the run only installs releases and changes no server"
 
 
-def _is_open_to_anyone(cluster: Cluster) -> bool:
-    return any(
-        observed.auth_enabled is False and not observed.unused and list_open_client_urls(observed.running)
-        for observed in cluster.observed.values()
-    )
+def _warn_of_variables(cluster: Cluster, voters: int, *, is_new: bool) -> t.Iterator[str]:
+    """Yield the warnings about the cluster's variables, given what its hosts say about authentication."""
+    without_auth = [host for host in cluster.observed.values() if host.auth_enabled is False and not host.unused]
+    is_open = any(list_open_client_urls(host.running) for host in without_auth)
+    return warnings(cluster.specs, voters, is_new=is_new, is_open=is_open, may_have_auth=not (is_new or without_auth))
 
 
 def plan_with_tls(

@@ -126,13 +126,19 @@ def check_proxies(
 
 
 def warnings(
-    specs: t.Sequence[MemberSpec], members: int, *, is_new: bool = False, is_open: bool = False
+    specs: t.Sequence[MemberSpec],
+    members: int,
+    *,
+    is_new: bool = False,
+    is_open: bool = False,
+    may_have_auth: bool = False,
 ) -> t.Iterator[str]:
     """Yield warnings about a valid cluster.
 
     :param members: the number of the cluster's hosts in the inventory.
     :param is_new: whether the run creates the cluster, which therefore has no findings yet.
     :param is_open: whether the finding ``open-to-anyone`` already reports the missing TLS.
+    :param may_have_auth: whether authentication may be on before the run. It stays on if ``etcd_auth`` is unset.
     """
     if members == 2:
         yield "2 members tolerate no failure: writes stop while either member is down (3 members tolerate 1 failure)"
@@ -143,6 +149,7 @@ def warnings(
     yield from note_ignored_variables(specs)
     yield from user_warnings(cluster_values(specs).users)
     plain = [spec.host for spec in specs if _serves_without_tls(spec)]
+    wants_auth = cluster_values(specs).auth
     if plain and any("https" in spec.connections.clients for spec in specs):
         yield (f"clients may also connect to {', '.join(plain)} without TLS; once all use TLS, set etcd_tls to true")
     elif plain and is_discovery_service(specs):
@@ -151,7 +158,7 @@ def warnings(
                 "the discovery service has no TLS: let a firewall admit only the members to the client port of "
                 f"{', '.join(plain)} [open-to-anyone]"
             )
-    elif plain and cluster_values(specs).auth:
+    elif plain and (wants_auth or (wants_auth is None and may_have_auth)):
         yield (
             f"there is no TLS: passwords and data travel to {', '.join(plain)} unencrypted (to change that, begin "
             "with etcd_tls: optional)"

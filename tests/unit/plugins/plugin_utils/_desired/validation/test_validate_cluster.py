@@ -390,3 +390,14 @@ def test_the_discovery_service_is_not_advised_to_use_tls() -> None:
 def test_an_even_number_of_members_is_noted_with_the_tolerated_failures(members: int, tolerated: str) -> None:
     (note,) = warnings([spec()], members, is_open=True)
     assert tolerated in note
+
+
+@pytest.mark.parametrize(
+    ("auth", "may_have_auth", "is_called_open"),
+    [(None, True, False), (True, False, False), (None, False, True), (False, True, True)],
+)
+def test_only_a_cluster_without_authentication_is_called_open(
+    auth: bool | None, may_have_auth: bool, is_called_open: bool
+) -> None:
+    (note,) = warnings([spec(auth=auth)], 3, may_have_auth=may_have_auth)
+    assert ("anyone" in note) == is_called_open

@@ -86,7 +86,7 @@ def evaluate_quorum_gate(
     voters = [member for member in members if not member.is_learner]
     down = sorted(member.label for member in voters if member.id not in (member_id, *healthy))
     if everyone and down:
-        return GateDecision(False, f"all other members must be healthy, not healthy: {', '.join(down)}")
+        return GateDecision(False, f"all other members must be healthy, but these are not: {', '.join(down)}")
     this = next((member for member in members if member.id == member_id), None)
     if this is None:
         return GateDecision(True, "it is not a member of the cluster")
@@ -108,7 +108,7 @@ def evaluate_quorum_gate(
     elif len(others) < needed:
         reason = "a cluster of two voters needs both for its quorum"
     else:
-        reason = f"{needed} other voters must be healthy, not healthy: {', '.join(down)}"
+        reason = f"{needed} other voters must be healthy, but these are not: {', '.join(down)}"
     return GateDecision(allow_downtime, reason, downtime=allow_downtime)
 
 

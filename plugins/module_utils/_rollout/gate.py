@@ -255,12 +255,18 @@ class Gate:
                 temporary=True,
             )
         how = "run quorum.etcd.reboot with" if self.everyone else "set"
+        if view.self_healthy and not view.members:
+            remedy = "Repair the other members, or fix what prevents this host from querying them."
+        elif view.members and not tolerates_restart(view.members, view.member_id):
+            remedy = f"To accept that writes stop until the member is back, {how} etcd_allow_downtime=true."
+        else:
+            remedy = (
+                f"Repair the other members, or {how} etcd_allow_downtime=true: writes stop until the member is back."
+            )
         return Refused(
             f"{self.request.name} cannot be stopped safely now: {reason} {waited}.",
             code="member-cannot-be-spared",
-            remedy="Restore the other members, or fix what prevents this host from querying them."
-            if view.self_healthy and not view.members
-            else f"Restore the other members, or {how} etcd_allow_downtime=true: writes stop until the member is back.",
+            remedy=remedy,
             temporary=True,
         )
 

@@ -99,8 +99,9 @@ class Unadoption:
                 raise Refused(
                     f"No previous unit of {context.service.name} is saved: it was not adopted, or was adopted by a "
                     "version of the collection that did not keep the unit.",
-                    remedy="If this member joined after the others were adopted, remove it first. Otherwise, "
-                    "there is no unit to return it to.",
+                    code="previous-unit-missing",
+                    remedy="Leave this host out with --limit, so that its member keeps the collection's unit, or "
+                    "remove the member first. Then run again.",
                 )
             return
         self._result.actions += [
@@ -150,6 +151,7 @@ class Unadoption:
             raise Refused(
                 f"The previous unit of {self._context.service.name} ran etcd {before}, which cannot read the data of "
                 f"{now.line} any more.",
+                code="previous-unit-outdated",
                 remedy=f"Downgrade the cluster to {before.line} first, one minor version at a time.",
             )
 
@@ -164,6 +166,7 @@ class Unadoption:
                 raise Refused(
                     f"The previous unit of {self._context.service.name} listens for {who} with "
                     f"{' and '.join(sorted(before))} only, but they now use {' and '.join(sorted(now))}.",
+                    code="previous-unit-outdated",
                     remedy="Restore the previous TLS mode: set etcd_tls to optional, then to "
                     f"{'true' if 'https' in before else 'false'}, and run the playbook quorum.etcd.site after each.",
                 )

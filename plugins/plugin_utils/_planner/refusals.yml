@@ -806,6 +806,16 @@ Adopting a cluster:
       a managed server can take
     remedy: "Adopt it with its current version first: set etcd_version to a release of {old} and run again."
 
+  previous-unit-missing:
+    page: |
+      `quorum.etcd.unadopt` has no unit to which it could return a member, usually because the member
+      [has joined after the adoption](../guides/takeover.md#if-members-have-joined-since).
+
+  previous-unit-outdated:
+    page: |
+      `quorum.etcd.unadopt` would start a unit whose etcd version or TLS settings
+      [no longer fit the cluster](../guides/takeover.md#undo-an-adoption).
+
   unadopt-needs-quorum:
     page: |
       `quorum.etcd.unadopt` does not restart a member that reaches

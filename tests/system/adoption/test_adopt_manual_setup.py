@@ -16,11 +16,13 @@ import yaml
 
 from ansible_collections.quorum.etcd.tests.system.harness import (
     BAD_SETTINGS,
+    SOAK,
     Cluster,
     Host,
     MakeCluster,
     Writer,
     restarted,
+    soak,
 )
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
 
@@ -46,12 +48,13 @@ def set_up(host: Host, flags: t.Mapping[str, t.Any], way: int) -> None:
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    made = make_cluster(rolled_out=False)
+    made = make_cluster(spares=1 if SOAK else 0, rolled_out=False)
+    hosts = [made.hosts[name] for name in made.members]
     archive = (
         made.variables["etcd_release_sources"][0] + f"/v{EARLIER_ETCD_3_6}/etcd-v{EARLIER_ETCD_3_6}-linux-amd64.tar.gz"
     )
-    peers = ",".join(f"{host.name}=http://{host.address}:2380" for host in made.hosts.values())
-    for way, host in enumerate(made.hosts.values()):
+    peers = ",".join(f"{host.name}=http://{host.address}:2380" for host in hosts)
+    for way, host in enumerate(hosts):
         flags = {
             "name": host.name,
             "data-dir": "/var/lib/etcd",
@@ -68,7 +71,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
             f" curl --silent --fail {archive} | tar -xz --strip-components=1 -C {PLACE}"
         )
         set_up(host, flags, way)
-    starts = [host.start("systemctl enable --now etcd") for host in made.hosts.values()]
+    starts = [host.start("systemctl enable --now etcd") for host in hosts]
     assert [start.wait() for start in starts] == [0, 0, 0]
     return made
 
@@ -112,6 +115,25 @@ def test_the_members_are_adopted_with_their_settings_after_a_refusal_and_a_rollb
     assert not cluster.site().changes
 
 
+@soak
+def test_unadopt_can_leave_out_a_member_that_has_joined_since(cluster: Cluster, writer: Writer) -> None:
+    cluster.add("etcd4")
+    cluster.site()
+    before = cluster.servers()
+    refused = cluster.play("quorum.etcd.unadopt", fails=True)
+    assert "[previous-unit-missing]" in refused.messages
+    assert "REFUSED" in refused.output
+    assert cluster.servers() == before
+
+    cluster.play("quorum.etcd.unadopt", "--limit=!etcd4")
+    after = cluster.servers()
+    assert after.pop("etcd4") == before["etcd4"]
+    assert {server.executable for server in after.values()} == {f"{PLACE}/etcd"}
+
+    cluster.site(etcd_remove_members=["etcd4"])
+    del cluster.members["etcd4"]
+
+
 def test_unadopt_returns_the_members_to_their_previous_units(cluster: Cluster) -> None:
     cluster.etcdctl("put color green")
 
@@ -120,5 +142,5 @@ def test_unadopt_returns_the_members_to_their_previous_units(cluster: Cluster) -
 
     after = cluster.servers()
     assert {server.executable for server in after.values()} == {f"{PLACE}/etcd"}
-    for host in cluster.hosts.values():
+    for host in map(cluster.host, cluster.members):
         assert host.run(f"{PLACE}/etcdctl --command-timeout=60s get color --print-value-only") == "green\n"

@@ -218,11 +218,19 @@ def test_single_voter_restarts_at_once(formed: Host, monkeypatch: pytest.MonkeyP
 def test_two_voters_need_allow_downtime(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     two = tuple(Member(one, NAMES[one], (), (URLS[one],)) for one in (ME, B))
     monkeypatch.setattr(Host, "members", lambda _self: two)
-    with pytest.raises(Refused, match="etcd_allow_downtime=true"):
+
+    def restart() -> None:
         update(formed, request_for(formed, settings={"ETCD_X": "1"}))
-    begun = formed.clock.now
-    assert update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True)).downtime
-    assert formed.clock.now == begun
+
+    def restart_with_downtime() -> None:
+        begun = formed.clock.now
+        assert update(formed, request_for(formed, settings={"ETCD_X": "1"}, allow_downtime=True)).downtime
+        assert formed.clock.now == begun
+
+    with pytest.raises(Refused) as refusal:
+        restart()
+    assert "other members" not in refusal.value.remedy, "both members are healthy"
+    tried(restart, restart_with_downtime, mentions=["etcd_allow_downtime=true"])
 
 
 def test_healthy_server_passes_the_gate_even_if_start_was_planned(formed: Host) -> None:

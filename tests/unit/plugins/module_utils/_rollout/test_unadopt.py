@@ -178,7 +178,7 @@ def test_remedy_if_the_previous_unit_fails_after_a_killed_run(adopted: Host, mon
 
 def test_unadoption_is_refused_after_an_upgrade(adopted: Host) -> None:
     adopted.cluster_version = "3.7.0"
-    with pytest.raises(Refused, match=r"3\.6\.14.*3\.7"):
+    with pytest.raises(Refused, match=r"3\.6\.14.*3\.7.*\[previous-unit-outdated\]"):
         unadopt(adopted)
     assert adopted.process is not None
     assert adopted.process.environment == ENVIRONMENT
@@ -220,7 +220,7 @@ def test_a_failed_rollback_does_not_hide_why_the_former_unit_failed(
 
 
 def test_server_that_was_never_adopted_is_refused(formed: Host) -> None:
-    with pytest.raises(Refused):
+    with pytest.raises(Refused, match=r"\[previous-unit-missing\]"):
         unadopt(formed)
 
     def remove() -> None:
@@ -228,7 +228,7 @@ def test_server_that_was_never_adopted_is_refused(formed: Host) -> None:
         formed.files.clear()
         unadopt(formed)
 
-    tried(lambda: unadopt(formed), remove)
+    tried(lambda: unadopt(formed), remove, mentions=["--limit"])
 
 
 def test_previous_unit_without_tls_is_refused_if_peers_use_tls(adopted: Host) -> None:
@@ -236,7 +236,7 @@ def test_previous_unit_without_tls_is_refused_if_peers_use_tls(adopted: Host) ->
     update(adopted, request_for(adopted, settings={"ETCD_LISTEN_PEER_URLS": "https://192.0.2.1:2380"}))
     process = adopted.process
     for check_mode in (True, False):
-        with pytest.raises(Refused, match=r"\bhttp\b.*\bhttps\b.*etcd_tls"):
+        with pytest.raises(Refused, match=r"\bhttp\b.*\bhttps\b.*\[previous-unit-outdated\].*etcd_tls"):
             unadopt(adopted, check_mode=check_mode)
     assert adopted.process is process
 

@@ -194,7 +194,10 @@ def advise_on_cas(
         notes,
         files=advise_on_changed_files(directory) if writes_cas or encrypts_keys else "",
         rotation=advise_on_rotation(
-            secured, directory, reaches_all_members=_reaches_all_members(cluster, plan) and not install_only
+            secured,
+            directory,
+            reaches_all_members=_reaches_all_members(cluster, plan) and not install_only,
+            has_lost_members=_has_fenced_lost_members(cluster),
         ),
         rotation_after_failure=advise_on_rotation(secured, directory, reaches_all_members=False),
     )

@@ -1244,8 +1244,8 @@ TLS:
       members no longer trust the CA {name}, and previous-ca.crt in {subject} would make them accept its certificates
       again
     remedy: >-
-      Update this copy of the project, or remove previous-ca.crt. To trust that CA again, move the file into
-      {subject}/accepted.
+      Update this copy of the project, for example with git pull, or remove previous-ca.crt. To trust that CA again,
+      move the file into {subject}/accepted.
 
   clocks-differ:
     page: |

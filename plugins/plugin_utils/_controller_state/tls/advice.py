@@ -36,8 +36,13 @@ def warn_of_ci_job(directory: Directory, environment: t.Mapping[str, str]) -> li
     return [warning]
 
 
-def advise_on_rotation(secured: Secured, directory: Directory, *, reaches_all_members: bool) -> str:
-    """Return the step of a CA rotation that follows a run, or an empty string outside a rotation."""
+def advise_on_rotation(
+    secured: Secured, directory: Directory, *, reaches_all_members: bool, has_lost_members: bool = False
+) -> str:
+    """Return the step of a CA rotation that follows a run, or an empty string outside a rotation.
+
+    :param has_lost_members: whether fencing needs the previous peer CA. Otherwise, a later plan of the run removes it.
+    """
     if not secured.trusts:
         return ""
     has_previous_ca, dropped = bool(secured.trusts[CLIENTS].previous), secured.client_ca.dropped
@@ -45,8 +50,9 @@ def advise_on_rotation(secured: Secured, directory: Directory, *, reaches_all_me
         return f"The CA rotation is UNFINISHED, and some members may not trust the new CA yet. {_KEEP_PREVIOUS_CA}"
     if not reaches_all_members and dropped:
         return (
-            f"Some members may still accept certificates from {', '.join(map(ascii, dropped))}. Run quorum.etcd.site "
-            "on all members, without etcd_tls_new_authority."
+            f"Some members may still accept certificates from {', '.join(map(ascii, dropped))}, and applications may "
+            "reject a member that has missed the rotation. Run quorum.etcd.site on all members, without "
+            "etcd_tls_new_authority."
         )
     if has_previous_ca:
         return (
@@ -55,7 +61,8 @@ def advise_on_rotation(secured: Secured, directory: Directory, *, reaches_all_me
         )
     if not dropped:
         return ""
-    peer_note = " The previous CA for peers is still trusted." if secured.trusts[PEERS].previous else ""
+    keeps_peer_ca = has_lost_members and secured.trusts[PEERS].previous
+    peer_note = " The previous CA for peers is still trusted." if keeps_peer_ca else ""
     return (
         f"Members now reject certificates from {', '.join(map(ascii, dropped))}.{peer_note} Applications trust the "
         "previous CA until you issue their certificates again. If the CA directory is in git, commit and push its "

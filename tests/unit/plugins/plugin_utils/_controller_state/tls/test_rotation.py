@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import advice, certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import PEERS, Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.inspection import inspect_cas
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
@@ -293,6 +293,20 @@ def test_each_step_names_the_next_step(cluster: Cluster) -> None:
     assert mentions(advise(), previous_name, "Applications", "commit")
     cluster.run()
     assert advise() == ""
+
+
+@pytest.mark.parametrize("has_lost_members", [False, True])
+def test_the_previous_peer_ca_is_only_said_to_stay_for_lost_members(cluster: Cluster, has_lost_members: bool) -> None:
+    """The first plan keeps that CA for the member that has missed the rotation, and a later plan removes it."""
+    cluster.run(new_authority=True, absent=["etcd3"])
+    Path(cluster.directory.path, "previous-ca.crt").unlink()
+    cluster.run(absent=["etcd3"])
+    planned = cluster.plan()
+    assert planned.trusts[PEERS].previous
+    text = advice.advise_on_rotation(
+        planned, cluster.directory, reaches_all_members=True, has_lost_members=has_lost_members
+    )
+    assert ("for peers" in text) == has_lost_members
 
 
 @pytest.mark.parametrize(

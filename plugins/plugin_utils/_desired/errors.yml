@@ -302,8 +302,10 @@ etcd_restore:
     problem: "etcd_restore: {when!r} is not a time."
     remedy: "Write it like this: restic@2026-12-21T14:05"
   unreadable:
-    problem: "etcd_restore: {path} cannot be read: {error}."
-    remedy: Set it to a snapshot on this machine, to latest, restic or survivors.
+    problem: "etcd_restore: {path} cannot be read on the controller: {error}."
+    remedy: >-
+      Copy the snapshot to the controller, together with its .json file if there is one, and name the copy. Or set
+      etcd_restore to a point in time, or to latest, restic or survivors.
 
 etcd_service:
   other-tool:

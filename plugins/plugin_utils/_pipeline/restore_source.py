@@ -176,7 +176,8 @@ def _find_file_source(search: _Search, setting: str, wanted: WantedCluster) -> S
             history = build_history(search.observed, [snapshot.trace, *wanted.traces])
             source = _make_snapshot_source(search, "", _copy_as_backup(snapshot))
             return _with_cluster(source, snapshot.trace, wanted, history)
-    text = _describe_snapshot(path, search.now - file.st_mtime, 0)
+    # A copy of the file may be much newer than the snapshot.
+    text = f"{path}, of unknown age (the file was modified {duration_text(max(search.now - file.st_mtime, 0))} ago)"
     # A file without a description is most likely from the cluster that the controller has recorded.
     cluster = Trace(Identity(wanted.ids if wanted.is_recorded else ()))
     if needs_conversion(path):

@@ -750,7 +750,8 @@ CASES: dict[str, Case] = {
         restoring,
         {"setting": "missing.db"},
         {
-            "Set it to a snapshot on this machine": {"setting": "snapshot.db"},
+            "Copy the snapshot to the controller": {"setting": "snapshot.db"},
+            "Set it to a point in time": {"setting": "2026-12-21T14:05"},
             "Set it to `latest`": lambda word: {"setting": word},
             "Set it to `restic`": lambda word: {"setting": word},
         },

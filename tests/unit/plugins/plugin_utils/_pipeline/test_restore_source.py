@@ -43,6 +43,7 @@ def test_a_snapshot_file_is_described_by_its_metadata_file(tmp_path: Path) -> No
     (tmp_path / "events.db.json").write_text(json.dumps(dataclasses.asdict(taken)))
     found = find_source(str(path), "etcd", observed, "", ids=("2",))
     assert (found.time, found.revision, found.version, found.foreign) == (5.0, 7, "3.6.16", "events (1, etcd1)")
+    assert ("unknown age" in unknown.text, "unknown age" in found.text) == (True, False)
 
 
 def test_a_backup_in_another_format_is_converted_by_a_host(tmp_path: Path) -> None:

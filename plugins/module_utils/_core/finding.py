@@ -157,7 +157,9 @@ KINDS = {
     "history-kept": Kind("the history is not compacted", "Set auto-compaction-retention, for example to 1h."),
     "versions-differ": Kind("members have different versions", "Run quorum.etcd.site for all members."),
     "settings-differ": Kind(
-        "members have different settings", "Use the same etcd_settings for all members, and run quorum.etcd.site."
+        "members have different settings",
+        "Put the values that you want into etcd_settings for all members, and run quorum.etcd.site, which reverts "
+        "changes by hand.",
     ),
 }
 

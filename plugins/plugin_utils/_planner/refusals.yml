@@ -301,8 +301,8 @@ Hosts:
     start:
       reason: "{subject} {why}, but {need}"
       remedy: >-
-        Make the host available, and run again without --limit and without a serial smaller than the cluster. If the
-        host is not needed, remove it from the inventory.
+        Make the host available, and run again without --limit and without a serial smaller than the cluster. Remove
+        the host from the inventory only if it has never had a member, because blank hosts alone create a new cluster.
     quorum:
       reason: "{subject} {why}"
       remedy: Make the missing hosts available, and run again without --limit or serial.

@@ -352,10 +352,16 @@ def _check_settings(servers: t.Sequence[Server]) -> _Evidence:
     servers = [server for server in servers if not server.stands_by]  # standby members have no quota
     for name in _COMMON_SETTINGS:
         meanings = {server.name: server.setting(name) for server in servers}
-        texts = {server.name: server.configured(name) or server.setting(name) for server in servers}
+        texts = {server.name: _format_setting(server, name) for server in servers}
         differences.append((name, _differences(texts, meanings)))
     if any(text for _name, text in differences):
         yield "settings-differ", "", "; ".join(f"{name} is {text}" for name, text in differences if text)
+
+
+def _format_setting(server: Server, name: str) -> str:
+    """Return a setting as it is configured, or else its default. A default of 0 stands for a limit built into etcd."""
+    effective = server.setting(name)
+    return server.configured(name) or ("the default" if effective == "0" else effective)
 
 
 def _differences(texts: t.Mapping[str, str], meanings: t.Mapping[str, str]) -> str:

@@ -158,7 +158,7 @@ def _describe_other_data(entry: RosterEntry, observed: ObservedHost, cluster_id:
         owner = f"the member of another host ({observed.data.member_id})"
     else:
         owner = f"another cluster ({observed_cluster_id(observed)})"
-    return f"its data belongs to {owner}: run quorum.etcd.site"
+    return f"its data belongs to {owner}: run quorum.etcd.site --check, which names the options for this host"
 
 
 def _describe_problem(observed: ObservedHost, member: Member | None) -> str:

@@ -208,6 +208,11 @@ def test_settings_are_compared_by_what_they_mean(first: str, second: str, eviden
     assert [finding.reason.partition(": ")[2] for finding in findings] == [evidence] * bool(evidence)
 
 
+def test_an_unset_quota_is_not_shown_as_zero() -> None:
+    (found,) = diagnose_cluster("main", [server("etcd1"), server("etcd2", settings={"ETCD_QUOTA_BACKEND_BYTES": "9"})])
+    assert found.reason.endswith("the default on etcd1, 9 on etcd2")
+
+
 def test_members_without_metrics_have_none() -> None:
     """Whatever an unusual server lacks."""
     empty = dataclasses.replace(server().performance, before=Metrics(NOW, {}), after=Metrics(NOW, {}))

@@ -25,7 +25,11 @@ _CA_SETTINGS = {
     "ETCDCTL_CACERT": "CAs for etcdctl",
 }
 _SETTINGS_FOR_ETCDCTL = ("ETCD_TRUSTED_CA_FILE", "ETCD_ADVERTISE_CLIENT_URLS")
-_UNIT_COMMENTS = Change("unit", "present comment", "desired comment")
+_UNIT_COMMENTS = (
+    Change("unit", "present comment", "desired comment"),
+    Change("unit", None, "desired comment"),
+    Change("unit", "present comment", None),
+)
 
 
 def with_readable_differences(
@@ -45,7 +49,7 @@ def with_readable_differences(
             changes += _list_unlisted_file_changes(step, member, host)
             changes += _list_peer_url_changes(step, member, {**host.data.peer_urls, **listed_urls}, host)
         if any(change.key == "ETCD_NAME" for change in changes):  # a comment in the unit repeats the name
-            changes = [change for change in changes if change != _UNIT_COMMENTS]
+            changes = [change for change in changes if change not in _UNIT_COMMENTS]
         readable = [_make_readable(change, ca_names) for change in changes if not _is_digest(change.key)]
         if changes and not readable:
             readable = [Change("unit", "loaded at start", "changed since then")]
@@ -91,7 +95,7 @@ def _make_readable(change: Change, ca_names: t.Mapping[str, str]) -> Change:
     """Replace the collection's own variables and hashed file names, and say that a secret changes."""
     if change.key == HOSTS_ENTRIES and change.after:
         return Change("/etc/hosts of the container", "outdated", f"with {change.after}")
-    if change == _UNIT_COMMENTS:
+    if change in _UNIT_COMMENTS:
         return Change("comments in the unit", "outdated", "written again")
     if change.key == STANDS_BY:
         return Change("standby in the data center", change.before, change.after)

@@ -113,6 +113,9 @@ def test_a_unit_that_differs_is_shown_by_directive_and_without_secrets() -> None
         "unit: present ExecStart → desired ExecStart",
         "unit: (none) → LimitMEMLOCK=infinity",
     ]
+    assert list(map(str, unit_changes(f"{desired}ExecCondition=check\n", desired))) == [
+        "unit: (none) → desired ExecCondition"
+    ]
     assert list(map(str, unit_changes(desired, None))) == ["unit: (none) → written"]
     assert list(map(str, unit_changes("n1: exec etcd\n", "n1: exec old\n"))) == [
         "unit: present ExecStart → desired ExecStart"

@@ -36,7 +36,9 @@ class ActionModule(ValidatingAction):
         if request.validated:
             host_variables = self.variables_of(variables)
         else:
-            validation, host_variables = self.validate(variables, request.needed_variables)
+            validation, host_variables = self.validate(
+                variables, request.needed_variables, warns=not request.follows_preliminary
+            )
             if validation.get("failed"):
                 return validation
         observer = Observer(self._connection, self.call)

@@ -56,17 +56,20 @@ class ValidatingAction(Action):
                 return own.with_overrides({VERSION: DEFAULT_VERSION})
         return own
 
-    def validate(self, variables: Result, only: t.Iterable[str] | None = None) -> tuple[Result, TaskVariables]:
+    def validate(
+        self, variables: Result, only: t.Iterable[str] | None = None, *, warns: bool = True
+    ) -> tuple[Result, TaskVariables]:
         """Validate the role's variables, after gathering the facts that they need.
 
         :param only: limits the validation to these variables and to the variables that they use. ``None`` validates all
             variables.
+        :param warns: whether to look for misspelled names, and for comments in values.
         :returns: the task result, which is failed if there are errors, and the host's variables including its facts.
         :raises AnsibleError: a variable cannot be evaluated, and no other variable is invalid.
         """
         own = self.variables_of(variables)
         spec = read_main_options(str(variables["role_path"]))
-        warnings = [*spelling_warnings(spec, variables), *comment_warnings(spec, variables)]
+        warnings = [*spelling_warnings(spec, variables), *comment_warnings(spec, variables)] if warns else []
         if only is not None:
             needed = set(variables_used_by(only, variables))
             spec = {name: option for name, option in spec.items() if name in needed}

@@ -55,10 +55,8 @@ def observe_host(
 
     known = evaluate_spec_fields(variables, request.computed, lambda _fields: DEFAULT_VERSION, _FIELDS_FOR_REUSE)
     server = decode(ObservedHost, request.earlier["server"]) if request.earlier.get("server") else None
-    discovery_hosts = request.earlier.get("spec", {}).get("discovery_hosts", ())
-    is_discovery_service = variables.raw.get("inventory_hostname") in discovery_hosts
     wanted = {"service": known.get("service"), **request.module_options, **users.options}
-    if server is not None and _is_up_to_date(server, wanted, is_discovery_service=is_discovery_service):
+    if server is not None and _is_up_to_date(server, wanted):
         observed = dict(request.earlier)
     else:
         known = evaluate_spec_fields(variables, request.computed, lambda _fields: DEFAULT_VERSION, OBSERVATION_FIELDS)
@@ -102,19 +100,16 @@ def _build_options(request: ObservationRequest, known: t.Mapping[str, t.Any], *,
     return with_secrets(options, known, request.restic)
 
 
-def _is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any], *, is_discovery_service: bool) -> bool:
+def _is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any]) -> bool:
     """Return whether an observation from earlier in the run can be reused.
 
-    The host's ``/etc/hosts`` must not have mapped any host name to a loopback address, because a DNS play may have
-    changed such entries since. The discovery service is observed after the DNS plays.
+    The playbooks offer no observation from before a change to DNS, which includes any change to ``/etc/hosts``.
     """
     if "users" in options and (earlier.accounts is None or earlier.accounts.problem):
         return False
     has_dead_nameserver = any(nameserver.problem for nameserver in earlier.internal.nameservers)
     if has_dead_nameserver or any(link.fault == UNRESOLVED for link in earlier.links):
         return False  # a DNS play may have repaired the lookups
-    if earlier.system.own_names and not is_discovery_service:
-        return False
     return earlier.service.name == options.get("service") and bool(earlier.process)
 
 

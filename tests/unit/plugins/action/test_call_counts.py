@@ -45,6 +45,13 @@ def test_a_preliminary_observation_leads_to_the_same_result_without_repeated_wor
 
 
 @pytest.mark.long
+def test_only_the_preliminary_observation_looks_for_misspellings() -> None:
+    play = Play(1, etcd_verison="3.6.18")
+    results = [play.observe("etcd1", preliminary=True)[0], play.observe("etcd1", reuse=True)[0]]
+    assert [str(result["warnings"]).count("etcd_verison") for result in results] == [1, 1]
+
+
+@pytest.mark.long
 def test_a_preliminary_observation_validates_all_variables() -> None:
     result, _calls = Play(1, etcd_gate_timeout="soon").observe("etcd1", preliminary=True)
     assert result["failed"]

@@ -97,7 +97,7 @@ def test_earlier_observations_are_out_of_date() -> None:
         ("etcd", {"pid": 7}, [], False),
         ("registry", {"pid": 7}, [], True),
         ("etcd", None, [], True),
-        ("etcd", {"pid": 7}, ["etcd1.example.com"], True),  # the role dnsmasq may have corrected that
+        ("etcd", {"pid": 7}, ["etcd1"], False),  # Debian maps the host's name to 127.0.1.1
     ],
 )
 def test_a_running_server_is_observed_once_in_a_run(

@@ -99,10 +99,8 @@ def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
     before, after = _joined_directives(written), _joined_directives(desired)
     for name in dict.fromkeys([*before, *after]):
         if _NOT_SHOWN.fullmatch(name) and before.get(name) != after.get(name):
-            present, wanted = (
-                f"present {name}" if name in before else None,
-                f"desired {name}" if name in after else None,
-            )
+            present = f"present {name}" if name in before else None
+            wanted = f"desired {name}" if name in after else None
             changes.append(Change("unit", present, wanted))
         elif before.get(name) != after.get(name):
             shown = (f"{name}={values[name]}" if name in values else None for values in (before, after))

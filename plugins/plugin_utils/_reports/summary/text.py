@@ -88,7 +88,8 @@ def format_summary(summary: Summary) -> str:
         *_paragraphs("CA files", [summary.record.ca_files_advice]),
         *_paragraphs("CA next", _advise_on_ca_rotation(summary)),
         *_paragraphs("DNS next", [summary.dns_advice]),
-        *_paragraphs("next", [*_list_remedies(failures), *summary.reminders], _MAX_REMEDY_LINES),
+        # Unlike a remedy, a reminder is not in the output above, so it is never cut off.
+        *_label("next", [*_wrap(_list_remedies(failures), _MAX_REMEDY_LINES), *_wrap(summary.reminders)]),
     ]
     label, step = _choose_next_step(summary)
     return "\n".join([*lines, *_label(label, [step] if step else [])])
@@ -223,11 +224,16 @@ def _is_left_stopped(summary: Summary) -> bool:
 
 def _paragraphs(label: str, texts: t.Iterable[str], max_lines: int | None = None) -> list[str]:
     """Wrap texts next to a label. The result is empty without any text."""
+    return _label(label, _wrap(texts, max_lines))
+
+
+def _wrap(texts: t.Iterable[str], max_lines: int | None = None) -> list[str]:
+    """Break texts into lines that fit next to a label."""
     wrapper = textwrap.TextWrapper(_COLUMNS - _LABEL_COLUMNS, break_long_words=False, break_on_hyphens=False)
     lines = [line for text in texts for line in wrapper.wrap(text)]
     if max_lines is not None and len(lines) > max_lines:
         lines[max_lines - 1 :] = ["[The rest is in the output above.]"]
-    return _label(label, lines)
+    return lines
 
 
 def _label(label: str, lines: t.Iterable[str]) -> list[str]:

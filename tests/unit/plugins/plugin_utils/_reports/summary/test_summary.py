@@ -121,7 +121,8 @@ def test_a_refusal_during_the_observation_names_its_hosts() -> None:
 def test_a_run_that_leaves_a_member_drained_says_how_it_returns(is_refused: bool, check_mode: bool) -> None:
     run = Run(scene=Scene().down(2).change(2, "service", away=2e9))
     if is_refused:
-        run.register("__etcd_plan", REFUSED, *HOSTS)
+        with_long_remedy = {"code": "port-taken", "reason": "why", "remedy": "Do this. " * 100}
+        run.register("__etcd_plan", {**REFUSED, "refusals": [with_long_remedy]}, *HOSTS)
     text = format_summaries(run.summarize(check_mode=check_mode))
     assert_mentions(text, ["quorum.etcd.reboot", "etcd-away"])
     assert "nothing." not in text

@@ -159,7 +159,7 @@ KINDS = {
     "settings-differ": Kind(
         "members have different settings",
         "Put the values that you want into etcd_settings for all members, and run quorum.etcd.site, which reverts "
-        "changes by hand.",
+        "manual changes.",
     ),
 }
 

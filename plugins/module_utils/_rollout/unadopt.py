@@ -100,8 +100,8 @@ class Unadoption:
                     f"No previous unit of {context.service.name} is saved: it was not adopted, or was adopted by a "
                     "version of the collection that did not keep the unit.",
                     code="previous-unit-missing",
-                    remedy="Leave this host out with --limit, so that its member keeps the collection's unit, or "
-                    "remove the member first. Then run again.",
+                    remedy="This member can only keep the collection's unit. To return other members that were "
+                    "adopted, leave this host out with --limit or remove its member, and run again.",
                 )
             return
         self._result.actions += [

@@ -103,7 +103,7 @@ def _build_options(request: ObservationRequest, known: t.Mapping[str, t.Any], *,
 def _is_up_to_date(earlier: ObservedHost, options: t.Mapping[str, t.Any]) -> bool:
     """Return whether an observation from earlier in the run can be reused.
 
-    The playbooks offer no observation from before a change to DNS, which includes any change to ``/etc/hosts``.
+    Changes to DNS or ``/etc/hosts`` need no check here, because the playbooks turn the option ``reuse`` off after them.
     """
     if "users" in options and (earlier.accounts is None or earlier.accounts.problem):
         return False

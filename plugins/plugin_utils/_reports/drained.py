@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say how a drained member returns, which no run of ``site`` starts. This module does no I/O."""
+"""Say how to start a member that is drained for a reboot. This module does no I/O."""
 
 from __future__ import annotations
 

@@ -41,7 +41,7 @@ def advise_on_rotation(
 ) -> str:
     """Return the step of a CA rotation that follows a run, or an empty string outside a rotation.
 
-    :param has_lost_members: whether fencing needs the previous peer CA. Otherwise, a later plan of the run removes it.
+    :param has_lost_members: whether fencing still needs the previous peer CA. Otherwise, the run removes that CA.
     """
     if not secured.trusts:
         return ""

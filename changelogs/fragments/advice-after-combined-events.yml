@@ -1,5 +1,7 @@
 ---
 bugfixes:
+  - reboot playbook - do not reboot a machine on which an interrupted run has left a package manager working. The run is
+    refused with ``updates-running``.
   - site, status playbooks - say how a member returns that an interrupted reboot has left stopped. The summary said that
     nothing remained to be done, and a refusal only offered downtime.
   - site playbook - do not point a host at the DNS hosts if the run only decommissions it, and say how to remove the

@@ -637,6 +637,7 @@ class InternalObservations:
     nonlocal_bind_versions: t.Tuple[int, ...] = ()
     lacks_trust_store: bool = False  # the host has no CA certificates for HTTPS
     lacks_spal: bool = False  # the host runs Amazon Linux 2023 without the repository that has Podman
+    is_installing_packages: t.Optional[bool] = None  # None if the package manager's locks cannot be read
     runs_dnsmasq: t.Optional[bool] = None  # only observed for the status
     record_without_fencing: t.Optional[FenceRecord] = None
     servers_at_lost_addresses: t.Tuple[ServerAtLostAddress, ...] = ()

@@ -79,6 +79,7 @@ from .._machine import process as _process
 from .._machine import system as _system
 from .._machine.files import list_directory, list_directory_strict, modification_time
 from .._machine.mounts import is_below, missing_mounts, unmounted_parent
+from .._machine.reboot import is_installing_packages
 from .._machine.service_user import Owner
 from .._machine.unresponsive import Unresponsive, read_in_child
 from .._machine.waiting import start_in_thread
@@ -297,6 +298,7 @@ def observe(
             stored_members=_read_stored_members(data) if stored_members else (),
             lacks_trust_store=_system.lacks_trust_store("/"),
             lacks_spal=_system.lacks_spal("/"),
+            is_installing_packages=is_installing_packages(),
             nonlocal_bind_versions=_system.read_nonlocal_bind_versions("/"),
             missing_hosts_entries=_find_missing_hosts_entries(process, run)
             if verify_ports and engine and process

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Detect whether a machine needs a reboot, and mark the servers that are drained for a reboot.
+"""Detect whether a machine needs a reboot or is being updated, and mark the servers that are drained for a reboot.
 
 No other run starts a drained server before the machine has rebooted. The marker is a file in ``/run``, so the reboot
 removes it.
@@ -11,6 +11,7 @@ removes it.
 from __future__ import annotations
 
 import contextlib
+import errno
 import os
 import re
 import time
@@ -32,6 +33,14 @@ _RED_HAT_CORE_PACKAGES = {
     "dbus-broker": "usr/bin/dbus-broker-launch",
     "dbus-daemon": "usr/bin/dbus-daemon",
 }
+# The files that apt and dpkg lock while they work, and that rpm locks during a transaction of dnf, yum or zypper.
+_PACKAGE_LOCK_FILES = (
+    "var/lib/apt/lists/lock",
+    "var/lib/dpkg/lock-frontend",
+    "var/lib/dpkg/lock",
+    "var/lib/rpm/.rpm.lock",
+    "usr/lib/sysimage/rpm/.rpm.lock",
+)
 _BOOT_MARGIN_SECONDS = 60.0  # allows for the clock being set during the boot
 _VERSION_PREFIX = re.compile(r"[\d.-]*")
 _DEBIAN_RELEASE_WORDS = {"deb", "bpo"}  # words in Debian's kernel names that denote a release, not a flavor
@@ -78,6 +87,34 @@ def reboot_reasons(os_family: str, running: str, root: str = "/") -> tuple[str, 
         ]
         reasons += [f"updates need it: {', '.join(updated)}"] if updated else []
     return tuple(reasons)
+
+
+def is_installing_packages(root: str = "/") -> bool | None:
+    """Return whether a package manager holds one of its locks, or ``None`` if a lock cannot be tested."""
+    answers = [_is_locked(os.path.join(root, path)) for path in _PACKAGE_LOCK_FILES]
+    if any(answers):
+        return True
+    return None if None in answers else False
+
+
+def _is_locked(path: str) -> bool | None:
+    """Return whether another process has locked a file, or ``None`` if that is unknown.
+
+    The lock is only tested, because holding it for a moment could make a package manager fail.
+    """
+    try:
+        descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK)
+    except FileNotFoundError:
+        return False
+    except OSError:
+        return None
+    try:
+        os.lockf(descriptor, os.F_TEST, 0)
+    except OSError as error:
+        return True if error.errno in (errno.EACCES, errno.EAGAIN) else None
+    finally:
+        os.close(descriptor)
+    return False
 
 
 def _has_newer_kernel(running: str, booted: float, root: str) -> bool:

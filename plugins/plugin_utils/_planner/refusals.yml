@@ -413,6 +413,15 @@ Hosts:
     reason: "{subject} is the machine on which Ansible runs, so its reboot would end the run"
     remedy: "Reboot it yourself, as root on that machine: {command}"
 
+  updates-running:
+    page: |
+      A package manager is working on a machine whose member is down, for example because a run of `quorum.etcd.reboot`
+      [was interrupted](../guides/reboots.md#if-the-run-is-interrupted) during your update tasks.
+    reason: "a package manager is working on {subject}, and a reboot could leave its packages half installed"
+    remedy: >-
+      Wait until the updates have finished, and run again. If they belong to an interrupted run, use the options of that
+      run, so that the other machines get their updates too.
+
   program-not-allowed:
     page: |
       [SELinux](tested.md#selinux) would not let systemd execute the etcd binary (`203/EXEC`).

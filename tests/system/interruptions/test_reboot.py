@@ -131,6 +131,25 @@ def test_all_machines_reboot_beside_other_runs(cluster: Cluster, writer: Writer,
 
 
 @soak
+def test_a_drained_machine_reboots_only_after_its_updates(cluster: Cluster, writer: Writer) -> None:
+    """An interrupted run leaves its member drained, and its update task running."""
+    name = cluster.followers[0]
+    host, before = cluster.hosts[name], boots(cluster)
+    assert away(host)[0] == 0
+    # dpkg holds its lock while it waits for its input.
+    host.run("systemd-run --unit=updates sh -c 'sleep infinity | dpkg --set-selections'")
+    eventually(lambda: "dpkg" in host.run("lslocks --output COMMAND"), "dpkg holds its lock")
+    refusals = cluster.play(REBOOT, fails=True).failures[0].result["refusals"]
+    assert [(refusal["code"], refusal["subject"]) for refusal in refusals] == [("updates-running", name)]
+    assert not rebooted(cluster, before)
+    assert host.run("systemctl is-active etcd", check=False) == "inactive\n"
+    host.run("systemctl stop updates")
+    cluster.play(REBOOT)
+    assert rebooted(cluster, before) == [name]
+    cluster.check()
+
+
+@soak
 def test_no_machine_reboots_if_the_users_tasks_fail(cluster: Cluster, writer: Writer, tmp_path: Path) -> None:
     before, servers = boots(cluster), cluster.servers()
     (tmp_path / "misspelled.yml").write_text('[{"ansible.builtin.aptt": {"upgrade": "dist"}}]')

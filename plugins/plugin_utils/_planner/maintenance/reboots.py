@@ -241,6 +241,8 @@ def _check_group(
         other.groups & controller.groups for other in order if other is not controller
     )
     going = [machine for machine in machines if machine is not controller]
+    for machine in machines:
+        _refuse_unfinished_updates(machine, refusals)
     for machine in going:
         _refuse_shared_machine(machine, group, refusals)
     if group.is_cluster:
@@ -268,6 +270,15 @@ def _choose_manual_command(controller: _Machine, places: t.Sequence[Place]) -> s
         if group.is_cluster and len(members) == 2:
             return "reboot"
     return controller.by_hand
+
+
+def _refuse_unfinished_updates(machine: _Machine, refusals: Refusals) -> None:
+    """Add a refusal if packages are being installed while a member is down, as after an interrupted run.
+
+    Such a machine would reboot at once. On any other machine, the package manager may finish before the machine's turn.
+    """
+    if any(place.is_down and place.observed.internal.is_installing_packages for place in machine.places):
+        refusals.add("updates-running", machine.places[0].host)
 
 
 def _refuse_shared_machine(machine: _Machine, group: Group, refusals: Refusals) -> None:

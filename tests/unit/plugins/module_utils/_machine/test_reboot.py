@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import os
 import re
+import subprocess
+import sys
 import time
 import typing as t
 from pathlib import Path
@@ -17,11 +19,19 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.reboot import (
     drained_until,
+    is_installing_packages,
     reboot_reasons,
     set_drained,
 )
 
 HOUR = 3600
+HOLD_LOCK = """
+import fcntl, sys
+with open(sys.argv[1], "w") as file:
+    fcntl.lockf(file, fcntl.LOCK_EX)
+    print("locked")
+    sys.stdin.read()
+"""
 
 
 @pytest.fixture
@@ -173,6 +183,24 @@ def test_updated_core_packages_of_red_hat_need_a_reboot(machine: Path, monkeypat
     assert [reason.endswith(": glibc, systemd") for reason in reboot_reasons("RedHat", "5.14.0", str(machine))] == [
         True
     ]
+
+
+@pytest.mark.parametrize("name", ["var/lib/dpkg/lock-frontend", "usr/lib/sysimage/rpm/.rpm.lock"])
+def test_packages_are_being_installed_only_while_a_lock_is_held(tmp_path: Path, name: str) -> None:
+    assert is_installing_packages(str(tmp_path)) is False
+    (tmp_path / name).parent.mkdir(parents=True)
+    command = [sys.executable, "-u", "-c", HOLD_LOCK, str(tmp_path / name)]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as package_manager:
+        assert package_manager.stdout is not None
+        package_manager.stdout.readline()
+        assert is_installing_packages(str(tmp_path)) is True
+    assert is_installing_packages(str(tmp_path)) is False
+
+
+def test_a_lock_that_cannot_be_opened_is_unknown(tmp_path: Path) -> None:
+    (tmp_path / "var/lib/dpkg").mkdir(parents=True)
+    (tmp_path / "var/lib/dpkg/lock").symlink_to("lock")  # unlike a file mode, a loop also stops root
+    assert is_installing_packages(str(tmp_path)) is None
 
 
 def test_a_server_stays_drained_for_an_hour_at_most(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

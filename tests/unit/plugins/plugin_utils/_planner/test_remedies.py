@@ -827,6 +827,10 @@ CASES: dict[str, Case] = {
         lambda: rebooting(by_hand="etcd-away --reboot", selected="etcd1"),
         {"reboot it yourself, as root on that machine: `etcd-away --reboot`": sets(selected="etcd2")},
     ),
+    "updates-running": Case(
+        lambda: rebooting(away={"etcd2"}, down={"etcd2"}, installing={"etcd2"}),
+        {"wait until the updates have finished": sets(installing=set())},
+    ),
     # --- data
     "mount-missing": Case(
         lambda: Scene(formed=False).change(1, "data", missing_mounts=("/var/lib/etcd",)),

@@ -10,6 +10,7 @@ import dataclasses
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.links import UNRESOLVED, ObservedLink
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    InternalObservations,
     Member,
     ObservedData,
     ObservedEndpoint,
@@ -40,6 +41,7 @@ class Inventory:
         self.leaders = {group: next(name for name in hosts if hosts[name][1] == group) for _m, group in hosts.values()}
         self.down: set[str] = set()
         self.away: set[str] = set()
+        self.installing: set[str] = set()
         self.need = dict.fromkeys(hosts, KERNEL)
         self.dns: set[str] = set()
         self.cut: set[tuple[str, str]] = set()
@@ -75,6 +77,7 @@ class Inventory:
                 process=ObservedProcess(7, "/etcd", {}, 1.0) if runs else None,
                 local=ObservedEndpoint("u", quorate, "", None, status, members if quorate else None) if runs else None,
                 links=tuple(ObservedLink(f"id-{end}", "u", UNRESOLVED) for start, end in self.cut if start == name),
+                internal=InternalObservations(is_installing_packages=name in self.installing),
             ),
         )
 

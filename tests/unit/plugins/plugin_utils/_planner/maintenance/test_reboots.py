@@ -236,6 +236,34 @@ def test_no_machine_reboots_while_the_member_on_the_controller_is_drained() -> N
     assert codes(planned) == {"machine-runs-ansible", "member-cannot-be-spared"}
 
 
+@pytest.mark.parametrize("is_drained", [True, False], ids=["drained", "drain has expired"])
+@pytest.mark.parametrize("allow_downtime", [False, True])
+def test_a_machine_does_not_reboot_during_the_updates_of_an_interrupted_run(
+    is_drained: bool, allow_downtime: bool
+) -> None:
+    inventory = cluster(dataclasses.replace(ETCD, allow_downtime=allow_downtime))
+    inventory.down = inventory.installing = {"etcd2"}
+    inventory.away = {"etcd2"} if is_drained else set()
+    planned = inventory.plan()
+    assert (refusals_by_code(planned.refused["etcd1"]), planned.steps) == ({"updates-running": ["etcd2"]}, {})
+    inventory.installing = set()
+    assert order(inventory.plan()) == {"etcd2": 1, "etcd3": 2, "etcd1": 3}
+
+
+def test_the_user_is_not_told_to_reboot_the_controller_during_its_updates() -> None:
+    inventory = cluster()
+    inventory.need.clear()
+    inventory.away = inventory.down = inventory.installing = {"etcd1"}
+    assert codes(plan_reboots(on_controller(inventory))) == {"updates-running"}
+
+
+def test_a_package_manager_beside_a_running_member_does_not_prevent_the_run() -> None:
+    """Timers start apt at random times, which must not make a scheduled run fail."""
+    inventory = cluster()
+    inventory.installing = {"etcd2"}
+    assert len(inventory.plan().steps) == 3
+
+
 def test_the_controller_in_a_cluster_of_two_gets_a_plain_reboot_command() -> None:
     """etcd-away never lets it go."""
     assert codes(plan_reboots(on_controller(cluster(size=2)), ["etcd1"])) == {"member-cannot-be-spared"}

@@ -79,7 +79,8 @@ FROZEN_INTERNAL_PLUGINS = (
 )
 """The internal plugins that were released as public, and that must therefore stay compatible."""
 
-_REMOVED_INTERNAL_PLUGINS = ("modules clusters", "modules describe")
+_REMOVED_INTERNAL_PLUGINS = ("modules clusters", "modules describe", "modules dns_marker")
+"""The internal plugins that only earlier releases have. Their interface would otherwise be recorded as public."""
 
 Documentation = t.Dict[str, t.Any]
 

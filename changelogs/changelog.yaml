@@ -479,8 +479,8 @@ releases:
           ``dns-host-down``, ``nameserver-down``, ``proxy-down`` and ``discovery-service-down``,
           which ``etcd_status_fail`` counts. The playbook now also connects to the
           DNS hosts and the discovery service.
-      release_summary: This release keeps a cluster manageable after the loss
-        of a member, a DNS host or the discovery service, and makes plans and summaries
+      release_summary: This release keeps a cluster manageable after the loss of a
+        member, a DNS host or the discovery service, and makes plans and summaries
         clearer. Read ``docs/guides/upgrading-the-collection.md`` before you upgrade,
         because some runs now have the outcome ``refused`` instead of ``failed``.
     fragments:
@@ -504,3 +504,366 @@ releases:
       - unnoticed-risks.yml
       - unusual-setups.yml
     release_date: '2027-01-02'
+  1.5.0:
+    changes:
+      bugfixes:
+        - adopt playbook - do not write ``etcd_allow_downtime`` into the inventory
+          of a cluster with one or two voters, where it let all later runs give up
+          the quorum. For two voters, the playbook prints the option for the next
+          run. Delete the variable from inventories that earlier versions have generated.
+        - auth - show ``roles`` in the diff of an existing user whose roles change.
+          The diff hid revoked roles.
+        - auth, defragment - accept endpoints of the form ``HOST:PORT``.
+        - auth, role, etcd role - fail if a permission opens a range without closing
+          it, as happens when Ansible splits the single string ``[/a, /c)`` at its
+          comma. The parts were granted as single keys. A single key that begins with
+          ``[`` is now also rejected if it contains a comma or no ``]``.
+        - auth, role, etcd role - grant the right keys for ranges that are copied
+          from ``etcdctl role get``. ``[/m, <open ended>`` granted a single key with
+          that name, and ``[/app/, /app0) (prefix /app/)`` also granted ``/app0``.
+          The next run corrects such permissions.
+        - auth, user - report a password of more than 72 bytes as rejected, instead
+          of reporting the server as unavailable.
+        - backup playbook - do not refuse a backup because of an unknown name in ``etcd_replace_members``.
+        - cluster_info - ``complete`` is false if the member list cannot be read,
+          for example without a login. It was true even while a member was down. A
+          task with ``wait_for=complete`` that relied on this now fails, and names
+          the cause.
+        - cluster_info - ``quorum`` and ``healthy`` are true if a linearizable read
+          succeeds, even if the host cannot reach the other members. They were false
+          before. Use ``complete`` to decide whether a member can be stopped.
+        - cluster_info - fail if a wrong certificate or ``cluster_id`` prevents the
+          health checks. The module succeeded with ``quorum=false`` before. The failed
+          result still has all return values.
+        - cluster_info, member, etcd role - do not count a member as healthy because
+          a gRPC proxy has answered for it.
+        - cluster_info, members inventory plugin - do not list a gRPC proxy as a member.
+          ``members`` is empty then, and the inventory plugin fails unless another
+          endpoint is a member.
+        - defragment - defragment the member that owns ``data_dir``, instead of the
+          member at the first endpoint. The module now fails if no endpoint leads
+          directly to that member, or if ``cluster_id`` differs.
+        - defragment, reboot, unadopt playbooks - allow downtime only if all hosts
+          of a cluster have ``etcd_allow_downtime``.
+        - destroy playbook - refuse if the hosts of a cluster disagree about ``etcd_destroy``
+          or ``etcd_destroy_data``. The first host decided for all hosts, and could
+          delete the data of hosts with ``etcd_destroy_data=false``.
+        - discovery_token, discovery_token_info - accept a space after a comma in
+          ``endpoints`` with ``protocol=v2``.
+        - dnsmasq role - answer members in other subnets also if the DNS host has
+          no D-Bus.
+        - dnsmasq role - do not write the line ``None`` into the configuration if
+          there are no records and ``dnsmasq_addresses`` is ``hosts-file``.
+        - dnsmasq role - install ``iproute2`` with dnsmasq on Debian, which the role
+          needs to find members in other subnets.
+        - documentation - end the reset of a lost root password with a run of ``quorum.etcd.site``.
+          If you have reset the password without such a run, scheduled snapshots fail
+          until you update ``etcd_auth_password`` and run the playbook.
+        - documentation - restore deleted Kubernetes objects from a time before their
+          deletion, instead of from ``latest``.
+        - endpoints and scrape_targets filters - use the client URLs that the inventory
+          plugin ``members`` has found, unless ``etcd_address`` or ``etcd_settings``
+          determine the URLs. ``endpoints`` failed for such hosts. ``scrape_targets``
+          returned the host of the peer URL, and took the port and the scheme from
+          variables or their defaults.
+        - etcd role - a host that stops because another host has failed no longer
+          claims that it was not changed.
+        - etcd role - a suggested ``-e etcd_remove_members`` or ``-e etcd_replace_members``
+          keeps the names that the run was given. Stopped hosts with unusable data
+          share one option. If suggested options would override each other, the output
+          says how to combine them.
+        - etcd role - do not call members healthy in the summary after the quorum
+          was lost, or unhealthy after a successful rollback.
+        - etcd role - do not list a comment of the unit in the plan for a rename.
+        - etcd role - do not pass a host's IP address to the controller's resolver.
+        - etcd role - do not say in the summary that no server exists, or that the
+          cluster does not serve, if ``--limit`` excludes its running members.
+        - etcd role - during a CA rotation without a cross-signature, refuse a new
+          address that the member's certificate would lack (``address-not-certified``),
+          or give a member that is down a certificate from the new CA. The plan warns
+          of other missing names, and of members that applications cannot use yet.
+        - etcd role - explain that ``etcd_datacenter`` counts as not set if its value
+          is ``no``, ``0`` or a similar word.
+        - etcd role - if ``previous-ca.crt`` was deleted before the members trusted
+          the new CA, say how to put the file back, instead of advising another rotation.
+          The finding ``ca-rotation-unfinished`` no longer advises that early deletion.
+        - etcd role - if a member is not in the inventory, say that the inventory
+          may be outdated, name the member below the summary's table, and no longer
+          call the member dead when a run removes it.
+        - etcd role - install Docker's command and Podman's nftables on Debian 13.
+          On minimal hosts, also install D-Bus for Podman, and the CA certificates
+          that downloads need.
+        - etcd role - match hosts to members in the status and the summary as the
+          plan does. They counted a member twice if it was replaced or added again
+          with ``etcdctl``, and the summary counted unreachable hosts without a member.
+        - etcd role - name the cause if a certificate is not trusted because it has
+          the subject of its CA, and do not report such a peer certificate as a broken
+          connection.
+        - etcd role - read a unit with a byte order mark or an escaped backslash,
+          and a comment that ends with a backslash in an environment file, as the
+          host's systemd does.
+        - etcd role - recognize a certificate or CA file that etcd cannot read because
+          text follows an end marker, as after joining files without a final newline.
+          A member with such a file is no longer stopped.
+        - etcd role - recognize a full disk and missing root privileges if the host
+          or the controller uses another language.
+        - etcd role - refuse ``etcd_tls_new_authority`` and ``etcd_auth_new_password``
+          if only some hosts of a cluster set them.
+        - etcd role - refuse before any change to install Podman or the etcd package
+          on Debian 11 and on Ubuntu up to 22.04, and Podman on Amazon Linux 2023
+          without the repository SPAL.
+        - etcd role - replace a dead machine in one run with ``etcd_remove_members``
+          if the new machine has its address.
+        - etcd role - report the error output of a module that has crashed, and do
+          not advise ``gather_facts`` if the role's own observation has failed.
+        - etcd role - request no package for a container engine that works, and accept
+          ``etcd_container_engine_install`` on any distribution if the engine is installed.
+        - etcd role - respect ``etcd_discovery_size`` if ``etcd_replace_members``
+          names the host of a removed member. Without a vacancy, the host runs a proxy.
+        - etcd role - respect a consent such as ``etcd_allow_data_loss`` that the
+          inventory sets to ``false`` for a host that is unreachable or excluded from
+          the run.
+        - etcd role - tell a clone from before a CA rotation to update, instead of
+          reporting the new CAs as an unfinished rotation. Such a clone could also
+          undo a rotation whose first run had not reached all members.
+        - etcd role - the refusal ``member-cannot-be-spared`` names absent hosts that
+          could join first, instead of only offering downtime. A plan no longer claims
+          that the quorum holds if that depends on an unreachable host.
+        - etcd role - write the snapshot before an upgrade to the ``etcd_backup_dir``
+          of the host that takes the snapshot, instead of using the first host's value.
+        - kv - if another client writes a different value during the task, ``previous``
+          and ``existed`` describe the key that the module has overwritten, instead
+          of the key that it has read first.
+        - kv_info, kv lookup - recommend the format ``text`` instead of ``base64``
+          for text that is not valid JSON.
+        - leader, member, snapshot, usage_info - name wrong connection options at
+          once, instead of waiting or reporting an outage. ``snapshot`` now also connects
+          in check mode.
+        - member - fail if the only endpoint is a gRPC proxy. With ``state=absent``,
+          the task succeeded and the member stayed.
+        - member - fail with ``state=absent`` if ``name``, ``id`` and ``peer_urls``
+          match different members. The module removed the member with that ID or these
+          URLs.
+        - member - fail with ``state=absent`` if ``peer_urls`` have the host of the
+          member with that ``name``, but another scheme or port. The task succeeded,
+          and the member stayed. In other cases, warn if a member with that name stays,
+          or if the selected member has another name.
+        - member - return ``initial_cluster`` instead of failing if a task that has
+          added a second voter to etcd before 3.5.20 is repeated before that voter
+          starts. This requires that authentication is disabled.
+        - modules with ``endpoints`` - do not repeat a password from the URL of an
+          endpoint in the result. ``snapshot`` now rejects such a URL like the other
+          modules.
+        - modules with ``endpoints`` - fix a rare ``AssertionError`` when several
+          members are queried over gRPC at once.
+        - modules, kv lookup and members inventory - give a remedy if etcd does not
+          answer or cannot serve a request, for example without a quorum.
+        - reboot and unadopt playbooks - connect with the files in ``etcd_connect_ca_path``,
+          ``etcd_connect_client_cert`` and ``etcd_connect_client_key``.
+        - reboot playbook - do not reboot a machine on which an interrupted run has
+          left a package manager working. The run is refused with ``updates-running``.
+        - reboot playbook - reboot a host that has no D-Bus.
+        - reboot playbook - start the member after ``etcd_reboot_tasks`` have removed
+          the Python that Ansible has discovered, also with a fact cache. If the member
+          stays stopped, the summary says so, and names ``etcd-away --back``.
+        - reboot, stop playbooks - do not apply the first host's ``etcd_reboot`` or
+          ``etcd_stop`` to the other hosts.
+        - restore and failover playbooks - a repeated run says that the earlier restore
+          has taken effect, and which clients to restart. An interruption could hide
+          that advice.
+        - restore playbook - do not announce backups on a proxy, and do not call the
+          data of a survivor a backup.
+        - restore playbook - do not count the preallocated end of a surviving database
+          against ``quota-backend-bytes``.
+        - restore playbook - do not report the age of a copied file as the age of
+          its snapshot, and say that a snapshot's path is read on the controller.
+        - restore playbook - if the quorum has returned, the refusal ``quorum-present``
+          names the members that are no longer in the inventory. Its previous advice
+          made their replacements join as well.
+        - restore playbook - name and record the previous members that are no longer
+          in the inventory. If their machines returned, they formed a second cluster,
+          and the status did not notice.
+        - restore playbook - refuse if the hosts disagree about the source, the keys
+          to restore, ``etcd_restore_keys_overwrite``, ``etcd_restore_keys_delete``
+          or ``etcd_restore_skip_entries``, and the restore would use that variable.
+        - restore playbook - search the ``etcd_backup_fetch_dir`` of all reachable
+          hosts. If the hosts had different directories, ``etcd_restore=latest`` could
+          miss the newest snapshot, depending on the order of the inventory.
+        - restore playbook - warn before any data is replaced, and in a dry run, if
+          the backup does not accept the inventory's login. The plan no longer promises
+          to set the root password, and the remedy covers a lost previous password.
+        - restore, failover playbooks - once a recovery that replaces a cluster is
+          verified, all reachable DNS hosts list exactly the restored members in their
+          SRV records. These records used to lead clients to the lost members. A restore
+          that may be a drill keeps the records, and its summary says how to switch
+          them.
+        - role - return ``*`` instead of ``[, )`` for the built-in permission of the
+          role ``root``, and no longer report a change in every run of a task that
+          lists this permission.
+        - server - do not advise repairing the other members if a healthy cluster
+          of two voters needs downtime.
+        - site playbook - do not add a removed member to the SRV records, and do not
+          withdraw a running member that the inventory lacks. A new host gets its
+          SRV records once it has joined.
+        - site playbook - do not advise removing hosts with members from the inventory
+          if ``--limit`` selects only new hosts.
+        - site playbook - do not list a directive as present in a unit that lacks
+          it.
+        - site playbook - do not point a host at the DNS hosts if the run only decommissions
+          it, and say how to remove the dnsmasq and the nameservers of a retired machine.
+        - site playbook - do not say that anyone can read and write all keys if authentication
+          is on and ``etcd_auth`` is unset, as after an adoption.
+        - site playbook - name the promotion of an existing learner in the plan and
+          the summary, which only reported a start.
+        - site playbook - refuse an outdated inventory with ``dns-address-wrong``
+          if it would point a running member's name at the machine that the member
+          has replaced.
+        - site playbook - refuse to give the SRV records of a running cluster to a
+          drill that shares its domain and DNS host.
+        - site playbook - remove the file in ``.etcd/dns`` of a DNS host that is no
+          longer in the inventory.
+        - site playbook - the refusal ``member-data-lost`` no longer says both that
+          a member may not have finished its first start, and that the member has
+          joined the cluster.
+        - site, status playbooks - say how a member returns that an interrupted reboot
+          has left stopped. The summary said that nothing remained to be done, and
+          a refusal only offered downtime.
+        - site, status playbooks - the remedy for a peer name that does not resolve
+          also covers a wrong ``/etc/resolv.conf``.
+        - snapshot - compare the snapshot with the members that the host can reach,
+          also at ``endpoints``. If no advertised client URL was reachable, the module
+          waited for several timeouts, and returned ``proven=false``.
+        - snapshot - fail if the cluster does not have the ID in ``cluster_id``. The
+          option was ignored before.
+        - snapshot - make ``validate_certs=false`` work with etcdctl 3.4.
+        - snapshot - report a gRPC proxy as such, instead of failing with a ``KeyError``.
+        - status playbook - report the quorum as unknown instead of lost if members
+          outside the inventory may have a quorum.
+        - status playbook - say that ``quorum.etcd.site`` reverts a setting that was
+          changed by hand, and do not show an unset quota as ``0``.
+        - status playbook - show the peer URL of a member that was added by hand and
+          has never started, and how to remove it.
+        - status playbook - without a quorum, name the stopped members whose start
+          would regain the quorum.
+        - unadopt playbook - correct the wording of the summary for several members.
+        - unadopt playbook - treat an empty ``etcd_gate_timeout``, ``etcd_start_timeout``,
+          ``etcd_allow_downtime`` or ``etcd_verify_ports`` as unset, as the playbook
+          ``site`` does.
+        - unadopt playbook, server - do not restart a running member that reaches
+          too few voters for a quorum. The run is refused with ``unadopt-needs-quorum``.
+          A failure no longer blames the previous unit if the quorum is missing, or
+          if the server is not healthy with the collection's unit either.
+        - unadopt playbook, server - refuse with ``previous-unit-missing`` or ``previous-unit-outdated``
+          instead of failing without a code, and advise ``--limit`` for a member that
+          has joined after the adoption.
+      minor_changes:
+        - adopt playbook - write ``etcd_fencing`` for a cluster that has fencing and
+          no standby members.
+        - backup playbook - take the snapshot from a healthy member if another host
+          cannot be observed, for example because its root disk is full. The run still
+          fails for that host.
+        - client_certificate - name the last step of an unfinished CA rotation after
+          issuing a certificate.
+        - defragment playbook - say in the summary that the history was discarded,
+          and that ``NOSPACE`` was disarmed.
+        - dnsmasq - add the return values ``previous_addresses`` and ``outdated_srv``.
+          The description of a changed name lists only the records that differ.
+        - dnsmasq - return the firewall that blocks the port in ``blocked_by``.
+        - documentation - add a guide for teams and CI jobs, a guide to using the
+          modules with an existing cluster, and a table of all alerts.
+        - etcd role - add ``etcd_fencing``, with which members stop themselves if
+          a restore has replaced their cluster. Fencing required ``etcd_datacenter``
+          before. It needs etcd 3.5 or newer, and does not work with a Procfile.
+        - etcd role - if a cluster is refused, only the result of its first host has
+          the texts of the refusals. The other hosts keep ``code`` and ``subject``,
+          and refer to the first host.
+        - etcd role - say in the summary which CA files to keep or commit, and name
+          the next step of a CA rotation. In a CI job, the plan warns that new CA
+          keys may be lost.
+        - etcd role - say that a machine was removed from the cluster if it returns
+          with its data, and offer to clean it up.
+        - kv - accept Base64 with line breaks.
+        - kv - add ``force=false``, which only creates missing keys, and ``cas``,
+          which fails unless the key has a given revision. Both are atomic.
+        - kv - add the option ``data``, which writes the differing keys of a dictionary
+          in few transactions.
+        - kv - warn if a write detaches a key from its lease, or stores a missing
+          value as the text ``null``.
+        - kv lookup, members inventory plugin - add the options ``cluster_id``, ``transport``
+          and ``validate_certs``, which were ignored before. The inventory plugin
+          also takes ``timeout``, ``login_user`` and ``login_password``.
+        - kv lookup, members inventory plugin - fall back to gRPC like the modules,
+          and warn about unknown options.
+        - kv lookup, members inventory plugin - log in with ``ETCDCTL_USER`` and ``ETCDCTL_PASSWORD``
+          unless the options set the login. Both variables were ignored before.
+        - member - in check mode, warn that etcd may reject a new member while a voter
+          is not healthy.
+        - member - promote and remove a member by its unique ``name``.
+        - modules and plugins with ``endpoints`` - accept commas within a list item,
+          empty items and a trailing comma.
+        - modules with ``endpoints`` - warn which user logs in if both ``user`` and
+          ``login_user`` are set.
+        - resolv_conf - drop the inherited options ``rotate`` and ``no-reload``. If
+          the first of several nameservers is on another host, also drop ``single-request``
+          and ``single-request-reopen``, and lower the timeout to one second. These
+          options made etcd's lookups fail. The plan names each option that changes,
+          and ``state=absent`` restores it.
+        - server_info - add the option ``stored_members``, and the keys ``resolved``
+          and ``unfenced`` of ``server.fence.record``.
+        - site playbook - a run with DNS hosts or a discovery service needs fewer
+          tasks and less CPU time on the controller.
+        - site playbook - leave out the plays for DNS or for the discovery service
+          if the inventory only has a group for the other service. A playbook that
+          imports ``quorum.etcd.site`` keeps these plays.
+        - snapshot - use the next endpoint if an endpoint does not answer.
+        - status playbook - add ``is_member`` to each row.
+        - status playbook - add the finding ``previous-cluster-running`` for members
+          that return after a restore. ``etcd_status_fail`` counts this finding.
+        - status playbook - name the restore from survivors if a majority of the members
+          is out of reach.
+      release_summary: This release keeps a cluster safe when its machines differ
+        from the inventory, for example when previous members return after a restore,
+        when somebody has changed the member list by hand, or when a copy of the project
+        is outdated. Fencing no longer requires a standby data center, and the modules
+        work better with clusters that others have built. Read ``docs/guides/upgrading-the-collection.md``
+        before you upgrade, because some results have been corrected, such as ``complete``
+        of ``cluster_info``.
+    fragments:
+      - 1.5.0.yml
+      - advice-after-changes-by-hand.yml
+      - advice-after-combined-events.yml
+      - ca-rotation-guidance.yml
+      - complete-advice.yml
+      - connections.yml
+      - consents.yml
+      - current-hosts.yml
+      - dns-follows-membership.yml
+      - keys-members-and-accounts.yml
+      - lighter-dns-run.yml
+      - lost-members.yml
+      - manual.yml
+      - outdated-inventory.yml
+      - release-gate.yml
+      - restored-password.yml
+      - roster.yml
+      - server-options.yml
+      - unadopt-without-quorum.yml
+    modules:
+      - description: List the users and roles of a cluster
+        name: auth_info
+        namespace: ''
+    plugins:
+      filter:
+        - description: (internal) Choose the nameservers of a container in a bridge
+            network
+          name: container_nameservers
+          namespace: null
+        - description: (internal) List the client URLs of a self\-hosted discovery
+            service
+          name: discovery_urls
+          namespace: null
+        - description: (internal) Tell whether a failover expects a data center to
+            be unreachable
+          name: is_lost_datacenter
+          namespace: null
+    release_date: '2027-01-03'

@@ -1,3 +1,0 @@
----
-trivial:
-  - Add ``make gate``, and let root run the tests in a checkout that another user owns.

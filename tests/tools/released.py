@@ -35,6 +35,7 @@ RELEASES = (
     "9c5b344f",
     "928bb7e6",
     "96e72dc4",
+    "a001c4f1",
 )
 """Commits or tags, the newest last."""
 

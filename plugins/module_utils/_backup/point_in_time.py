@@ -245,7 +245,7 @@ def _plan_replay_from_repository(
 
     def may_fit(listed: Listed) -> bool:
         """Return whether a snapshot with a different state may be the base of a chain that covers the time."""
-        return listed.position != position and any(_may_begin_with(chain, listed) for chain in present)
+        return listed.position != position and any(may_begin_with(chain, listed) for chain in present)
 
     for listed in itertools.islice(filter(may_fit, repository.list_snapshots(moment)), _MAX_OTHER_BASES):
         target = tempfile.mkdtemp(prefix="snapshot-", dir=archive.directory)
@@ -256,7 +256,7 @@ def _plan_replay_from_repository(
     return None
 
 
-def _may_begin_with(chain: Chain, listed: Listed) -> bool:
+def may_begin_with(chain: Chain, listed: Listed) -> bool:
     """Return whether a snapshot is worth fetching as the base of a chain."""
     if listed.position.cluster_id != chain.cluster_id or listed.position.index > chain.pieces[-1].last:
         return False

@@ -136,8 +136,11 @@ def test_each_change_has_its_user_and_time(cluster: Cluster) -> None:
 
 
 def test_the_history_is_read_from_the_repository_without_any_disk(cluster: Cluster) -> None:
-    """The hosts are reset, so they do not have etcd binaries either."""
+    """Only the replaced member stores the write, which precedes the newest snapshot. No host keeps etcd binaries."""
+    for member in ("etcd1", "etcd3"):
+        cluster.hosts[member].run("systemctl stop etcd-backup-log")
     write_as(cluster, "eve", "put /app/last 1")
+    cluster.play("quorum.etcd.backup")
     wait_for_stored_writes(cluster)
     began = time.time() - 3600
     cluster.reset()

@@ -11,8 +11,9 @@ import functools
 import math
 import typing as t
 
-from ..point_in_time import Replay, choose_intact_replay, choose_replay
+from ..point_in_time import Replay, choose_intact_replay, choose_replay, may_begin_with
 from ..snapshot.files import Snapshot, SnapshotError
+from ..wal_archive.own_backups import Listed
 from ..wal_archive.pieces import PRECISION_SECONDS, Chain, find_untimed_period, read_content, restorable_spans
 from ..wal_archive.stored import ClusterBackups, State, state_at
 
@@ -102,6 +103,19 @@ def _first_read_time(chain: Chain) -> float:
     """
     moments = _read_cached_content(chain.pieces[0].path).moments if not chain.pieces[0].number else ()
     return moments[0][0] if moments else 0.0
+
+
+def choose_missing_base(
+    chain: Chain, kept: ClusterBackups, listed: t.Iterable[Listed], since: float, until: float
+) -> Listed | None:
+    """Return a stored snapshot with which a chain covers more of a time span than ``kept`` does, or ``None``."""
+    fitting = sorted((each for each in listed if may_begin_with(chain, each)), key=lambda each: each.snapshot.time)
+    if not fitting:
+        return None
+    base = next((each for each in reversed(fitting) if each.snapshot.time <= since), fitting[0])
+    begin, end = max(since, base.snapshot.time, chain.pieces[0].until), min(until, chain.pieces[-1].until)
+    is_covered = any(first <= begin and end <= last for first, last in restorable_spans(*kept))
+    return base if begin < end and not is_covered else None
 
 
 def missing_seconds(found: tuple[list[Part], list[Span]]) -> float:

@@ -30,9 +30,8 @@ from ..snapshot.directory import lock_backup_directory, make_directory
 from ..snapshot.files import PARTIAL, SnapshotError
 from ..wal_archive.candidates import clusters_text
 from ..wal_archive.own_backups import OwnBackups
-from ..wal_archive.pieces import Chain
 from ..wal_archive.stored import ClusterBackups, find_cluster_backups, list_cluster_backups
-from .parts import Part, choose_parts, find_entry_time, measure_coverage, missing_seconds
+from .parts import Part, choose_missing_base, choose_parts, find_entry_time, measure_coverage, missing_seconds
 from .read import Reader, Wanted
 from .requests import COMPACTIONS, KEYS, KINDS
 
@@ -158,26 +157,43 @@ def unknown_cluster_warnings(request: HistoryRequest) -> list[str]:
 
 
 def iter_backup_sets(
-    request: HistoryRequest, ids: tuple[str, ...], repository: OwnBackups | None, directory: str, since: float
+    request: HistoryRequest, ids: tuple[str, ...], repository: OwnBackups | None, directory: str, wanted: Wanted
 ) -> t.Iterator[ClusterBackups]:
     """Yield sets of snapshots and WAL archives from which the history may be read, starting with the local backups.
 
-    The further sets are downloaded from the repository into ``directory``, only when the caller asks for them. All
-    contain the same snapshot, taken before ``since`` if possible, and each adds the WAL archive of one more member.
+    The further sets are downloaded from the repository into ``directory``, only when the caller asks for them.
 
     :param ids: the cluster's current and previous IDs.
-    :param since: the start of the requested time range, in seconds since the epoch.
     """
     yield find_cluster_backups(request.path, request.cluster, ids)
     if repository is not None:
-        try:
-            snapshot = repository.fetch(directory, since)
-        except SnapshotError:
-            snapshot = repository.fetch(directory)
-        chains: tuple[Chain, ...] = ()
-        for backups in repository.fetch_logs(directory, snapshot.trace.cluster_id):
-            chains += find_cluster_backups(backups, request.cluster, snapshot.ids).chains
-            yield ClusterBackups(chains, (snapshot,))
+        yield from _iter_stored_backup_sets(request.cluster, repository, directory, wanted)
+
+
+def _iter_stored_backup_sets(
+    cluster: str, repository: OwnBackups, directory: str, wanted: Wanted
+) -> t.Iterator[ClusterBackups]:
+    """Yield growing sets of stored backups: first with each member's WAL archive, and then with further snapshots.
+
+    One snapshot is not enough for an archive that began later, after a member was replaced or the cluster restored.
+    """
+    listed, periods = list(repository.list_snapshots()), repository.find_own_periods()
+    first_snapshot_time = min((each.snapshot.time for each in listed), default=wanted.since)
+    try:
+        snapshot = repository.fetch(tempfile.mkdtemp(dir=directory), max(wanted.since, first_snapshot_time))
+    except SnapshotError:
+        snapshot = repository.fetch(tempfile.mkdtemp(dir=directory))
+    kept = ClusterBackups((), (snapshot,))
+    for backups in repository.fetch_logs(directory, snapshot.trace.cluster_id):
+        chains = find_cluster_backups(backups, cluster, tuple(periods)).within(periods).chains
+        kept = kept._replace(chains=(*kept.chains, *chains))
+        yield kept
+    for chain in kept.chains:
+        base = choose_missing_base(chain, kept, listed, wanted.since, wanted.until)
+        if base is not None:
+            snapshot = repository.fetch_snapshot(base, tempfile.mkdtemp(dir=directory))
+            kept = kept._replace(snapshots=(*kept.snapshots, snapshot))
+            yield kept
 
 
 def _require_access(path: str) -> None:
@@ -213,7 +229,7 @@ def read_history(request: HistoryRequest, run: RunCommand) -> Result:
     gaps = [(wanted.since, wanted.until)]
     with lock_backup_directory(backups), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=backups) as directory:
         try:
-            for kept in iter_backup_sets(request, ids, repository, directory, wanted.since):
+            for kept in iter_backup_sets(request, ids, repository, directory, wanted):
                 found = choose_parts(kept.chains, kept.snapshots, wanted.since, wanted.until)
                 parts, gaps = min((parts, gaps), found, key=missing_seconds)
                 if not gaps:

@@ -149,6 +149,13 @@ class OwnBackups(Restic):
             raise SnapshotError(text, remedy=self.remedy)
         return self._history.summarize(chosen[0]) if chosen else Trace(Identity())
 
+    def find_own_periods(self) -> dict[str, float]:
+        """Return the IDs of the cluster and its past, each with the time until which its backups belong to the cluster.
+
+        :raises SnapshotError: several clusters can be meant, or restic failed.
+        """
+        return self._history.own_periods(self.find_own_cluster().cluster_id)
+
     def list_other_clusters(self) -> list[Trace]:
         """Return the other clusters with this name that have backups, or all if it is uncertain which is meant."""
         chosen = self._history.choose(self._wanted)
@@ -184,7 +191,7 @@ class OwnBackups(Restic):
 
         :raises SnapshotError: it is not certain which snapshots belong to the cluster, or restic failed.
         """
-        periods = self._history.own_periods(self.find_own_cluster().cluster_id)
+        periods = self.find_own_periods()
         if before is None:
             return iter(sort_newest_first(self._list_comparable(periods), _snapshot_age, self._history))
         own_ids = {cluster_id for cluster_id, end in periods.items() if before < end}

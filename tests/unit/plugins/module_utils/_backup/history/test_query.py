@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.query 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import KINDS
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import REPLACEMENT, Branch
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import utc_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
@@ -187,10 +188,55 @@ def test_backups_are_only_downloaded_to_fill_a_gap(
     assert (times(result), result["gaps"], restic.calls.count("restore")) == (expected, [], downloads)
 
 
-@pytest.mark.usefixtures("remote")
-def test_a_query_from_before_the_first_stored_snapshot_begins_with_a_gap(ask: Ask) -> None:
+def test_a_query_from_before_the_first_stored_snapshot_begins_with_a_gap(
+    ask: Ask, remote: ArchivedMember, restic: PlainRestic
+) -> None:
+    remote.upload_snapshot(290)
     result = ask(50, 300, restic=ENVIRONMENT)
-    assert (times(result), result["gaps"]) == ([150, 250], [(50, 115)])
+    assert (times(result), result["gaps"], restic.calls.count("restore")) == ([150, 250], [(50, 115)], 2)
+
+
+@pytest.mark.parametrize(("until", "expected", "snapshot_count"), [(280, [150, 250], 1), (500, [150, 250, 350], 2)])
+def test_the_archive_of_a_later_member_is_read_with_a_later_snapshot(
+    ask: Ask,
+    remote: ArchivedMember,
+    restic: PlainRestic,
+    tmp_path: Path,
+    until: float,
+    expected: list[float],
+    snapshot_count: int,
+) -> None:
+    later = ArchivedMember(tmp_path / "later", "3f")
+    later.put_times(150, 250)
+    later.archive(260, raft_snapshot=True)
+    later.upload_snapshot(290)
+    later.put_times(350)
+    later.archive(400)
+    later.upload_snapshot(390)
+    later.upload_archive()
+    result = ask(120, until, restic=ENVIRONMENT)
+    assert (times(result), result["gaps"]) == (expected, [(400, until)] if until > 400 else [])
+    assert sum(name.endswith(".db") for name in restic.restored) == snapshot_count
+
+
+@pytest.mark.parametrize("since", [50, 120])
+def test_the_stored_history_continues_after_a_restore(
+    ask: Ask, remote: ArchivedMember, tmp_path: Path, since: float
+) -> None:
+    """The previous cluster goes on writing, as a lost data center can."""
+    remote.put_times(380)
+    remote.archive(390)
+    remote.upload_archive()
+    restored = ArchivedMember(tmp_path / "restored", "3f", "c2")
+    restored.archive(300, raft_snapshot=True)
+    restored.upload_snapshot(300, former_ids=("c1",), branches=(str(Branch("c2", "c1", REPLACEMENT, 300)),))
+    restored.put_times(350)
+    restored.archive(400)
+    restored.upload_archive()
+    for cluster_id in ("c2", ""):
+        result = ask(since, 400, restic=ENVIRONMENT, cluster_id=cluster_id)
+        assert (times(result), result["gaps"]) == ([150, 250, 350], [(since, 115)] if since < 115 else [])
+    assert times(ask(since, 400, restic=ENVIRONMENT, cluster_id="c1")) == [150, 250, 380]
 
 
 @pytest.mark.usefixtures("restic")

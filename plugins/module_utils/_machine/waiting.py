@@ -13,6 +13,10 @@ import threading
 import time
 import typing as t
 
+# Python would import this class on first use, which registers hooks for fork(). If another thread is forking at that
+# moment, only the hook that releases the lock of all thread pools runs.
+from concurrent.futures import ThreadPoolExecutor
+
 from .._core.model import Clock
 
 Item = t.TypeVar("Item")
@@ -134,5 +138,5 @@ def map_in_parallel(call: t.Callable[[Item], Result], items: t.Iterable[Item]) -
     todo = list(items)
     if len(todo) < 2:
         return [call(item) for item in todo]
-    with concurrent.futures.ThreadPoolExecutor(min(len(todo), _MAX_THREADS)) as pool:
+    with ThreadPoolExecutor(min(len(todo), _MAX_THREADS)) as pool:
         return list(pool.map(call, todo))

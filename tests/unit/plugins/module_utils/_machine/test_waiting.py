@@ -4,10 +4,14 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 import typing as t
+from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import waiting as waiting_module
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import Waiting, attempts, poll_until
 from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 
@@ -47,3 +51,18 @@ def test_polling_returns_the_last_result_without_another_pause(awaited: float, e
     began = clock.now
     result = poll_until(lambda: clock.now - began, lambda elapsed: elapsed >= awaited, 10, 1, clock=clock)
     assert result == clock.now - began == expected
+
+
+@pytest.mark.long
+def test_the_first_thread_pool_can_start_during_a_fork() -> None:
+    script = f"""
+import os, sys
+sys.path.insert(0, {str(Path(waiting_module.__file__).parents[6])!r})
+from {waiting_module.__name__} import map_in_parallel
+os.register_at_fork(before=lambda: map_in_parallel(str, [1, 2]))
+if not os.fork():
+    os._exit(0)
+os.wait()
+"""
+    command = [sys.executable, "-W", "ignore", "-c", script]
+    assert subprocess.run(command, capture_output=True, text=True, check=True).stderr == ""

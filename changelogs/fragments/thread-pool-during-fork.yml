@@ -1,0 +1,3 @@
+---
+bugfixes:
+  - server_info - fix a rare failure with ``RuntimeError`` and the message ``release unlocked lock``.

@@ -23,7 +23,9 @@
 - name: Verify the results of the examples
   ansible.builtin.assert:
     that:
-      - settings.kvs | map(attribute='key') | list == ['/app/color', '/app/limits', '/app/size']
+      - >-
+        settings.kvs | map(attribute='key') | list
+        == ['/app/color', '/app/deployments', '/app/limits', '/app/port', '/app/replicas', '/app/size']
       - logo.kvs[0].value == '/wA='
 
 - name: Compare the result of a failure with RETURN

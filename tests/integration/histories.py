@@ -472,7 +472,9 @@ class Site:
             server={"data_dir": desired.data_dir, "gate_timeout": task.gate_timeout, "start_timeout": 30.0},
         )
         call = next(generate_step_calls(plan, step, Timing(task.simultaneous, phase)))
-        return ServerUpdate(world, build_request({**DEFAULTS, **call.options}), phase=phase)
+        # The role repeats a call that returns early. This is the only call, so it must wait until the end.
+        request = build_request({**DEFAULTS, **call.options, "return_after": 0.0})
+        return ServerUpdate(world, request, phase=phase)
 
     # --- invariants ---
 
@@ -652,6 +654,12 @@ class Site:
             shutil.rmtree(self.data(host))
         self.detached.pop(host).rename(self.data(host))
 
+    def can_start_without_data_and_peers(self, host: str) -> bool:
+        """Return whether a host still has the files with which its server founds a cluster."""
+        if not all(self.file(host, name).exists() for name in (BOOTSTRAP, ENVIRONMENT, "release")):
+            return False
+        return "ETCD_INITIAL_CLUSTER_STATE=new" in self.file(host, BOOTSTRAP).read_text().splitlines()
+
     def start_with_a_new_disk(self, host: str) -> None:
         """Start the server with an empty disk and the files of its first start, and kill it once it has a log."""
         self.service(host).start()
@@ -757,8 +765,7 @@ class History:
     def _recreated(self) -> None:
         """Start a host that has not finished joining with a new disk, while all other members are down."""
         site, host = self.site, self._host()
-        unformed = all(site.file(host, name).exists() for name in (BOOTSTRAP, ENVIRONMENT, "release"))
-        if not unformed or len(site.damaged() | {host}) > site.minority:
+        if not site.can_start_without_data_and_peers(host) or len(site.damaged() | {host}) > site.minority:
             return
         site.note(f"{host} is wiped in an outage and starts with a new disk")
         site.outage()

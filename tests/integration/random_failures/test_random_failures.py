@@ -101,6 +101,19 @@ def test_a_new_disk_does_not_outvote_written_data(site: Site) -> None:
     site.run_until_stable()
 
 
+def test_two_members_that_missed_the_bootstrap_both_join(make_site: t.Callable[..., Site]) -> None:
+    """Two servers of etcd 3.5 that join at the same moment wait for each other forever."""
+    site = make_site(ETCD_3_5, 5)
+    assert site.run(kill_point=KillPoint(0, (ALL, 0, ALL, ALL, 0))).kind == "killed"
+    site.writer.wait_for(50)
+
+    result = site.verified_run()
+
+    assert result.plan is not None
+    assert [[step.host for step in turn.steps if step.starts] for turn in result.plan.turns] == [["n2"], ["n5"]]
+    assert site.verified_run().kind == "nothing"
+
+
 def test_all_disks_gone_is_refused_and_all_come_back(site: Site) -> None:
     """Formed members are never bootstrapped again, and all writes are there once the disks are back."""
     site.verified_run()

@@ -825,6 +825,12 @@ def _check_downgrade(voters: t.Iterable[Host], target: Version) -> None:
         raise Failed("a member is too new for the downgrade") from refusal
 
 
+def _joins_existing_cluster(step: Step) -> bool:
+    """Return whether a step starts a server without data, which must learn the cluster from its peers."""
+    state = (step.bootstrap or {}).get("ETCD_INITIAL_CLUSTER_STATE", "existing")
+    return step.starts_new_member and state == "existing"
+
+
 def make_system(name: str) -> ObservedSystem:
     return ObservedSystem(name, "10.0.0.1", (), "x86_64", "Debian", "Debian", "12", "systemd")
 
@@ -871,6 +877,8 @@ class Run:
         for turn in made.turns:
             if len(turn.steps) != len({step.host for step in turn.steps}):
                 raise Broken("a host acts twice in a turn")
+            if sum(map(_joins_existing_cluster, turn.steps)) > 1:
+                raise Broken("two servers join at the same time, and may wait for each other forever")
         stops = [step.host for turn in made.turns for step in turn.steps if step.action in ("restart", "join")]
         if len(stops) != len(set(stops)):
             raise Broken("a host is stopped twice")

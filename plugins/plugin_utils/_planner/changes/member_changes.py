@@ -194,21 +194,20 @@ def _make_sync_step(view: ClusterView, desired: Desired, member: Member) -> Step
 def _make_first_start_steps(view: ClusterView, changes: PendingChanges) -> tuple[Step, ...]:
     """Return the first starts of the members in ``changes.unstarted``, with a move if their peer URLs differ.
 
-    etcd compares their ``initial-cluster`` with its member list, so the setting has the peer URLs as they are after
-    these moves and the moves in ``changes.starts``.
+    etcd compares a member's ``initial-cluster`` with its member list. The members start in this order, so the setting
+    has the peer URLs as they are after the moves in ``changes.starts``, the earlier first starts, and its own move.
     """
     new_urls = {step.member_id: view.get_desired(step.host).peer_urls for step in changes.starts if step.move}
-    new_urls.update((member.id, desired.peer_urls) for desired, member in changes.unstarted)
-    members = [
-        dataclasses.replace(member, peer_urls=new_urls.get(member.id, member.peer_urls))
-        for member in view.known_members
-    ]
-    return tuple(
-        dataclasses.replace(
-            make_first_start_step(view, desired, member, members), move=set(member.peer_urls) != set(desired.peer_urls)
-        )
-        for desired, member in changes.unstarted
-    )
+    steps = []
+    for desired, member in changes.unstarted:
+        new_urls[member.id] = desired.peer_urls
+        members = [
+            dataclasses.replace(other, peer_urls=new_urls.get(other.id, other.peer_urls))
+            for other in view.known_members
+        ]
+        step = make_first_start_step(view, desired, member, members)
+        steps.append(dataclasses.replace(step, move=set(member.peer_urls) != set(desired.peer_urls)))
+    return tuple(steps)
 
 
 def _needs_promotion(view: ClusterView, desired: Desired, member: Member) -> bool:

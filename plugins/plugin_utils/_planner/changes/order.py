@@ -80,7 +80,7 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
     forecast = Forecast.begin(view.known_members, down)
     forecast = _add_split_brain_turn(view, forecast, changes.joins)
     record_updates = _find_late_record_updates(view, changes)
-    forecast = _add_start_turn(view, forecast, [step for step in changes.starts if step not in record_updates], listed)
+    forecast = _add_start_turns(view, forecast, [step for step in changes.starts if step not in record_updates], listed)
     # etcd adds no members while too many members are down.
     forecast = add_unhealthy_member_restarts(view, forecast, changes.restarts)
     for step in changes.early_removals:
@@ -116,11 +116,20 @@ def _add_split_brain_turn(view: ClusterView, forecast: Forecast, joins: t.Sequen
     return forecast.with_turn(steps, "the split brain ends: only one cluster remains")
 
 
-def _add_start_turn(
+def _add_start_turns(
     view: ClusterView, forecast: Forecast, steps: t.Sequence[Step], listed: t.Mapping[str, Member]
 ) -> Forecast:
-    """Add one turn with all ``steps``, which stop no healthy server, and record the promotions and new peer URLs."""
-    forecast = forecast.with_turn(steps, "no healthy server is stopped")
+    """Add the turns for ``steps``, which stop no healthy server, and record the promotions and new peer URLs.
+
+    The steps share a turn, but no turn has two first starts. A joining server asks all members for their versions
+    before it answers any request. Before etcd 3.6, it asks without a timeout, so two joining servers can block each
+    other forever.
+    """
+    later_first_starts = [step for step in steps if step.starts_new_member][1:]
+    shared = [step for step in steps if step not in later_first_starts]
+    forecast = forecast.with_turn(shared, "no healthy server is stopped")
+    for step in later_first_starts:
+        forecast = forecast.with_turn([step], "one member at a time")
     for step in steps:
         if step.move:
             forecast = forecast.after_move(step.member_id, view.get_desired(step.host).peer_urls)

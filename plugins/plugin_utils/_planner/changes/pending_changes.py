@@ -16,7 +16,7 @@ from ..plan import Step
 class PendingChanges:
     """The changes for one host or, added up with ``+``, for the cluster.
 
-    :ivar starts: steps that stop no healthy server, and can therefore share the first turn.
+    :ivar starts: steps that stop no healthy server, and therefore come first.
     :ivar unstarted: members that are listed but have never started.
     :ivar unhealthy: members that run as desired but are unhealthy.
     :ivar restarts: members that run with other settings or another release than desired.

@@ -112,21 +112,27 @@ def test_a_listed_member_that_never_started_is_started(state: str) -> None:
     assert not step.move
 
 
+def test_members_that_never_started_start_one_at_a_time() -> None:
+    made = interrupted(1, 3, 4, size=5).plan()
+    assert actions(made) == [
+        {"etcd1": "sync_files", "etcd2": "bootstrap", "etcd3": "sync_files", "etcd4": "sync_files"},
+        {"etcd5": "bootstrap"},
+    ]
+
+
 def test_members_that_never_started_may_start_at_other_addresses() -> None:
-    """They start with the member list that their moves lead to."""
+    """Each member starts with the member list as it is after its own move."""
     scene = interrupted(1, 2, 3, size=5)
     listed = {member.peer_urls: member.id for member in scene.listed}
-    scene.set_desired(4, peer_urls=("http://10.9.9.4:2380",)).set_desired(5, peer_urls=("http://10.9.9.5:2380",))
-    made = scene.plan()
+    new_urls = {4: ("http://10.9.9.4:2380",), 5: ("http://10.9.9.5:2380",)}
+    made = scene.set_desired(4, peer_urls=new_urls[4]).set_desired(5, peer_urls=new_urls[5]).plan()
+    expected_urls = {host_name(number): (peer_url(number),) for number in range(1, 6)}
     for number in (4, 5):
         step = step_of(made, host_name(number))
         assert (step.action, step.move, step.member_id) == ("bootstrap", True, listed[(peer_url(number),)])
+        expected_urls[step.host] = new_urls[number]
         known = parse_initial_cluster((step.bootstrap or {})["ETCD_INITIAL_CLUSTER"])
-        assert set(known.values()) == {
-            *((peer_url(other),) for other in (1, 2, 3)),
-            ("http://10.9.9.4:2380",),
-            ("http://10.9.9.5:2380",),
-        }
+        assert set(known.values()) == set(expected_urls.values())
     assert run(scene.world, scene.desired, OPTIONS) == "converge"
     assert run(scene.world, scene.desired, OPTIONS) == "nothing"
 

@@ -53,6 +53,7 @@ def encode_host_step(host_step: HostStep | None) -> dict[str, t.Any]:
     return {
         **{name: value for name, value in encode(host_step.step).items() if name != "changes"},
         "options": _encode_with_type(options) if options is not None else {},
+        "bootstrap_method": host_step.step.bootstrap_method,
         "simultaneous": host_step.simultaneous,
         "two_phase": host_step.two_phase,
         "first": host_step.turn_hosts[0],

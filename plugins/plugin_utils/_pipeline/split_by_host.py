@@ -324,7 +324,7 @@ def _operation_fields(
 
 def _installs_dnspython(spec: MemberSpec, observed: ObservedHost, steps: t.Iterable[Step]) -> bool:
     """Return whether the role installs dnspython for a DNS bootstrap. Without root, the user has to install it."""
-    bootstraps_by_dns = spec.bootstrap == "dns" and any(step.action == "bootstrap" for step in steps)
+    bootstraps_by_dns = any(step.bootstrap_method == "dns" for step in steps)
     return bootstraps_by_dns and observed.system.uid == 0 and "dnspython" in spec.packages
 
 
@@ -437,7 +437,7 @@ def _make_turn_title(parts: t.Collection[t.Mapping[str, t.Any]], number: int) ->
 def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
     """Return the name of the task file for the turn with index ``number`` in the encoded host plans ``parts``."""
     acting = [part for part in parts if number < len(part["steps"]) and part["steps"][number]]
-    if any(part["steps"][number]["action"] == "bootstrap" for part in acting):
+    if any(part["steps"][number]["bootstrap_method"] for part in acting):
         return "bootstrap"
     waits = any(part["steps"][number]["simultaneous"] or part["kind"] in (RESTORE, RESTORE_KEYS) for part in acting)
     return "turn_together" if waits else "turn"

@@ -294,6 +294,19 @@ class Step:
         """Whether the step is a bootstrap or a join, which starts a server for the first time."""
         return self.action in ("bootstrap", "join")
 
+    @property
+    def bootstrap_method(self) -> str:
+        """How the server finds the other members of a new cluster; empty if the step founds no cluster.
+
+        This can differ from ``etcd_bootstrap``, because a resumed bootstrap is always ``static``.
+        """
+        settings = self.bootstrap or {}
+        if self.action != "bootstrap" or settings.get("ETCD_INITIAL_CLUSTER_STATE") != "new":
+            return ""
+        if self.token:
+            return "discovery"
+        return "dns" if "ETCD_DISCOVERY_SRV" in settings else "static"
+
 
 @dataclasses.dataclass(frozen=True)
 class Turn:

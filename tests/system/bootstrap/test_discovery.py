@@ -12,7 +12,7 @@ import re
 import pytest
 import yaml
 
-from ansible_collections.quorum.etcd.tests.system.harness import ROOT, VERSION, Cluster, Host, MakeCluster
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT, VERSION, Cluster, Host, MakeCluster, eventually
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
 PASSWORD = "rather-secret-7319"
@@ -92,6 +92,21 @@ def test_a_failed_discovery_is_repeated_and_leaves_no_token_or_password(cluster:
     assert not registry.run(f"{left} --user=root:registrar get --prefix --keys-only ''"), "no token is left"
     assert PASSWORD not in run.output
     assert PASSWORD not in json.dumps([one.result for one in run.results])
+
+
+def test_a_listed_member_starts_without_the_discovery_service(cluster: Cluster) -> None:
+    """A run that is interrupted right after it has added a member leaves this state."""
+    cluster.hosts["etcd4"].run("systemctl stop registry")
+    first, third = cluster.hosts["etcd1"], cluster.hosts["etcd3"]
+    remove = f"etcdctl member remove {cluster.state()['etcd3'].id:x}"
+    add = f"etcdctl member add etcd3 --learner --peer-urls=https://{third.address}:2380"
+    third.run("systemctl stop etcd; rm -r /var/lib/etcd/member")
+    eventually(lambda: "added" in first.run(f"{remove}; {add}", check=False), "etcd3 is added")
+
+    cluster.site()
+
+    assert not cluster.state()["etcd3"].learner
+    assert not cluster.site().changes
 
 
 def test_members_before_3_6_use_v2_discovery(cluster: Cluster) -> None:

@@ -229,6 +229,21 @@ def test_a_bootstrap_that_continues_with_discovery_gets_a_new_token() -> None:
     assert {check_token(step.token) for step in scene.plan().turns[0].steps}
 
 
+@pytest.mark.parametrize("method", ["static", "discovery", "dns"])
+def test_only_the_first_start_of_a_new_cluster_uses_the_method_of_the_inventory(method: str) -> None:
+    """A formed cluster must not depend on a discovery service or on SRV records."""
+    first_start = {"ETCD_DISCOVERY_SRV": "example.com"} if method == "dns" else {}
+
+    def plan_last_host(scene: Scene) -> tuple[str, str, str]:
+        made = scene.set_desired(0, bootstrap=method, first_start=first_start).plan()
+        step = step_of(made, "etcd3")
+        return made.kind, step.action, step.bootstrap_method
+
+    assert plan_last_host(Scene(formed=False)) == ("bootstrap", "bootstrap", method)
+    assert plan_last_host(interrupted(1)) == ("resume", "bootstrap", "static")
+    assert plan_last_host(interrupted(1, 2)) == ("converge", "bootstrap", "")
+
+
 def test_a_given_token_is_used() -> None:
     made = Scene(formed=False).plan(token="etcd-cluster-1")
     assert made.notes == ("token etcd-cluster-1",)

@@ -96,14 +96,15 @@ def test_a_failed_discovery_is_repeated_and_leaves_no_token_or_password(cluster:
 
 def test_a_listed_member_starts_without_the_discovery_service(cluster: Cluster) -> None:
     """A run that is interrupted right after it has added a member leaves this state."""
-    cluster.hosts["etcd4"].run("systemctl stop registry")
-    first, third = cluster.hosts["etcd1"], cluster.hosts["etcd3"]
+    first, third, registry = (cluster.hosts[name] for name in ("etcd1", "etcd3", "etcd4"))
     remove = f"etcdctl member remove {cluster.state()['etcd3'].id:x}"
     add = f"etcdctl member add etcd3 --learner --peer-urls=https://{third.address}:2380"
     third.run("systemctl stop etcd; rm -r /var/lib/etcd/member")
     eventually(lambda: "added" in first.run(f"{remove}; {add}", check=False), "etcd3 is added")
 
+    registry.run("systemctl kill --signal=STOP registry")
     cluster.site()
+    registry.run("systemctl kill --signal=CONT registry")
 
     assert not cluster.state()["etcd3"].learner
     assert not cluster.site().changes

@@ -74,6 +74,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, write_runner
 
 WRITER = Path(__file__).resolve().parents[1] / "lab" / "writer.py"
+WRITER_LIFETIME_SECONDS = 1800  # only ends the writer of a killed test; on a busy computer, a history takes minutes
 QUICK = {"heartbeat-interval": 50, "election-timeout": 250, "unsafe-no-fsync": True}
 DEFAULTS = {name: option.get("default") for name, option in server_spec()["argument_spec"].items()}
 RUNS = 6  # in the worst case, each run only fixes one kind of failure
@@ -209,7 +210,7 @@ class Writer:
         self.urls = list(urls)
         with file.with_suffix(".out").open("wb") as output:
             self._process = subprocess.Popen(
-                [sys.executable, str(WRITER), "run", str(file), *self.urls, "--life=300"],
+                [sys.executable, str(WRITER), "run", str(file), *self.urls, f"--life={WRITER_LIFETIME_SECONDS}"],
                 stdin=subprocess.DEVNULL,
                 stdout=output,
                 stderr=subprocess.STDOUT,
@@ -222,8 +223,11 @@ class Writer:
     def wait_for(self, more: int) -> None:
         """Wait until ``more`` further writes are acknowledged.
 
+        :raises RuntimeError: the writer has already exited.
         :raises TimeoutError: the writes were not acknowledged in time.
         """
+        if self._process.poll() is not None:
+            raise RuntimeError(f"the writer has exited with status {self._process.returncode}")
         goal = self.acknowledged + more
         eventually(lambda: self.acknowledged >= goal, why=f"{more} writes were not acknowledged")
 

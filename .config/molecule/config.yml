@@ -1,7 +1,7 @@
 ---
 # Molecule merges this file into every molecule/NAME/molecule.yml. Run a scenario with "molecule test -s NAME".
 #
-# A scenario creates the cluster of one example. Its inventory.yml is a link to the example, and its group_vars and
+# A scenario runs the site.yml of one example. Its inventory.yml is a link to the example, and its group_vars and
 # host_vars adapt the example to the test. Changes to running clusters are tested in tests/system.
 prerun: false
 
@@ -29,7 +29,6 @@ ansible:
   playbooks:
     create: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/create.yml
     destroy: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/destroy.yml
-    converge: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/converge.yml
     verify: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/verify.yml
 
 scenario:

@@ -13,7 +13,10 @@ etcd:
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true
     etcd_version: 3.6.18
-    etcd_bootstrap_token: my-etcd-token
+
+    # Discard previous values after an hour, so that they do not fill the database.
+    etcd_settings:
+      auto-compaction-retention: 1h
 
     etcd_deployment: docker
     etcd_container_network: bridge

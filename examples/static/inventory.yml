@@ -14,8 +14,7 @@ etcd:
     etcd_version: 3.6.18
 
     etcd_bootstrap: static
-    etcd_bootstrap_token: etcd-cluster-1
 
+    # Discard previous values after an hour, so that they do not fill the database.
     etcd_settings:
-      auto-compaction-mode: periodic
       auto-compaction-retention: 1h

@@ -3,6 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Runs examples/static: three members that know each other from the inventory.
-# The settings are in .config/molecule/config.yml, and the playbooks in molecule/shared.
+# The other settings are in .config/molecule/config.yml, and the other playbooks in molecule/shared.
 scenario:
   name: default
+
+ansible:
+  playbooks:
+    converge: ${MOLECULE_PROJECT_DIRECTORY}/examples/static/site.yml

@@ -3,6 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Runs examples/discovery-self-hosted: three members and two proxies that use a self-hosted discovery service.
-# The settings are in .config/molecule/config.yml, and the playbooks in molecule/shared.
+# The other settings are in .config/molecule/config.yml, and the other playbooks in molecule/shared.
 scenario:
   name: discovery
+
+ansible:
+  playbooks:
+    converge: ${MOLECULE_PROJECT_DIRECTORY}/examples/discovery-self-hosted/site.yml

@@ -3,6 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Runs examples/dns: three members that find each other through SRV records, which dnsmasq serves.
-# The settings are in .config/molecule/config.yml, and the playbooks in molecule/shared.
+# The other settings are in .config/molecule/config.yml, and the other playbooks in molecule/shared.
 scenario:
   name: dns
+
+ansible:
+  playbooks:
+    converge: ${MOLECULE_PROJECT_DIRECTORY}/examples/dns/site.yml

@@ -10,4 +10,5 @@ scenario:
 
 ansible:
   playbooks:
+    converge: ${MOLECULE_PROJECT_DIRECTORY}/examples/docker/site.yml
     prepare: prepare.yml

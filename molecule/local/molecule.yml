@@ -3,12 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
 # Runs examples/local: three members on this machine, from a Procfile. This scenario needs neither root nor Debian.
-# The other settings are in .config/molecule/config.yml, and the playbook that converges is in molecule/shared.
+# The other settings are in .config/molecule/config.yml.
 scenario:
   name: local
 
 ansible:
   playbooks:
+    converge: ${MOLECULE_PROJECT_DIRECTORY}/examples/local/site.yml
     create: create.yml
     destroy: destroy.yml
     verify: verify.yml

@@ -10,6 +10,7 @@ scenario:
 
 ansible:
   playbooks:
+    converge: ${MOLECULE_PROJECT_DIRECTORY}/examples/discovery-public/site.yml
     prepare: prepare.yml
   executor:
     args:

@@ -18,6 +18,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.compat import
 from ansible_collections.quorum.etcd.tests.system.tutorial import page
 
 EXAMPLES = Path(__file__).resolve().parents[3] / "examples"
+INVENTORIES = sorted(EXAMPLES.glob("*/inventory.yml"))
+each_inventory = pytest.mark.parametrize("inventory", INVENTORIES, ids=lambda path: path.parent.name)
 
 
 def read_without_header(path: Path) -> str:
@@ -34,11 +36,38 @@ def test_the_tutorial_uses_one_etcd_version() -> None:
     assert len(set(versions)) == 1
 
 
-@pytest.mark.parametrize("inventory", sorted(EXAMPLES.glob("*/inventory.yml")), ids=lambda path: path.parent.name)
+@each_inventory
 def test_the_inventory_determines_the_endpoints_and_has_tls_beyond_loopback(inventory: Path) -> None:
-    urls = endpoints(*load_inventory(str(inventory), DataLoader(), "etcd"))
-    assert len(urls) == 3
-    assert all(url.startswith(("https://", "http://127.0.0.1:")) for url in urls)
+    for group in yaml.safe_load(inventory.read_text())["etcd"].get("children", ["etcd"]):
+        urls = endpoints(*load_inventory(str(inventory), DataLoader(), group))
+        assert len(urls) == 3
+        assert all(url.startswith(("https://", "http://127.0.0.1:")) for url in urls)
+
+
+@each_inventory
+def test_the_example_has_a_playbook_that_manages_its_cluster(inventory: Path) -> None:
+    first_play = yaml.safe_load(inventory.with_name("site.yml").read_text())[0]
+    assert first_play["ansible.builtin.import_playbook"] == "quorum.etcd.site"
+
+
+@each_inventory
+def test_only_the_local_example_has_a_fixed_bootstrap_token(inventory: Path) -> None:
+    assert ("etcd_bootstrap_token" in inventory.read_text()) == (inventory.parent.name == "local")
+
+
+@each_inventory
+def test_the_cluster_compacts_unless_kubernetes_does_or_it_is_a_demo(inventory: Path) -> None:
+    settings = yaml.safe_load(inventory.read_text())["etcd"]["vars"].get("etcd_settings", {})
+    assert ("auto-compaction-retention" in settings) == (inventory.parent.name not in ("kubernetes", "local"))
+
+
+@pytest.mark.parametrize(
+    "scenario", sorted(EXAMPLES.parent.glob("molecule/*/molecule.yml")), ids=lambda path: path.parent.name
+)
+def test_a_scenario_runs_the_playbook_of_its_example(scenario: Path) -> None:
+    example = scenario.with_name("inventory.yml").resolve().parent
+    playbook = yaml.safe_load(scenario.read_text())["ansible"]["playbooks"]["converge"]
+    assert playbook == f"${{MOLECULE_PROJECT_DIRECTORY}}/examples/{example.name}/site.yml"
 
 
 def test_the_local_scenario_uses_no_port_of_the_demo() -> None:

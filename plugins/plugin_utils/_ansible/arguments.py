@@ -17,6 +17,7 @@ from ansible.module_utils.common.validation import check_type_int
 
 from .._desired.parse import TYPES
 from .._desired.proxy import proxy_errors
+from .._desired.quantities import advise_on_number, unit_of_variable
 from .._desired.releases.etcd_releases import DEFAULT_VERSION
 from .._desired.validation.misspellings import find_misspellings
 from .action import Action, Result
@@ -127,7 +128,9 @@ def find_argument_errors(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables:
             del values[name]
             text = str(value)
             shown = text if len(text) <= _MAX_SHOWN_CHARACTERS else text[:_MAX_SHOWN_CHARACTERS] + "…"
-            errors.append(f"{name} is {error}" + ("" if _SECRET.search(name) else f": {shown}"))
+            message = f"{name} is {error}" + ("" if _SECRET.search(name) else f": {shown}")
+            unit = unit_of_variable(name) if convert is _to_int else None
+            errors.append(f"{message}. {advise_on_number(text, unit)}" if unit else message)
     return [
         *errors,
         *ArgumentSpecValidator(dict(spec)).validate(values, validate_role_argument_spec=True).error_messages,

@@ -16,6 +16,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.model import ValidationError
 from .field_marks import Items, Parsed, Variable
+from .quantities import advise_on_number, unit_of_variable
 from .spec_fields import fields_with, marks_of_type
 from .variables import MemberSpec, normalize_host_name
 
@@ -126,7 +127,9 @@ def parse_member_spec(
             try:
                 values[field.name] = reader.convert(value)
             except ValueError:
-                errors.append(ValidationError(variable, f"{value!r} is not {reader.kind}."))
+                unit = unit_of_variable(field.name) if reader.convert is _to_integer else None
+                remedy = advise_on_number(str(value), unit) if unit else ""
+                errors.append(ValidationError(variable, f"{value!r} is not {reader.kind}.", remedy))
     if errors:
         return None, tuple(errors)
     if values.get("bootstrap") == "dns":

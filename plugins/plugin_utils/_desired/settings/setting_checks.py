@@ -12,6 +12,7 @@ restarts, and the update is then rolled back. This module does no I/O.
 from __future__ import annotations
 
 import difflib
+import json
 import re
 import typing as t
 
@@ -19,6 +20,7 @@ from ....module_utils._core.address import parse_ip, parse_url
 from ....module_utils._core.model import ValidationError
 from ....module_utils._core.settings.envfile import has_unprintable_characters, is_too_large
 from ....module_utils._core.version import Version
+from ..quantities import UNIT_BY_SETTING, advise_on_number
 from . import settings_table as table
 from .settings import (
     describe_replacement,
@@ -120,7 +122,7 @@ def _unknown_name(name: str, version: Version) -> ValidationError:
 def _check_value(name: str, value: object, version: Version) -> list[ValidationError]:
     """Return a list with the first error in the value of a known setting, or an empty list."""
     kind = table.SETTINGS[name][0]
-    problem = _check_type(kind, value)
+    problem = _check_json(name, value) or _check_type(kind, value)
     if problem is None:
         text = format_value(name, value)
         if text == "":
@@ -137,6 +139,14 @@ def _check_value(name: str, value: object, version: Version) -> list[ValidationE
 
 
 _Problem = t.Optional[t.Tuple[str, str]]
+
+
+def _check_json(name: str, value: object) -> _Problem:
+    """Return a problem and its remedy if a setting that takes a JSON string is a mapping."""
+    if not name.endswith("-json") or not isinstance(value, t.Mapping):
+        return None
+    text = json.dumps({str(key): item for key, item in value.items()}, default=str)
+    return "is a mapping, but etcd expects a JSON string.", f"Write it in quotes: '{text}'."
 
 
 def _check_type(kind: str, value: object) -> _Problem:
@@ -188,7 +198,8 @@ def _check_number(name: str, text: str, _version: Version) -> _Problem:
     """Return a problem and its remedy unless the value is an integer in the range of the setting's type."""
     is_unsigned = table.SETTINGS[name][0] == "uint"
     if not INTEGER.match(text) or (is_unsigned and text.startswith("+")):
-        return f"{text!r} is not a whole number.", "Write digits only."
+        unit = UNIT_BY_SETTING.get(name)
+        return f"{text!r} is not a whole number.", advise_on_number(text, unit) if unit else "Write digits only."
     if is_unsigned and int(text) < 0:
         return f"{text} is below zero.", "Use 0 or a positive number."
     largest = _MAX_VALUES.get(name, (2 if is_unsigned else 1) * _INT64_LIMIT - 1)

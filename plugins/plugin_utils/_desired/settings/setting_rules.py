@@ -12,6 +12,7 @@ from ....module_utils._core.address import parse_url
 from ....module_utils._core.model import ValidationError
 from ....module_utils._core.version import Version
 from ..errors import make_validation_error
+from ..quantities import SMALLEST_PLAUSIBLE_VALUES, UNIT_BY_SETTING
 from . import settings_table as table
 from .setting_checks import INTEGER, check_setting
 from .settings import GATE_OF, Settings, describe_replacement, find_setting, format_value, merge, setting_names
@@ -109,6 +110,7 @@ def warnings(settings: Settings, version: Version, defaults: Settings | None = N
         ),
     )
     yield from (text for applies, text in rules if applies)
+    yield from _small_number_warnings(values)
     yield from _plain_http_warnings(values)
 
 
@@ -234,6 +236,17 @@ def _check_whitelist(merged: _MergedSettings) -> t.Iterator[ValidationError]:
         missing.append("127.0.0.1")
     if missing and "*" not in allowed:
         yield make_validation_error("host-whitelist", hosts=" and ".join(missing))
+
+
+def _small_number_warnings(values: t.Mapping[str, str]) -> t.Iterator[str]:
+    """Yield a warning for each number that is implausibly small for the unit of its setting."""
+    for name, smallest in SMALLEST_PLAUSIBLE_VALUES.items():
+        number = _integer_or_zero(values.get(name, "0"))
+        if 0 < number < smallest:
+            yield (
+                f"{name} is in {UNIT_BY_SETTING[name].name}, so {number} is implausibly small "
+                f"(expected: {smallest} or more)"
+            )
 
 
 def _plain_http_warnings(values: t.Mapping[str, str]) -> t.Iterator[str]:

@@ -253,3 +253,12 @@ class TestValues:
         assert setting_errors_of({"v2-deprecation": "write-only-skip-check"}, V36) == []
         assert "(needs 3.6.13)" in setting_errors_of({"v2-deprecation": "write-only-skip-check"}, Version(3, 6, 12))[0]
         assert setting_errors_of({"v2-deprecation": "not-yet"}, V35) == []
+
+
+def test_remedy_for_a_mapping_gives_the_json_string() -> None:
+    text = '{"maxsize": 50, "compress": true}'
+    tried(
+        lambda: validate({"log-rotation-config-json": {"maxsize": 50, "compress": True}}, V36),
+        lambda: validate({"log-rotation-config-json": text}, V36),
+        mentions=[text],
+    )

@@ -9,22 +9,24 @@ from __future__ import annotations
 import contextlib
 import os
 import re
+import shlex
 import shutil
 import signal
 import time
 import typing as t
 
-from .._core.duration import find_json_time
-from .._core.errors import InvalidInput, ServiceError
+from .._core.errors import DataError, InvalidInput, ServiceError
 from .._core.model import ObservedService, RunCommand
+from .._core.settings.log_outputs import find_exclusive_log_file
 from .._machine import process as _process
 from .._machine.files import read_text, remove_file
 from .._machine.locks import file_lock
 from .._machine.waiting import poll_until
+from .log_file import read_log_file
 from .service import Service, write_text
 
 _GRACE_SECONDS = 10.0
-_LOG_TAIL_BYTES = 256 * 1024
+_RUNNER_PREFIX = re.compile(r"^[^|{\"]{1,80}\| {0,2}")
 
 
 class ProcfileService(Service):
@@ -42,10 +44,18 @@ class ProcfileService(Service):
     _MARK = "PROCFILE_ENTRY"
 
     def __init__(
-        self, directory: str, entry: str, run: RunCommand, runner: str = "honcho", *, root: str = "/proc"
+        self,
+        directory: str,
+        entry: str,
+        run: RunCommand,
+        runner: str = "honcho",
+        *,
+        root: str = "/proc",
+        read_settings: t.Callable[[], t.Mapping[str, str]] = dict,
     ) -> None:
         """Derive the paths of the Procfile, the log file and the PID file. ``root`` replaces ``/proc`` in tests.
 
+        :param read_settings: returns the variables with which the entry starts etcd.
         :raises InvalidInput: ``entry`` has characters other than letters, digits, ``-`` and ``_``.
         """
         if not re.match(r"[A-Za-z0-9_-]+\Z", entry):
@@ -60,6 +70,7 @@ class ProcfileService(Service):
         self._run = run
         self._runner = runner
         self._root = root
+        self._read_settings = read_settings
         self._started_at = float("inf")
 
     def observed(self) -> ObservedService:
@@ -210,36 +221,25 @@ class ProcfileService(Service):
 
     @property
     def log_command(self) -> str:
-        """The command with which a user reads the entry's log file."""
-        return f"less {os.path.abspath(self.log_path)}"
+        """The command with which a user reads the entry's log files."""
+        paths = filter(None, [self.log_path, self._server_log_path()])
+        return shlex.join(["less", *map(os.path.abspath, paths)])
 
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
-        """Return the last ``lines`` lines of the entry's log file that were written after ``since``.
+        """Return the last ``lines`` lines of the runner's log after ``since``, and then those of etcd's own log file.
 
-        ``since`` is in seconds since the epoch.
-
-        Only the last 256 KiB are read.
-
-        If this object has started the entry before ``since``, the lines begin at that start. A server can fail and exit
-        before its caller notes the time.
+        If this object has started the entry before the Unix time ``since``, the lines begin at that start. A server can
+        fail and exit before its caller notes the time.
         """
         since = min(since, self._started_at)
-        try:
-            if os.stat(self.log_path).st_mtime < since:
-                return ()
-            with open(self.log_path, "rb") as stream:
-                stream.seek(max(0, os.fstat(stream.fileno()).st_size - _LOG_TAIL_BYTES))
-                text = stream.read().decode(errors="replace")
-        except OSError:
-            return ()
-        kept = []
-        recent = False
-        for line in text.splitlines():
-            stamp = find_json_time(line, "ts")
-            recent = recent if stamp is None else stamp >= since
-            if recent and line.strip():
-                kept.append(re.sub(r"^[^|{\"]{1,80}\| {0,2}", "", line).rstrip())
-        return tuple(kept[-lines:])
+        from_runner = (_RUNNER_PREFIX.sub("", line) for line in read_log_file(self.log_path, since=since, lines=lines))
+        return (*from_runner, *read_log_file(self._server_log_path(), since=since, lines=lines))
+
+    def _server_log_path(self) -> str:
+        """Return the path of the file to which etcd logs instead of its standard error, or an empty string."""
+        with contextlib.suppress(DataError):
+            return find_exclusive_log_file(self._read_settings(), working_dir=self._directory)
+        return ""
 
     # --- Finding the processes ---
 

@@ -58,7 +58,8 @@ class Service(t.Protocol):
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
         """Return the last ``lines`` log lines after ``since`` (seconds since the epoch), oldest first.
 
-        The result is empty if the log is unreadable.
+        If the server logs to two places, the result has up to ``lines`` lines from each. It is empty if the log is
+        unreadable.
         """
 
 

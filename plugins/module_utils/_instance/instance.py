@@ -106,15 +106,21 @@ def build_service(instance: Instance, run: RunCommand) -> Service:
 
     :raises InvalidInput: the directory of the Procfile is not set.
     """
+    files = Files(instance.config_dir)
     if instance.deployment != "procfile":
-        files, former = Files(instance.config_dir), instance.former_data_dir
         systemd = SystemdService(instance.service, run)
-        return AdoptableService(systemd, run, instance.data_dir, files, former_data_dir=former)
+        return AdoptableService(systemd, run, instance.data_dir, files, former_data_dir=instance.former_data_dir)
     if not instance.procfile_dir:
         raise InvalidInput("The directory of the Procfile is not set.", remedy="Set procfile_dir.")
     from .._deployment.procfile import ProcfileService  # imported late, so that other deployments need not compile it
 
-    return ProcfileService(instance.procfile_dir, instance.service, run, instance.runner)
+    return ProcfileService(
+        instance.procfile_dir,
+        instance.service,
+        run,
+        instance.runner,
+        read_settings=lambda: files.parse(files.environment() or ""),
+    )
 
 
 def build_engine(instance: Instance, run: RunCommand) -> _containers.Engine | None:

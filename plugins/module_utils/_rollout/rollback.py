@@ -103,6 +103,7 @@ class Rollback:
         # A snapshot from the leader would sooner or later overwrite the data of a server that rejects its entries.
         protects_data = isinstance(failure, RejectsLeader)
         keeps_running = bool(retries_until) or (failure.alive and not protects_data and (unchanged or bool(obstacle)))
+        log_command = context.service.log_command  # a rollback may restore another value of log-outputs
         rolled_back = False
         try:
             if not keeps_running:
@@ -122,7 +123,7 @@ class Rollback:
                 outcome, rolled_back = self._roll_back(previous)
         except QuorumError as error:
             outcome = f"The rollback failed: {error}"
-        remedy = remedy or self._remedy(failure, log, rolled_back=rolled_back)
+        remedy = remedy or self._remedy(failure, log, log_command, rolled_back=rolled_back)
         return self._error(failure, log, outcome, remedy=remedy, rolled_back=rolled_back)
 
     def _leave_queued(self, failure: StartQueued) -> ServerFailed:
@@ -244,7 +245,7 @@ class Rollback:
             return list(ServerSettings(files.parse(files.environment() or "")).peer_urls)
         return []
 
-    def _remedy(self, failure: NotHealthy, log: t.Sequence[str], *, rolled_back: bool) -> str:
+    def _remedy(self, failure: NotHealthy, log: t.Sequence[str], log_command: str, *, rolled_back: bool) -> str:
         """Choose the remedy for a failed update, based on the kind of failure and the server's log."""
         if isinstance(failure, NotConnected):
             return failure.remedy
@@ -261,9 +262,9 @@ class Rollback:
             return "If it does not answer at all, restart its service. Then run again."
         if is_damaged and name:
             return self._remedy_for_damage(name)
-        return self._remedy_from_log(log, rolled_back=rolled_back)
+        return self._remedy_from_log(log, log_command, rolled_back=rolled_back)
 
-    def _remedy_from_log(self, log: t.Sequence[str], *, rolled_back: bool) -> str:
+    def _remedy_from_log(self, log: t.Sequence[str], log_command: str, *, rolled_back: bool) -> str:
         """Choose the remedy for a server with intact data that has not started or has not become healthy."""
         engine = engine_in_command(self.request.unit, self.context.run) if is_engine_failure(log) else None
         if engine is not None:
@@ -274,7 +275,7 @@ class Rollback:
                 "`ping -M do -s 1472 PEER` on this host. If only smaller sizes get an answer, lower the MTU of the "
                 "hosts' interfaces. Then run again."
             )
-        reading = f"For the whole log, run `{self.context.service.log_command}` on the host."
+        reading = f"For the whole log, run `{log_command}` on the host."
         if rolled_back:
             changed = ", ".join(change.key for change in self.result.changes[:_MAX_NAMED_CHANGES]) or "the inventory"
             return f"Correct or undo the change of {changed}, and run again. {reading}"

@@ -6,14 +6,19 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import functools
+import os
+import shlex
 
-from .._core.errors import DataError
+from .._core.errors import DataError, ServiceError
 from .._core.model import ObservedProcess, ObservedService, RunCommand, Supervisor
 from .._core.settings.flags import with_absolute_paths
+from .._core.settings.log_outputs import find_exclusive_log_file
 from .._deployment.data_locations import original_directories_during_adoption
 from .._deployment.files import Files
+from .._deployment.log_file import read_log_file
 from .._deployment.service import Service
 from .._deployment.systemd import SystemdService
 from .._machine import process as _process
@@ -138,9 +143,25 @@ class AdoptableService(Service):
         """Queue the restart of the systemd unit and the start of its dependents, without involving a supervisor."""
         self._systemd.restart()
 
+    @property
+    def log_command(self) -> str:
+        """The command with which a user reads the unit's journal, and etcd's log file if only that has etcd's log."""
+        path, for_journal = self._server_log_path(), self._systemd.log_command
+        return f"{for_journal}; less {shlex.quote(path)}" if os.path.exists(path) else for_journal
+
     def log(self, *, since: float, lines: int = 20) -> tuple[str, ...]:
-        """Return the last ``lines`` lines of the systemd unit's journal since the Unix time ``since``."""
-        return self._systemd.log(since=since, lines=lines)
+        """Return the last ``lines`` lines of the journal after ``since``, and then those of etcd's own log file.
+
+        Even if etcd logs to a file, only the journal has a panic, an invalid setting or a container engine's error.
+        """
+        from_journal = self._systemd.log(since=since, lines=lines)
+        return (*from_journal, *read_log_file(self._server_log_path(), since=since, lines=lines))
+
+    def _server_log_path(self) -> str:
+        """Return the path of the file to which etcd logs instead of the journal, or an empty string."""
+        with contextlib.suppress(ServiceError):
+            return find_exclusive_log_file(self.environment(), self.unit() or "")
+        return ""
 
     def _with_supervisor(self, observed: ObservedService) -> ObservedService:
         """Return the unit's state, adjusted for the supervisor of a server that has not been adopted yet.

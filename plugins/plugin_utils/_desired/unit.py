@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import pathlib
 import pkgutil
 import posixpath
 import re
@@ -15,6 +16,7 @@ import typing as t
 from ...module_utils._core.address import bracketed, is_loopback
 from ...module_utils._core.settings.container_mappings import containing_volume
 from ...module_utils._core.settings.data_directories import DataDirectories
+from ...module_utils._core.settings.log_outputs import list_log_files
 from ...module_utils._core.settings.server_settings import ServerSettings
 from .settings import settings
 from .variables import MemberSpec, listen_address, parse_listeners, str_list
@@ -27,6 +29,7 @@ _MLOCK_SETTINGS = ("memory-mlock", "experimental-memory-mlock")
 _FIRST_UNPRIVILEGED_PORT = 1024
 # An absolute path in a setting's value, which may be a list or jwt,pub-key=/path,priv-key=/path (auth-token).
 _PATH = re.compile(r"(?:^|[,=])\s*(/[^,]*)")
+_PATH_IN_OPTION = re.compile(r"(?<=[\s=:])/[^\s:,]+")
 _HOME = re.compile(r"/(?:home|root|run/user)(?=/|\Z)")
 _TEMPORARY = re.compile(r"/+(?:tmp|var/tmp)(?=/|\Z)")
 
@@ -73,7 +76,7 @@ def required_privileges(spec: MemberSpec) -> Privileges:
 
 
 def host_warnings(spec: MemberSpec) -> t.Iterator[str]:
-    """Yield warnings about data in a container volume, and about privileges that the deployment cannot grant.
+    """Yield warnings about data and logs that a container loses, and about privileges that the deployment cannot grant.
 
     A Procfile has no unit to raise the limit for locked memory, and Docker has no ambient capabilities.
     """
@@ -83,6 +86,8 @@ def host_warnings(spec: MemberSpec) -> t.Iterator[str]:
             "deletes while the member serves: set etcd_data_dir to another directory, such as "
             f"/var/lib/{spec.service}, and the next run moves the data there"
         )
+    if spec.runs_in_container:
+        yield from _unmounted_log_warnings(spec)
     if spec.deployment == "procfile" and required_privileges(spec).locked_memory:
         yield "memory-mlock: etcd exits once its database outgrows `ulimit -l` of the user that runs the Procfile"
     ports = _low_ports(spec)
@@ -92,6 +97,34 @@ def host_warnings(spec: MemberSpec) -> t.Iterator[str]:
             f"port {', '.join(map(str, ports))}: with {spec.deployment}, only root can listen there, unless the host's "
             f"net.ipv4.ip_unprivileged_port_start is {ports[0]} or less"
         )
+
+
+def _unmounted_log_warnings(spec: MemberSpec) -> t.Iterator[str]:
+    """Yield a warning for each log file outside the container's writable mounts.
+
+    With ``enable-log-rotation``, etcd runs although it cannot write the file, and reports that nowhere.
+    """
+    for path in list_log_files(settings.environment(spec.settings)):
+        if not posixpath.isabs(path):
+            yield f"log-outputs: the container cannot write {path}: use an absolute path in etcd_container_mounts"
+        elif not _is_in_writable_mount(spec, path):
+            directory = posixpath.dirname(path)
+            yield (
+                f"log-outputs: the log in {path} is lost, because the container has no writable mount for it: create "
+                f"{directory} for the user {spec.user}, and add {directory}:{directory}:rw to etcd_container_mounts"
+            )
+
+
+def _is_in_writable_mount(spec: MemberSpec, path: str) -> bool:
+    """Return whether the container can write a path. Paths in ``etcd_container_options`` count as writable."""
+    is_writable_by_target = dict.fromkeys(_writable_dirs(spec), True)
+    for mount in spec.container_mounts:
+        _source, target, options = _expand_mount(mount).split(":", 2)
+        is_writable_by_target[target] = "ro" not in options.split(",")
+    for option in spec.container_options:
+        is_writable_by_target.update(dict.fromkeys(_PATH_IN_OPTION.findall(option), True))
+    targets = [target for target in is_writable_by_target if pathlib.PurePosixPath(path).is_relative_to(target)]
+    return bool(targets) and is_writable_by_target[max(targets, key=len)]
 
 
 def _low_ports(spec: MemberSpec) -> list[int]:

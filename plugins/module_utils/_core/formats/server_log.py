@@ -6,10 +6,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import typing as t
 
+from ..duration import find_json_time, parse_time_or_none
 from ..settings.environment import SECRETS
 from .log_messages import ROOT_CAUSES
 
@@ -22,6 +24,8 @@ _CONSOLE_LINE = re.compile(
 )
 # The default format of etcd 3.4.
 _CAPNSLOG_LINE = re.compile(r"\d (?P<letter>[DINWEC]) \| (?P<message>.*)")
+# The time at the start of a line in these two formats, possibly after the prefix of a Procfile runner.
+_LEADING_TIME = re.compile(r"(?:^|\| +)(\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-][\d:]+)?)(?:\t| [DINWEC] \|)")
 _LEVEL_BY_LETTER = {"D": "debug", "I": "info", "N": "info", "W": "warn", "E": "error", "C": "fatal"}
 _STACK_TRACE = re.compile(r',"stacktrace":"(?:[^"\\]|\\.)*"')
 _FATAL_LEVELS = ("panic", "fatal")
@@ -61,6 +65,18 @@ def parse_line(line: str) -> LogRecord:
     if capnslog is not None and not level:
         return LogRecord(_LEVEL_BY_LETTER[capnslog["letter"]], capnslog["message"])
     return LogRecord(level.lower(), message, error)
+
+
+def select_lines_since(lines: t.Iterable[str], since: float) -> t.Iterator[str]:
+    """Yield the non-empty lines from the Unix time ``since`` on. A line without a time has the previous time."""
+    is_recent = False
+    for line in lines:
+        with contextlib.suppress(ValueError):  # the time is impossible or ambiguous
+            leading = _LEADING_TIME.search(line)
+            logged = parse_time_or_none(leading[1]) if leading else find_json_time(line, "ts")
+            is_recent = is_recent if logged is None else logged >= since
+        if is_recent and line.strip():
+            yield line.rstrip()
 
 
 def relevant_lines(lines: t.Sequence[str]) -> tuple[str, ...]:

@@ -106,7 +106,7 @@ groups:
           summary: The disk of {{ $labels.instance }} in the etcd cluster {{ $labels.cluster }} is slow.
           description: >-
             It takes {{ $value | humanizeDuration }} to store a write. Above 1 s, the cluster often elects a new leader.
-      # The following alerts with the label finding match the findings of quorum.etcd.status; see docs/guides/slow.md.
+      # The following alerts with the label finding match the findings in docs/reference/findings.md.
       - alert: etcdDiskBelowRecommendation
         expr: |
           histogram_quantile(

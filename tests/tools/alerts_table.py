@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write the table of alerts in ``docs/guides/monitoring.md`` from the Prometheus rules.
+"""Write the table of alerts in ``docs/reference/alert-rules.md`` from the Prometheus rules.
 
 .venv/bin/python tests/tools/alerts_table.py
 """
@@ -16,7 +16,7 @@ from pathlib import Path
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs" / "guides" / "monitoring.md"
+PAGE = ROOT / "docs" / "reference" / "alert-rules.md"
 RULES = ROOT / "playbooks" / "files" / "etcd.rules.yml"
 HEADER = "| Alert | Severity | Delay | Summary | Description |\n|---|---|---|---|---|\n"
 

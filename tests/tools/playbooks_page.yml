@@ -31,7 +31,7 @@ site:
     - Restores a backup. On empty machines, it creates an empty cluster.
 
 status:
-  guides: [inspection, protection, slow]
+  guides: [inspection, schedule, slow]
   examples:
     Show the members and the findings: ""
     Check the clusters from a script: -e etcd_status_fail=true -e etcd_status_file=status.json
@@ -59,6 +59,7 @@ history:
     - Shows values, unless you set `etcd_history_values`.
 
 backup:
+  details: If the cluster has a restic repository, the playbook also uploads the snapshot there.
   guides: [backup]
   examples:
     Take a backup now: ""
@@ -70,7 +71,7 @@ backup:
 
 restore:
   details: "`etcd_restore` is required."
-  guides: [disaster]
+  guides: [restore, disaster]
   examples:
     Test the newest backup: -e etcd_restore=latest --check
     Replace the cluster's data with that backup: -e etcd_restore=latest -e etcd_allow_data_loss=true
@@ -83,7 +84,7 @@ restore:
 
 defragment:
   details: "**While that alarm is raised, the playbook permanently discards the old revisions of all keys.**"
-  guides: [disaster, schedule]
+  guides: [operations, schedule, disaster]
   examples:
     Show which members would be defragmented: --check
     Defragment these members: ""

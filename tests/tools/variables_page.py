@@ -58,12 +58,12 @@ GROUPS = {
 
 # The variables whose values a guide explains. The page links to the guide instead of repeating the values.
 GUIDES = {
-    "etcd_accepted_findings": "../guides/protection.md#findings",
+    "etcd_accepted_findings": "findings.md",
     "etcd_discovery_protocol": "../guides/discovery.md",
     "etcd_install": "../guides/releases.md#use-an-installed-binary-or-a-package",
     "etcd_proxy_kind": "../../roles/proxy/README.md",
     "etcd_python_client": "../explanations/transports.md#install-the-python-library-etcd3",
-    "etcd_restore": "../guides/disaster.md#choose-the-backup",
+    "etcd_restore": "../guides/restore.md#choose-the-backup",
     "proxy_kind": "../../roles/proxy/README.md",
 }
 

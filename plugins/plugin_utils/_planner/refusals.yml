@@ -11,7 +11,7 @@ Backups and restores:
       The restore could discard newer data,
       [keys of the v2 API](../guides/backup.md#keys-of-the-v2-api-are-not-included), or the last writes in
       [damaged data](../guides/damaged-data.md), so it needs
-      [your confirmation](../guides/disaster.md#restore-a-cluster-from-a-backup).
+      [your confirmation](../guides/restore.md#restore-a-cluster-from-a-backup).
     damaged:
       reason: "{source} can be restored, but later writes may be lost: {loss}{note}"
       remedy: To restore that state, add -e etcd_allow_data_loss=true.
@@ -48,7 +48,7 @@ Backups and restores:
 
   snapshot-missing:
     page: |
-      The restore found no [backup](../guides/disaster.md#choose-the-backup) of the cluster, or
+      The restore found no [backup](../guides/restore.md#choose-the-backup) of the cluster, or
       [cannot tell which cluster you mean](../explanations/backup-history.md).
     none:
       reason: no snapshot of the cluster was found on its hosts or on the controller
@@ -73,7 +73,7 @@ Backups and restores:
 
   copy-onto-original:
     page: |
-      A [copy](../guides/disaster.md#practise-a-restore-or-make-a-copy) would overwrite its original. Usually, the
+      A [copy](../guides/restore.md#practise-a-restore-or-make-a-copy) would overwrite its original. Usually, the
       copy's inventory still has the original's addresses.
     reason: the hosts have data of the cluster {cluster_id}, so the copy would overwrite its original
     remedy: >-
@@ -331,7 +331,7 @@ Hosts:
     page: |
       The playbook cannot query the running servers, usually because it lacks a
       [login](../guides/authentication.md#the-user-that-playbooks-log-in-as) or
-      [suitable certificates](../guides/tls.md#separate-cas-for-servers-and-clients). It restarts nothing, because the
+      [suitable certificates](../guides/own-certificates.md#separate-cas-for-servers-and-clients). It restarts nothing, because the
       cluster may be healthy. If you know that the cluster serves no clients, run `quorum.etcd.stop`, and then
       `quorum.etcd.site`.
     certificates:
@@ -689,7 +689,7 @@ Adopting a cluster:
 
   server-without-unit:
     page: |
-      A server [has no systemd unit](../guides/takeover.md#how-etcd-is-started), or shares its unit with other servers.
+      A server [has no systemd unit](adoption.md#how-etcd-is-started), or shares its unit with other servers.
     reason: the etcd server of {subject} does not run in its own systemd service
     remedy: Run the server in its own systemd unit first.
 
@@ -776,7 +776,7 @@ Adopting a cluster:
   adoption-differs:
     page: |
       The inventory [does not match the member](../guides/takeover.md#check-the-plan) that would be adopted, or the
-      member runs in an [unsupported container](../guides/takeover.md#containers). Use the member's current values,
+      member runs in an [unsupported container](adoption.md#containers). Use the member's current values,
       unless the member is down and its host has a new IP address.
     reason: "{subject} {state} and cannot be adopted: {reason}"
     remedy: "{remedy}"
@@ -818,7 +818,7 @@ Adopting a cluster:
   previous-unit-missing:
     page: |
       `quorum.etcd.unadopt` has no unit to which it could return a member, usually because the member
-      [has joined after the adoption](../guides/takeover.md#if-members-have-joined-since).
+      [has joined after the adoption](../guides/takeover.md#undo-an-adoption-after-members-have-joined).
 
   previous-unit-outdated:
     page: |
@@ -828,7 +828,7 @@ Adopting a cluster:
   unadopt-needs-quorum:
     page: |
       `quorum.etcd.unadopt` does not restart a member that reaches
-      [too few voters for a quorum](../guides/takeover.md#if-members-are-down), because the member could not become
+      [too few voters for a quorum](../guides/takeover.md#undo-an-adoption-while-members-are-down), because the member could not become
       healthy with its previous unit.
 
 Members that join, move or leave:
@@ -942,7 +942,7 @@ Members that join, move or leave:
 
   peers-would-lose-tls:
     page: |
-      Enabling or disabling TLS between the members [takes two runs](../guides/tls.md#move-a-running-cluster-to-tls).
+      Enabling or disabling TLS between the members [takes two runs](../guides/own-certificates.md#move-a-running-cluster-to-tls).
     moving:
       reason: >-
         {subject} cannot switch to TLS for peers yet: {blind} run without peer-trusted-ca-file and could not connect to
@@ -959,7 +959,7 @@ Members that join, move or leave:
   authority-replaced:
     page: |
       Members with the new and the old CA would reject each other, unless you
-      [rotate in three steps](../guides/tls.md#rotate-your-own-ca).
+      [rotate in three steps](../guides/own-certificates.md#rotate-your-own-ca).
     restart:
       reason: >-
         {subject} could not reconnect to {others} after its restart, since their certificates do not match: {problem}
@@ -1164,7 +1164,7 @@ TLS:
       The controller lacks the cluster's [CA directory](../guides/tls.md#the-ca-directory), so it cannot issue
       certificates that the members trust. Usually, this clone is older than a CA rotation, `previous-ca.crt` was
       deleted before the first step of a rotation had succeeded, the cluster was created from another controller, or
-      [another tool issued its certificates](../guides/tls.md#replace-certificates-of-another-tool). If the directory is
+      [another tool issued its certificates](../guides/own-certificates.md#replace-certificates-of-another-tool). If the directory is
       lost, [rotate the CA](../guides/tls.md#rotate-the-ca).
     directory:
       reason: "{location} a certificate authority that {state} {subject}"

@@ -98,8 +98,8 @@ def test_clusters_create_a_repository_at_the_same_time(tmp_path: Path, where: di
 
 
 def run_manual(where: dict[str, str], beginning: str, cluster: str = "") -> None:
-    """Run the commands in docs/guides/backup.md whose lines start with ``beginning``."""
-    manual = Path(__file__).parents[3].joinpath("docs", "guides", "backup.md").read_text()
+    """Run the commands in docs/reference/restic-repository.md whose lines start with ``beginning``."""
+    manual = Path(__file__).parents[3].joinpath("docs", "reference", "restic-repository.md").read_text()
     commands = [line[2:] for line in manual.splitlines() if line.startswith(beginning)]
     assert commands
     path = f"{os.path.dirname(debian_program('restic'))}:{os.environ['PATH']}"

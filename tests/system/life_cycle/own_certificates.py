@@ -55,7 +55,7 @@ class OwnCertificates:
             host.run(command, given=content.decode())
 
     def rotate_ca(self, hosts: t.Sequence[Host], run_site: t.Callable[[], object]) -> None:
-        """Replace the CA in the three steps of docs/guides/tls.md."""
+        """Replace the CA in the three steps of docs/guides/own-certificates.md."""
         self._generation += 1
         previous, new = self._issuer, Authority(f"Own CA {self._generation}")
         for self._trusted, self._issuer in (([previous, new], previous), ([previous, new], new), ([new], new)):

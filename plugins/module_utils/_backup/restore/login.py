@@ -22,7 +22,7 @@ REJECTED_LOGIN_WARNING = (
     "The backup has its own users and passwords, and does not accept the inventory's login. The restore replaces the "
     "data anyway, and then fails to log in. To avoid the failure, restore with the password from the time of the "
     "backup in etcd_auth_password, and the current password in etcd_auth_new_password. If you no longer have the "
-    'previous password, see "The backup has another root password" in docs/guides/disaster.md.'
+    'previous password, see "The backup has another root password" in docs/guides/restore.md.'
 )
 
 

@@ -35,7 +35,7 @@ def verify_restored_cluster(clients: t.Sequence[Client]) -> list[str]:
             f"The data is restored, including the users and passwords from the backup: {error.message}",
             remedy="Run quorum.etcd.site with the password from the time of the backup in etcd_auth_password, and "
             "the current password in etcd_auth_new_password. If you no longer have the previous password, see "
-            '"The backup has another root password" in docs/guides/disaster.md.',
+            '"The backup has another root password" in docs/guides/restore.md.',
         ) from error
 
 

@@ -80,7 +80,7 @@ def test_restored_data_has_its_former_passwords(monkeypatch: pytest.MonkeyPatch)
     tried(
         lambda: verified("present"),
         lambda: verified("former"),
-        mentions=["quorum.etcd.site", "etcd_auth_password", "etcd_auth_new_password", "docs/guides/disaster.md"],
+        mentions=["quorum.etcd.site", "etcd_auth_password", "etcd_auth_new_password", "docs/guides/restore.md"],
     )
 
 

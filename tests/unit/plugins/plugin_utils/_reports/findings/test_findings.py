@@ -221,11 +221,12 @@ def test_members_without_metrics_have_none() -> None:
 
 @pytest.mark.skipif(not (ROOT / "docs").is_dir(), reason="not in a checkout")
 def test_each_code_is_documented() -> None:
-    def read_codes(page: str) -> list[str]:
-        return re.findall(r"(?m)^### ([a-z-]+)$", (ROOT / "docs" / "guides" / page).read_text())
+    def read_codes(section: str) -> list[str]:
+        return re.findall(r"(?m)^### ([a-z-]+)$", section)
 
-    assert read_codes("slow.md") == [code for code in KINDS if code in PERFORMANCE_CODES]
-    assert read_codes("protection.md") == [code for code in KINDS if code not in PERFORMANCE_CODES]
+    protection, performance = (ROOT / "docs/reference/findings.md").read_text().split("## Findings about performance")
+    assert read_codes(performance) == [code for code in KINDS if code in PERFORMANCE_CODES]
+    assert read_codes(protection) == [code for code in KINDS if code not in PERFORMANCE_CODES]
 
 
 def test_each_code_can_be_accepted() -> None:

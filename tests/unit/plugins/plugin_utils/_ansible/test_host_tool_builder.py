@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.tests.tools.released import RELEASES
 from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
 
 RELEASES_WITHOUT_TOOL = 5
-UNLISTED_RELEASES = ("03d880a8",)  # the code of 1.4.0 with a higher version of the tool
+UNLISTED_RELEASES = ("03d880a8", "3e607b62")  # 1.4.0 and 1.5.0 with later fixes, and a higher version of the tool
 MAX_SIZE_BYTES = 500_000
 
 

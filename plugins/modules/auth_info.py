@@ -21,6 +21,7 @@ extends_documentation_fragment:
   - quorum.etcd._user
 notes:
   - Requires the role V(root) if authentication is enabled.
+  - etcd can store several entries for one key range of a role. The module returns their combined access.
   - etcd does not list passwords, or whether a user has a password.
 author:
   - The quorum.etcd authors (@quorum-etcd)

@@ -38,6 +38,8 @@ options:
         from V(/a) on. Write a range as a quoted item of a list, because Ansible splits a single string at its commas.
       - You can also copy the lines that C(etcdctl role get) prints, such as V([/a, <open ended>) and
         V([/app/, /app0\) (prefix /app/\)).
+      - To lower the access to a range that begins with the same key as another permission of the role, such as V(/app)
+        and V(/app*), the module must revoke the range and grant it again. Requests for its keys can fail in between.
       - If not set, the permissions are not changed.
     type: dict
     suboptions:
@@ -113,6 +115,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._cluster.users.accounts import Accounts, open_accounts
 from ..module_utils._cluster.users.changes import (
     ACCESS,
+    combine_grants,
     desired_permissions,
     group_permissions_by_access,
     parse_permissions,
@@ -124,11 +127,12 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
     """Create, update or remove the etcd role, and return the module's result with its ``diff``."""
     name, permissions = params["name"], params["permissions"]
     wanted = parse_permissions(permissions or {})
-    observed = accounts.permissions_of(name)
+    grants = accounts.grants_of(name)
+    observed = None if grants is None else combine_grants(grants)
     desired = None
     if params["state"] == "present":
         desired = desired_permissions(observed, wanted, append=params["append"] or permissions is None)
-    accounts.change_role(name, observed, desired)
+    accounts.change_role(name, grants, desired)
     return {
         "changed": accounts.changed,
         "permissions": group_permissions_by_access(desired),

@@ -472,7 +472,7 @@ class Client:
 
     # --- users and roles ---
 
-    def is_auth_enabled(self, *, timeout: float = 6.0) -> bool:
+    def is_auth_enabled(self, *, timeout: float | None = 6.0) -> bool:
         """Return whether authentication is enabled. This needs no credentials, and works with every etcd version.
 
         A read decides if possible, because etcd's standard alerts count a login as a failure of the server while

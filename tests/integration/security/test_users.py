@@ -9,8 +9,10 @@ The ansible-test targets cover the basic cases.
 
 from __future__ import annotations
 
+import contextlib
 import itertools
 import json
+import random
 import re
 import subprocess
 import types
@@ -20,6 +22,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
+from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import KeyRange
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.accounts import Accounts
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.authentication import converge_authentication
@@ -215,6 +218,111 @@ def test_permissions_can_be_copied_from_etcdctl(clusters: Clusters, call: Call) 
     command = [str(release(ETCD_3_6) / "etcdctl"), f"--endpoints={endpoint}", "role", "get", "r"]
     printed = re.findall(r"\t(.*)", subprocess.run(command, capture_output=True, text=True, check=True).stdout)
     assert call(role, endpoint, name="r", permissions={"read": printed})["changed"] is False
+
+
+# The keys in each range. Most ranges begin with the same key as another range.
+KEYS_BY_RANGE = {
+    "/a": {"/a"},
+    "/a*": {"/a", "/a/", "/a/1", "/ab"},
+    "[/a, /c)": {"/a", "/a/", "/a/1", "/ab", "/b"},
+    "/a/": {"/a/"},
+    "/a/*": {"/a/", "/a/1"},
+    "/d": {"/d"},
+}
+ACCESS = ("read", "write", "readwrite")
+Operations = t.Set[t.Tuple[str, str]]
+
+
+def list_allowed_operations(access_by_range: t.Mapping[str, str]) -> Operations:
+    return {
+        (verb, key)
+        for keys, access in access_by_range.items()
+        for key in KEYS_BY_RANGE[keys]
+        for verb in ("read", "write")
+        if verb in access
+    }
+
+
+def try_operations(client: Client) -> Operations:
+    """Read and write each key, and return the operations that etcd permits."""
+    permitted = set()
+    for key in set().union(*KEYS_BY_RANGE.values()):
+        with contextlib.suppress(PermissionDenied):
+            client.get(key.encode())
+            permitted.add(("read", key))
+        with contextlib.suppress(PermissionDenied):
+            client.put(key.encode(), b"")
+            permitted.add(("write", key))
+    return permitted
+
+
+def group_by_access(access_by_range: t.Mapping[str, str]) -> dict[str, list[str]]:
+    return {
+        access: sorted(keys for keys in access_by_range if access_by_range[keys] == access)
+        for access in set(access_by_range.values())
+    }
+
+
+@pytest.mark.parametrize("version", [ETCD_3_4, ETCD_3_5, ETCD_3_6, NEWEST_VERSION])
+def test_a_user_has_exactly_the_access_of_the_last_task(
+    clusters: Clusters, call: Call, monkeypatch: pytest.MonkeyPatch, version: str
+) -> None:
+    cluster = clusters(version).bootstrap(1, ETCD_BCRYPT_COST="4")
+    (endpoint,) = cluster.endpoints
+    assert call(auth, endpoint, state="enabled", password="secret", users=[APP])["changed"]
+    login = {"login_user": "root", "login_password": "secret"}
+    root, app = (
+        cluster.client(connection=ROOT),
+        cluster.client(connection=Connection(user="app", password="app-secret")),
+    )
+    generator = random.Random(version)
+    change_auth = Client.change_auth
+    uninterrupted: Operations = set()
+
+    def change_and_try(client: Client, name: str, request: t.Mapping[str, t.Any]) -> None:
+        change_auth(client, name, request)
+        assert uninterrupted <= try_operations(app), (name, request)
+
+    def apply(module: types.ModuleType, permissions: dict[str, list[str]]) -> Answer:
+        if module is role:
+            return call(role, endpoint, name="app", permissions=permissions, **login)
+        return call(auth, endpoint, users=[{"name": "app", "password": "app-secret", **permissions}], **login)
+
+    monkeypatch.setattr(Client, "change_auth", change_and_try)
+    previous: dict[str, str] = {}
+    for _step in range(12):
+        # Grants without a revocation leave duplicates, as with etcdctl or an earlier release of the collection.
+        for keys in generator.sample(list(KEYS_BY_RANGE), generator.randrange(3)):
+            grant = {"permType": generator.choice(ACCESS).upper(), **KeyRange.parse(keys).request}
+            change_auth(root, "RoleGrantPermission", {"name": "app", "perm": grant})
+        if previous:
+            listed = call(auth_info, endpoint, **login)["roles"][0]["permissions"]
+            previous = {keys: access for access, ranges in listed.items() for keys in ranges}
+            assert try_operations(app) == list_allowed_operations(previous)
+
+        desired = {
+            keys: generator.choice(ACCESS) for keys in generator.sample(list(KEYS_BY_RANGE), generator.randint(3, 5))
+        }
+        uninterrupted = list_allowed_operations(dict(desired.items() & previous.items()))
+        module = generator.choice([role, auth])
+        result = apply(module, group_by_access(desired))
+        assert not result.get("failed"), result
+        assert result["changed"] == (desired != previous)
+        assert try_operations(app) == list_allowed_operations(desired), (previous, desired)
+        assert not apply(module, group_by_access(desired))["changed"]
+        previous = desired
+
+
+@pytest.mark.parametrize("login", [{}, {"login_user": "root", "login_password": "secret"}])
+def test_auth_info_adds_no_request_that_alerts_count_as_failed(
+    clusters: Clusters, call: Call, login: dict[str, str]
+) -> None:
+    cluster = clusters(ETCD_3_6).bootstrap(1)
+    assert call(auth_info, *cluster.endpoints, **login)["enabled"] is False
+    codes = re.findall(
+        r'^grpc_server_handled_total{grpc_code="(\w+)".* [1-9]\d*$', cluster.client().metrics(), re.MULTILINE
+    )
+    assert set(codes) == {"OK"}
 
 
 def test_a_password_that_is_too_long_has_a_remedy(clusters: Clusters, call: Call) -> None:

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import dataclasses
 import typing as t
 
 from ..._client.any_server import AnyServer
@@ -20,10 +21,10 @@ from ..._client.key_range import KeyRange
 from ..._client.keys import open_clients
 from ..._client.transport import Connection, common_name
 from ..._core.errors import ClientError, InvalidInput, NotFound, Refused, Rejected
-from .changes import ROOT, Call, Permissions, User, role_calls, user_calls
+from .changes import ROOT, Call, Grants, Permissions, User, role_calls, user_calls
 
 # Newer versions of etcd report this spelling of "all keys" for the role root, whatever the role was granted.
-_BUILT_IN_ROOT_PERMISSIONS = {KeyRange(b"", b"\0"): "readwrite"}
+_BUILT_IN_ROOT_GRANTS = [(KeyRange(b"", b"\0"), "readwrite")]
 
 
 class Accounts:
@@ -43,15 +44,10 @@ class Accounts:
     def enabled(self) -> bool:
         """Return whether authentication is enabled.
 
-        The check is a login with an empty name, because every etcd version reports that authentication is off before it
-        looks at the name.
-
         :raises Unauthenticated: authentication is enabled, and the clients cannot log in.
         """
-        if self.log_in("", "") == "off":
-            return False
-        self.roles_of(ROOT)
-        return True
+        self.user_names()  # needs the login and a quorum, so the server that answers next is up to date
+        return self._server.request(lambda client: client.is_auth_enabled(timeout=None))
 
     def user_names(self) -> list[str]:
         """Return the sorted names of all users."""
@@ -66,23 +62,17 @@ class Accounts:
         answer = self._read("UserGet", {"name": user})
         return None if answer is None else tuple(answer.get("roles", ()))
 
-    def permissions_of(self, role: str) -> Permissions | None:
-        """Return a role's access (``read``, ``write``, ``readwrite``) by key range, or ``None`` for a missing role."""
+    def grants_of(self, role: str) -> Grants | None:
+        """Return the entries that etcd stores for a role, or ``None`` if the role does not exist."""
         answer = self._read("RoleGet", {"role": role})
         if answer is None:
             return None
-        permissions = {
-            # etcd omits fields that are zero or empty from its JSON.
-            KeyRange(*(base64.b64decode(permission.get(name, "")) for name in ("key", "range_end"))): str(
-                permission.get("permType", "READ")
-            ).lower()
-            for permission in answer.get("perm", ())
-        }
-        if role == ROOT and permissions == _BUILT_IN_ROOT_PERMISSIONS:
-            return {KeyRange.of_prefix(b""): "readwrite"}
-        return permissions
+        grants = list(map(_parse_grant, answer.get("perm", ())))
+        if role == ROOT and grants == _BUILT_IN_ROOT_GRANTS:
+            return [(KeyRange.of_prefix(b""), "readwrite")]
+        return grants
 
-    def change_role(self, role: str, observed: Permissions | None, desired: Permissions | None) -> None:
+    def change_role(self, role: str, observed: Grants | None, desired: Permissions | None) -> None:
         """Create, update or delete a role so that it has the desired permissions. ``None`` means no such role."""
         self.apply_calls(role_calls(role, observed, desired))
 
@@ -136,8 +126,9 @@ class Accounts:
 
         :param password: the password that the clients log in with.
         """
-        permissions, roles = self.permissions_of(ROOT), self.roles_of(ROOT)
-        self.change_role(ROOT, permissions, permissions or {})
+        grants, roles = self.grants_of(ROOT), self.roles_of(ROOT)
+        if grants is None:
+            self.change_role(ROOT, None, {})
         self.remove_user(ROOT, roles)
         self.apply_calls(user_calls(User(ROOT, password, roles=(ROOT,)), None, ""))
         self.apply_calls([Call("AuthEnable", {})])
@@ -161,16 +152,21 @@ class Accounts:
     def _missing_roles(self, calls: t.Iterable[Call]) -> list[str]:
         """Return the roles that the calls would grant but that do not exist. etcd can always grant root."""
         granted = [str(call.request["role"]) for call in calls if call.name == "UserGrantRole"]
-        return [role for role in granted if role != ROOT and self.permissions_of(role) is None]
+        return [role for role in granted if role != ROOT and self.grants_of(role) is None]
 
     def _verify(self, *, enabled: bool) -> None:
         """Check that authentication is enabled or disabled as expected, except in a dry run."""
-        if not self._dry and self.enabled() != enabled:
+        if self._dry:
+            return
+        # Clients that have connected while authentication was off cannot tell by a read, if a certificate names a user.
+        if (self.log_in("", "") != "off") != enabled:
             raise Rejected(
                 f"etcd accepted the request to {'enable' if enabled else 'disable'} authentication, but it has not "
                 "taken effect.",
                 remedy="Something else may have changed it at the same time: run again.",
             )
+        if enabled:
+            self.roles_of(ROOT)  # any request logs in
 
     def _change(self, call: Call) -> None:
         """Send one call, and ignore the error if its object is already added, deleted or revoked."""
@@ -212,6 +208,12 @@ class Accounts:
         return "accepted"
 
 
+def _parse_grant(permission: t.Mapping[str, t.Any]) -> tuple[KeyRange, str]:
+    """Convert a permission in etcd's JSON, which omits fields that are zero or empty."""
+    first, end = (base64.b64decode(permission.get(name, "")) for name in ("key", "range_end"))
+    return KeyRange(first, end), str(permission.get("permType", "READ")).lower()
+
+
 def sets_login(calls: t.Iterable[Call]) -> bool:
     """Return whether the calls create or recreate a user, or change a password."""
     return any(call.name in ("UserAdd", "UserChangePassword") for call in calls)
@@ -237,5 +239,6 @@ def open_accounts(params: t.Mapping[str, t.Any], connection: Connection, *, dry:
 
     :raises InvalidInput: an endpoint is invalid, or no endpoint is given.
     """
+    connection = dataclasses.replace(connection, reads_before_login=True)
     with open_clients(params["endpoints"], connection, params["transport"]) as clients:
         yield Accounts(clients, dry=dry, own_name=lambda: login_name(connection))

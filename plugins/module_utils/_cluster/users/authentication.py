@@ -19,7 +19,7 @@ from .comparison import (
     compare_accounts,
     compare_user,
     decode_permissions,
-    encode_permissions,
+    encode_grants,
 )
 
 
@@ -99,12 +99,12 @@ def validate_users(users: t.Sequence[ListedUser], login: str | None) -> None:
 
 def _read_user(accounts: Accounts, listed: ListedUser, *, can_log_in: bool) -> ObservedUser:
     """Read a user and the role of the same name, and test the user's desired login if possible."""
-    roles, permissions = accounts.roles_of(listed.name), accounts.permissions_of(listed.name)
+    roles, grants = accounts.roles_of(listed.name), accounts.grants_of(listed.name)
     has_login = listed.state == "present" and (listed.certificate or listed.password)
     login = (
         accounts.log_in(listed.name, listed.password or "") if can_log_in and has_login and roles is not None else ""
     )
-    return ObservedUser(listed.name, roles, encode_permissions(permissions), "" if login == "off" else login)
+    return ObservedUser(listed.name, roles, encode_grants(grants), "" if login == "off" else login)
 
 
 def _apply_difference(accounts: Accounts, user: UserDifference) -> None:

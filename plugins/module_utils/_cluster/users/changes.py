@@ -18,6 +18,9 @@ ROOT = "root"
 Permissions = t.Mapping[KeyRange, str]
 """The permissions of a role: a value from ``ACCESS`` for each key range."""
 
+Grants = t.Collection[t.Tuple[KeyRange, str]]
+"""The entries that etcd stores for a role. A key range can have several entries, which all apply."""
+
 Calls = t.Tuple["Call", ...]
 
 
@@ -48,11 +51,14 @@ def parse_permissions(keys_by_access: t.Mapping[str, t.Iterable[str] | None]) ->
 
     :raises InvalidInput: a range is an empty string, or contains no keys.
     """
+    return combine_grants([(KeyRange.parse(text), kind) for kind in ACCESS for text in keys_by_access.get(kind) or ()])
+
+
+def combine_grants(grants: Grants) -> dict[KeyRange, str]:
+    """Return the access that all grants together give to each key range."""
     permissions: dict[KeyRange, str] = {}
-    for access in ACCESS:
-        for text in keys_by_access.get(access) or ():
-            keys = KeyRange.parse(text)
-            permissions[keys] = _combine_access(permissions.get(keys), access)
+    for keys, access in grants:
+        permissions[keys] = _combine_access(permissions.get(keys), access)
     return permissions
 
 
@@ -71,22 +77,37 @@ def desired_permissions(observed: Permissions | None, desired: Permissions, *, a
     return {**kept, **{keys: _combine_access(kept.get(keys), access) for keys, access in desired.items()}}
 
 
-def role_calls(role: str, observed: Permissions | None, desired: Permissions | None) -> Calls:
-    """Return the API calls that change a role from the ``observed`` to the ``desired`` permissions.
+def role_calls(role: str, observed: Grants | None, desired: Permissions | None) -> Calls:
+    """Return the API calls that change a role from the ``observed`` grants to the ``desired`` permissions.
 
-    ``None`` means that the role does not exist. Grants precede revocations, so replacing a permission never interrupts
-    access.
+    ``None`` means that the role does not exist. Access is added before any access is taken away, so replacing a range
+    by another range never interrupts access.
     """
     if desired is None:
         return () if observed is None else (Call("RoleDelete", {"role": role}),)
-    present = observed or {}
+    present = combine_grants(observed or ())
+    changed = [keys for keys, access in desired.items() if present.get(keys) != access]
+    lowered = [keys for keys in changed if keys in present and desired[keys] != "readwrite"]
+    raised = [keys for keys in changed if keys not in lowered]
     calls = [] if observed is not None else [Call("RoleAdd", {"name": role})]
-    for keys, access in desired.items():
-        if present.get(keys) != access:
-            permission = {"permType": access.upper(), **keys.request}
-            calls.append(Call("RoleGrantPermission", {"name": role, "perm": permission}))
-    calls += [Call("RoleRevokePermission", {"role": role, **keys.request}) for keys in present if keys not in desired]
+    calls += [_grant_call(role, keys, desired[keys]) for keys in raised]
+    first_keys = [keys.first for keys, _access in observed or ()] + [keys.first for keys in raised]
+    for keys in lowered:
+        # etcd compares a grant with only one of the entries that begin with the same key. The grant may therefore
+        # become a further entry, next to the previous access. A revocation removes all entries of the range.
+        if first_keys.count(keys.first) > 1:
+            calls.append(_revoke_call(role, keys))
+        calls.append(_grant_call(role, keys, desired[keys]))
+    calls += [_revoke_call(role, keys) for keys in present if keys not in desired]
     return tuple(calls)
+
+
+def _grant_call(role: str, keys: KeyRange, access: str) -> Call:
+    return Call("RoleGrantPermission", {"name": role, "perm": {"permType": access.upper(), **keys.request}})
+
+
+def _revoke_call(role: str, keys: KeyRange) -> Call:
+    return Call("RoleRevokePermission", {"role": role, **keys.request})
 
 
 def user_calls(user: User, roles: t.Collection[str] | None, login: str) -> Calls:

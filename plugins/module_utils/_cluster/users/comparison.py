@@ -15,7 +15,19 @@ import typing as t
 
 from ..._client.key_range import KeyRange
 from ..._core.accounts import ObservedAccounts, ObservedPermission, ObservedUser
-from .changes import ACCESS, ROOT, Call, Calls, Permissions, User, parse_permissions, role_calls, user_calls
+from .changes import (
+    ACCESS,
+    ROOT,
+    Call,
+    Calls,
+    Grants,
+    Permissions,
+    User,
+    combine_grants,
+    parse_permissions,
+    role_calls,
+    user_calls,
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -124,7 +136,8 @@ def compare_user(listed: ListedUser, observed: ObservedUser, *, can_log_in: bool
         and the password and the login method of an existing user stay as they are.
     """
     name, desired = listed.name, listed.permissions
-    for_role = role_calls(name, decode_permissions(observed.permissions), desired)
+    grants = None if observed.permissions is None else _decode_grants(observed.permissions)
+    for_role = role_calls(name, grants, desired)
     if desired is None:
         removal = () if observed.roles is None else (Call("UserDelete", {"name": name}),)
         return UserDifference(listed, observed, (*removal, *for_role))
@@ -137,23 +150,25 @@ def compare_user(listed: ListedUser, observed: ObservedUser, *, can_log_in: bool
     )
 
 
-def encode_permissions(permissions: Permissions | None) -> tuple[ObservedPermission, ...] | None:
-    """Convert a role's permissions to the form in which a module can return them."""
-    if permissions is None:
+def encode_grants(grants: Grants | None) -> tuple[ObservedPermission, ...] | None:
+    """Convert a role's grants to the form in which a module can return them."""
+    if grants is None:
         return None
-    return tuple(ObservedPermission(access, **keys.request) for keys, access in permissions.items())
+    return tuple(ObservedPermission(access, **keys.request) for keys, access in grants)
 
 
 def decode_permissions(permissions: t.Sequence[ObservedPermission] | None) -> Permissions | None:
-    """Convert the result of ``encode_permissions`` back.
+    """Return the access that the result of ``encode_grants`` gives to each key range.
 
     :raises ValueError: a key is not valid Base64, or a kind of access is unknown.
     """
-    if permissions is None:
-        return None
+    return None if permissions is None else combine_grants(_decode_grants(permissions))
+
+
+def _decode_grants(permissions: t.Sequence[ObservedPermission]) -> Grants:
     if any(permission.access not in ACCESS for permission in permissions):
         raise ValueError("A permission has an unknown kind of access.")
-    return {
-        KeyRange(base64.b64decode(permission.key), base64.b64decode(permission.range_end)): permission.access
+    return [
+        (KeyRange(base64.b64decode(permission.key), base64.b64decode(permission.range_end)), permission.access)
         for permission in permissions
-    }
+    ]

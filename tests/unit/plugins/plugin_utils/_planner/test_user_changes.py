@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.changes
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.comparison import (
     AuthRequest,
     ListedUser,
-    encode_permissions,
+    encode_grants,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import (
     ObservedAccounts,
@@ -96,7 +96,7 @@ def test_the_module_changes_what_the_plan_says(is_enabled: bool, state: str | No
 
 
 def plan_access(before: Access, after: Access, *, state: str = "enabled") -> PlannedChange:
-    app = ObservedUser("app", ("app",), encode_permissions(parse_permissions(before)), "accepted")
+    app = ObservedUser("app", ("app",), encode_grants(parse_permissions(before).items()), "accepted")
     request = dataclasses.replace(REQUEST, state=state, users=(dataclasses.replace(APP, access=after),))
     return plan_users(request, ObservedAccounts(enabled=True, users=(app, ROOT))).changes[0]
 

@@ -201,7 +201,7 @@ def test_enabling_recreates_root_but_keeps_the_permissions_of_its_role(cluster: 
     cluster.switch(on=False)
     cluster.permissions["root"] = [{"key": "aw=="}]
     change_authentication(cluster, state="enabled")
-    changes = [rpc for _member, rpc in cluster.asked if not rpc.endswith(("Get", "Authenticate"))]
+    changes = [rpc for _member, rpc in cluster.asked if not rpc.endswith(("Get", "List", "Range", "Authenticate"))]
     assert changes == ["Auth/UserDelete", "Auth/UserAdd", "Auth/UserGrantRole", "Auth/AuthEnable"]
 
 

@@ -8,6 +8,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import KeyRange
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.changes import (
     User,
     desired_permissions,
@@ -33,12 +34,32 @@ def test_permissions_add_up() -> None:
 def test_calls_that_create_change_and_delete_a_role() -> None:
     read, write = parse_permissions({"read": ["/a", "/b"]}), parse_permissions({"write": ["/b", "/c"]})
     assert names(role_calls("app", None, read)) == ["RoleAdd", "RoleGrantPermission", "RoleGrantPermission"]
-    assert role_calls("app", read, read) == ()
-    changed = role_calls("app", read, write)
+    assert role_calls("app", read.items(), read) == ()
+    changed = role_calls("app", read.items(), write)
     assert names(changed) == ["RoleGrantPermission", "RoleGrantPermission", "RoleRevokePermission"]
     assert changed[-1].request["role"] == "app"
-    assert names(role_calls("app", read, None)) == ["RoleDelete"]
+    assert names(role_calls("app", read.items(), None)) == ["RoleDelete"]
     assert role_calls("app", None, None) == ()
+
+
+@pytest.mark.parametrize(
+    ("grants", "desired", "expected"),
+    [
+        ([("/a*", "readwrite"), ("/b", "read")], {"read": ["/a*", "/b"]}, ["Grant"]),
+        ([("/a", "read"), ("/a*", "readwrite")], {"read": ["/a", "/a*"]}, ["Revoke", "Grant"]),
+        ([("/a", "read"), ("/a*", "read")], {"read": ["/a"], "write": ["/a*"]}, ["Revoke", "Grant"]),
+        ([("/a", "read"), ("/a*", "read")], {"read": ["/a"], "readwrite": ["/a*"]}, ["Grant"]),
+        ([("/a*", "readwrite")], {"read": ["/a*"], "readwrite": ["/a"]}, ["Grant", "Revoke", "Grant"]),
+        ([("/a*", "readwrite"), ("/a*", "read")], {"read": ["/a*"]}, ["Revoke", "Grant"]),
+        ([("/a*", "write"), ("/a*", "read")], {"readwrite": ["/a*"]}, []),
+    ],
+)
+def test_a_range_is_revoked_first_only_if_a_grant_may_not_lower_its_access(
+    grants: list[tuple[str, str]], desired: dict[str, list[str]], expected: list[str]
+) -> None:
+    observed = [(KeyRange.parse(keys), access) for keys, access in grants]
+    calls = role_calls("app", observed, parse_permissions(desired))
+    assert names(calls) == [f"Role{verb}Permission" for verb in expected]
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,8 @@
+---
+security_fixes:
+  - >-
+    role, auth, etcd role - lowering a permission now takes the previous access away if another permission of the role
+    begins with the same key, such as ``/app`` and ``/app*``. Before, the task succeeded, but users kept their access.
+    The next run repairs such roles, and ``auth_info`` shows the access that etcd really grants.
+bugfixes:
+  - auth_info - while authentication is disabled, the module no longer causes requests that etcd's alerts count as failed.

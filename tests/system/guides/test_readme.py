@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Edit
 from ansible_collections.quorum.etcd.tests.system.tutorial.walkthrough import walk_through
 
 INSTALL, WITHOUT_HOSTS = "Install", "Try it without hosts"
+FIRST_SCREEN_LINES = 50
 BUILD_COMMAND = "ansible-galaxy collection build"
 # Matches a warning, a note, a "not checked" line, and the code at the end of a finding.
 REMARK = re.compile(r"(?i:warning|\bnote:|not checked)|^ .*\[[a-z]+(-[a-z0-9]+)+\]")
@@ -69,13 +70,18 @@ def find_unexpected_remarks(output: str) -> list[str]:
 
 def test_no_command_is_left_out() -> None:
     commands = page.read_readme_commands()
-    assert list(commands) == [common_tasks.CREATE.heading, INSTALL, common_tasks.PREVIEW.heading, WITHOUT_HOSTS]
-    # Other stages of the test suite run these programs.
-    assert {command.split()[0] for command in commands[WITHOUT_HOSTS]} <= {"make", "molecule"}
+    assert list(commands) == [INSTALL, common_tasks.CREATE.heading, WITHOUT_HOSTS]
+    # Other stages of the test suite run these targets.
+    assert [command.split()[:2] for command in commands[WITHOUT_HOSTS]] == [["make", "demo"], ["make", "test"]]
 
     text = page.README.read_text()
-    assert set(re.findall(r"```(\w+)", text)) == {"console", "text", "yaml"}
-    assert re.findall(r"`(ansible[\w-]* [^`]+)`", text) == [BUILD_COMMAND]
+    assert set(re.findall(r"```(\w+)", text)) == {"console", "yaml"}
+    assert re.findall(r"`(ansible-(?:galaxy|playbook) [^`]+)`", text) == [BUILD_COMMAND]
+
+
+def test_the_commands_are_on_the_first_screen() -> None:
+    later_lines = page.README.read_text().splitlines()[FIRST_SCREEN_LINES:]
+    assert [line for line in later_lines if line.startswith("$ ")] == []
 
 
 def test_the_commands_lead_to_a_healthy_cluster(machines: list[Host]) -> None:

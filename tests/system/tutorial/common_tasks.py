@@ -9,8 +9,8 @@ from __future__ import annotations
 from .page import GUIDES, README
 from .tasks import Task
 
-PREVIEW = Task(README, "Preview a run")
-CREATE = Task(README, "Create a cluster", shows_plan=False)
+PREVIEW = Task(GUIDES / "concepts.md", "Preview a run")
+CREATE = Task(README, "Create a cluster")
 CREATE_WITH_DISCOVERY = Task(GUIDES / "discovery.md", "Create a cluster")
 CREATE_WITH_DNS = Task(GUIDES / "dns.md", "Create a cluster")
 RUN_ETCDCTL = Task(GUIDES / "operations.md", "Run etcdctl on a member")
@@ -27,5 +27,5 @@ RESTORE = Task(GUIDES / "restore.md", "Restore a cluster from a backup")
 RESTORE_FROM_SURVIVOR = Task(GUIDES / "disaster.md", "The quorum is lost permanently")
 REJOIN = Task(GUIDES / "disaster.md", "If a machine comes back")
 DEFRAGMENT = Task(GUIDES / "schedule.md", "Defragment on a schedule")
-ROTATE_CA = Task(GUIDES / "tls.md", "Rotate the CA", shows_plan=False)
-RESET_ROOT_PASSWORD = Task(GUIDES / "authentication.md", "Reset a lost root password", shows_plan=False)
+ROTATE_CA = Task(GUIDES / "tls.md", "Rotate the CA")
+RESET_ROOT_PASSWORD = Task(GUIDES / "authentication.md", "Reset a lost root password")

@@ -14,6 +14,10 @@ _INDENTED_LINES = r"(?: +\S.*\n)*"
 _SUMMARY = rf"^summary of .*\n{_INDENTED_LINES}"
 _PLAN = rf"^(?:cluster \S+|DNS): (?!findings).*\n{_INDENTED_LINES}"
 _PLANNING_TASK = re.compile(r"\[(?:\S+ : )?Plan ")
+# An entry is a line with its continuation lines, such as the table of members.
+_ENTRY = re.compile(r".+\n(?: {14}.*\n)*")
+_DETAIL_INDENTATION = " " * 4
+_MIN_SIMILARITY = 0.7
 
 _CONTINUATION = re.compile(r"\n {14}")
 _MEMBER = r"\betcd\d\b"
@@ -37,16 +41,54 @@ _TRACES_OF_LEADER = {
 }
 
 
-def extract_sample(output: str, *, with_plan: bool = True) -> str:
+def extract_sample(output: str) -> str:
     """Return the plans and the summaries in a playbook's output, with a mark for the omitted lines between them.
 
     Findings, warnings and reports of progress are omitted, because they depend on the machine and its load.
     """
     blocks = []
     for task in re.split(r"(?m)^TASK ", output):
-        pattern = _PLAN if with_plan and _PLANNING_TASK.match(task) else _SUMMARY
+        pattern = _PLAN if _PLANNING_TASK.match(task) else _SUMMARY
         blocks += re.findall(pattern, task, re.MULTILINE)
     return _OMISSION.join(blocks)
+
+
+def cut_excerpt(printed: str, in_manual: str) -> str:
+    """Return the entries of a whole sample that correspond to the entries in the manual.
+
+    An entry also corresponds if its wording has changed, so that a rewritten sample stays as short as it was. An empty
+    sample in the manual selects all entries.
+    """
+    if not in_manual:
+        return printed
+    entries = _ENTRY.findall(printed)
+    excerpt, start = "", 0
+    for shown in _ENTRY.findall(in_manual):
+        position = None if shown == _OMISSION else _find_counterpart(shown, entries, start)
+        if position is None:
+            continue
+        # A mark for the details of each turn would double the length of a plan.
+        if excerpt and not all(omitted.startswith(_DETAIL_INDENTATION) for omitted in entries[start:position]):
+            excerpt += _OMISSION
+        excerpt += entries[position]
+        start = position + 1
+    return excerpt
+
+
+def _find_counterpart(shown: str, entries: list[str], start: int) -> int | None:
+    """Return the position of the first entry from ``start`` on that is most like ``shown``, if any entry is similar."""
+    wanted = _mask_members(shown)
+    similarities = {}
+    for position, entry in enumerate(map(_mask_members, entries[start:]), start):
+        similarity = difflib.SequenceMatcher(None, wanted, entry, autojunk=False).ratio()
+        has_same_label = entry.partition(":")[0] == wanted.partition(":")[0]
+        if has_same_label or similarity >= _MIN_SIMILARITY:
+            similarities[position] = similarity
+    return max(similarities, key=similarities.__getitem__, default=None)
+
+
+def _mask_members(entry: str) -> str:
+    return re.sub(_MEMBER, "MEMBER", normalize(entry))
 
 
 def is_unchanged(output: str) -> bool:

@@ -51,14 +51,10 @@ class Command:
 
 @dataclasses.dataclass(frozen=True)
 class Task:
-    """A section of a page, without its subsections.
-
-    :ivar shows_plan: whether the samples have the plan in addition to the summary.
-    """
+    """A section of a page, without its subsections."""
 
     page: Path
     heading: str
-    shows_plan: bool = True
 
     def __str__(self) -> str:
         return f"{self.page.name}: {self.heading}"

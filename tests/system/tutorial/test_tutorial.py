@@ -67,8 +67,8 @@ def walkthrough(cluster: Cluster, machines: list[Host]) -> t.Iterator[Walkthroug
         walkthrough.reader.follow(PROJECT)
         walkthrough.reader.follow(DESCRIPTION)
         (create,) = page.read_steps()[CREATION]
-        summary = extract_sample(walkthrough.run(create), with_plan=False)
-        walkthrough.check_samples(Task(page.PAGE, f"{CREATION}. Create the cluster"), [summary])
+        sample = extract_sample(walkthrough.run(create))
+        walkthrough.check_samples(Task(page.PAGE, f"{CREATION}. Create the cluster"), [sample])
         yield walkthrough
 
 

@@ -56,7 +56,7 @@ class Walkthrough:
 
         :raises AssertionError: a command failed.
         """
-        transcript, new_samples = "", []
+        transcript, printed_samples = "", []
         for step in task.read_steps():
             if isinstance(step, Edit):
                 self.edit_inventory(step)
@@ -64,13 +64,14 @@ class Walkthrough:
             output = self.run(step.line)
             transcript += f"$ {step.line}\n{output}"
             if step.sample is not None:
-                new_samples.append(samples.extract_sample(output, with_plan=task.shows_plan))
+                printed_samples.append(samples.extract_sample(output))
         _write_log(task, transcript)
-        self.check_samples(task, new_samples)
+        self.check_samples(task, printed_samples)
         return transcript
 
-    def check_samples(self, task: Task, new_samples: t.Sequence[str]) -> None:
+    def check_samples(self, task: Task, printed_samples: t.Sequence[str]) -> None:
         """Record each difference from the samples of a task as a problem, or rewrite the samples on request."""
+        new_samples = list(map(samples.cut_excerpt, printed_samples, task.read_samples()))
         if "REWRITE_SAMPLES" in os.environ:
             task.write_samples(new_samples)
         for difference in filter(None, map(samples.compare, task.read_samples(), new_samples)):

@@ -14,10 +14,16 @@ import yaml
 
 from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks, page, walkthrough
 from ansible_collections.quorum.etcd.tests.system.tutorial.reader import Reader
-from ansible_collections.quorum.etcd.tests.system.tutorial.samples import compare, extract_sample, is_unchanged
+from ansible_collections.quorum.etcd.tests.system.tutorial.samples import (
+    compare,
+    cut_excerpt,
+    extract_sample,
+    is_unchanged,
+)
 from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Command, Edit, Task
 
 TASKS = [task for task in vars(common_tasks).values() if isinstance(task, Task)]
+MAX_SAMPLE_LINES = 15
 
 PLAN = "cluster etcd: backup\n  turn 1: take a snapshot on etcd2\n"
 SUMMARY = "summary of cluster etcd: the backup has succeeded\n  done:       take a snapshot on etcd2\n"
@@ -88,7 +94,40 @@ other sample
 
 def test_a_sample_has_no_findings_warnings_or_progress() -> None:
     assert extract_sample(OUTPUT) == f"{PLAN}[…]\n{SUMMARY}"
-    assert extract_sample(OUTPUT, with_plan=False) == SUMMARY
+
+
+WHOLE_SAMPLE = f"""\
+cluster etcd: planned changes
+  note: the first note
+  note: 4 members tolerate only 1 failure
+{RESTART.format("etcd2", "etcd1")}[…]
+summary of cluster etcd: the run has succeeded
+  done:       restart etcd2,
+              etcd1
+  to check:   status
+"""
+NOTE = "  note: 4 members tolerate only 1 failure\n"
+TURNS = "  turn 1: restart {0} (the quorum holds without it)\n  turn 2: restart {1} (the quorum holds without it)\n"
+DONE = "  done:       restart etcd2,\n              etcd1\n"
+
+
+@pytest.mark.parametrize(
+    ("in_manual", "expected"),
+    [
+        ("", WHOLE_SAMPLE),
+        (WHOLE_SAMPLE, WHOLE_SAMPLE),
+        (NOTE + DONE, f"{NOTE}[…]\n{DONE}"),
+        (TURNS.format("etcd1", "etcd2"), TURNS.format("etcd2", "etcd1")),
+        ("  note: 4 members survive 1 failure\n", NOTE),
+        ("  done:       something else\n", DONE),
+        ("  remark: 4 members tolerate only 1 failure\n", NOTE),
+        (f"  firewall on etcd3: ufw opens 2380/tcp\n[…]\n{DONE}", DONE),
+        (f"{DONE}[…]\n{NOTE}", DONE),
+    ],
+    ids=["new", "whole", "gap", "other-leader", "reworded", "rewritten", "relabelled", "gone", "reordered"],
+)
+def test_an_excerpt_has_the_printed_form_of_the_entries_in_the_manual(in_manual: str, expected: str) -> None:
+    assert cut_excerpt(WHOLE_SAMPLE, in_manual) == expected
 
 
 @pytest.mark.parametrize(
@@ -213,6 +252,23 @@ def test_a_mismatch_is_recorded_and_the_walkthrough_continues(
     assert example_task.page.read_text() == PAGE
 
 
+@pytest.mark.parametrize("is_rewritten", [False, True])
+def test_an_excerpt_is_compared_and_stays_an_excerpt(
+    example_task: Task, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_rewritten: bool
+) -> None:
+    monkeypatch.delenv("REWRITE_SAMPLES", raising=False)
+    if is_rewritten:
+        monkeypatch.setenv("REWRITE_SAMPLES", "1")
+    outdated_note = NOTE.replace("1 failure", "2 failures")
+    example_task.write_samples([outdated_note, DONE])
+    session = walkthrough.Walkthrough(Reader({}, {}, tmp_path), [])
+
+    session.check_samples(example_task, [WHOLE_SAMPLE, WHOLE_SAMPLE])
+
+    assert len(session.problems) == (0 if is_rewritten else 1)
+    assert example_task.read_samples() == [NOTE if is_rewritten else outdated_note, DONE]
+
+
 @pytest.mark.parametrize("inventory", ["other_size: 1\n", "size: 1\nname: a\nsize: 1\n"])
 def test_an_edit_must_match_whole_lines_once(inventory: str) -> None:
     with pytest.raises(ValueError, match="size: 1"):
@@ -237,10 +293,10 @@ def test_the_edits_of_the_manual_fit_the_inventory_of_the_readme() -> None:
 
 
 @pytest.mark.parametrize("task", TASKS, ids=str)
-def test_the_samples_have_a_summary_and_nothing_of_the_lab(task: Task) -> None:
-    assert task.read_samples() or task == common_tasks.RUN_ETCDCTL
+def test_the_samples_are_short_and_have_nothing_of_the_lab(task: Task) -> None:
     for sample in task.read_samples():
-        assert sample.count("summary of cluster etcd:") == 1
+        assert 0 < len(sample.splitlines()) <= MAX_SAMPLE_LINES
+        assert cut_excerpt(sample, sample) == sample
         assert re.findall(r"\b10\.\d+\.\d+\.\d+|/tmp/", sample) == []
 
 

@@ -223,8 +223,9 @@ def _match_hosts(
     )
     for matches in rules:
         for host in hosts:
-            member = next((member for member in members if host.host not in matched and matches(host, member)), None)
-            if member is not None and member not in matched.values():
+            candidates = (member for member in members if member not in matched.values() and matches(host, member))
+            member = None if host.host in matched else next(candidates, None)
+            if member is not None:
                 matched[host.host] = member
     return matched
 

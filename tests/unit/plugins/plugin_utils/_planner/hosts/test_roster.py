@@ -10,6 +10,8 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.member_list import ListSource, MemberList
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.roster import (
     IS_EXCLUDED,
     InventoryHost,
@@ -113,3 +115,11 @@ def test_a_restore_reads_its_source_before_it_decommissions_a_host_beyond_the_si
     made = Scene(4).down(1, 2, 3, 4).plan(size=3, operation=RESTORE, source=source, allow_data_loss=True)
     assert actions(made)[0] == {"etcd4": "provide"}
     assert "backup" not in step_phrase(steps_of(made)[0])
+
+
+@pytest.mark.parametrize("step", [1, -1])
+def test_the_order_of_two_members_with_one_name_does_not_matter(step: int) -> None:
+    members = tuple(Member(str(number), "b", (f"http://192.0.2.{number}:2380",)) for number in (2, 3))
+    hosts = [InventoryHost("host2", "a", peer_urls=members[0].peer_urls), InventoryHost("host3", "b")]
+    roster = build_roster(hosts, MemberList(members[::step], ListSource.QUORUM))
+    assert [(entry.host, entry.member) for entry in roster.entries] == [("host2", members[0]), ("host3", members[1])]

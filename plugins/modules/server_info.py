@@ -1038,6 +1038,13 @@ server:
               elements: str
               sample: []
               version_added: 1.5.0
+            replaced:
+              description: The peer addresses of the left-behind members whose names another member or host has had
+                since. C(etcd_remove_members) drops such a member from the record only by its address.
+              type: list
+              elements: str
+              sample: []
+              version_added: 1.6.0
         stop:
           description: The reason why the member must not run. Empty unless a restored cluster has taken over.
           type: str

@@ -25,7 +25,7 @@ class LostMember:
 
     :ivar address: the machine's ``IP:PORT`` if that is known, and otherwise ``peer_address``.
     :ivar peer_address: the ``HOST:PORT`` in the member's peer URL.
-    :ivar is_replaced: whether the name now belongs to a member at another address.
+    :ivar is_replaced: whether a member at another address has the name, or has had the name since the restore.
     """
 
     name: str
@@ -139,13 +139,20 @@ def combine_records(records: t.Sequence[FenceRecord]) -> FenceRecord:
         tuple(sorted({former_id for record in records for former_id in record.former_ids})),
         resolved,
         tuple(sorted({address for record in records for address in record.unfenced})),
+        tuple(sorted({address for record in records for address in record.replaced})),
     )
 
 
 def find_lost(record: FenceRecord, names: t.Container[str], taken: t.Container[str]) -> list[LostMember]:
     """Return the recorded members that are lost, given the names and the addresses of the current members."""
     return [
-        LostMember(name, address, address_of(url), name in names, address_of(url) not in record.unfenced)
+        LostMember(
+            name,
+            address,
+            address_of(url),
+            is_replaced=name in names or address_of(url) in record.replaced,
+            is_fenced=address_of(url) not in record.unfenced,
+        )
         for name, url in record.members.items()
         for address in list_machine_addresses(record, url)
         if address not in taken
@@ -164,6 +171,7 @@ def narrow_record(record: FenceRecord, lost: t.Sequence[LostMember], kept: t.Col
         record.former_ids,
         resolved,
         tuple(sorted({member.peer_address for member in lost if not member.is_fenced})),
+        tuple(sorted({member.peer_address for member in lost if member.is_replaced})),
     )
 
 

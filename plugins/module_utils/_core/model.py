@@ -572,12 +572,14 @@ class FenceRecord:
     :ivar former_ids: the IDs that the cluster had before.
     :ivar resolved: for each lost member's address that has a host name, what the address meant before the restore.
     :ivar unfenced: the addresses of the lost members that fencing is not known to stop.
+    :ivar replaced: the addresses of the left-behind members whose names another member or host has had since.
     """
 
     members: t.Dict[str, str] = dataclasses.field(default_factory=dict)
     former_ids: t.Tuple[str, ...] = ()
     resolved: t.Dict[str, t.Tuple[str, ...]] = dataclasses.field(default_factory=dict)
     unfenced: t.Tuple[str, ...] = ()
+    replaced: t.Tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)

@@ -58,6 +58,7 @@ def _without_invalid_values(record: FenceRecord) -> FenceRecord:
         tuple(sorted(set(filter(CLUSTER_ID.fullmatch, record.former_ids)))),
         {address: tuple(filter(_ADDRESS.fullmatch, machines)) for address, machines in record.resolved.items()},
         record.unfenced,
+        record.replaced,
     )
 
 

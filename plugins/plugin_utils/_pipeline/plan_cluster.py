@@ -54,6 +54,7 @@ from .._planner.plan import (
     AbsentHost,
     HostPlan,
     Plan,
+    RemovalTargets,
     Source,
     with_certificates,
 )
@@ -121,6 +122,7 @@ class Run(t.NamedTuple):
     :ivar clusters_with_new_client: the clusters on whose hosts this run has installed the gRPC client library.
     :ivar release_answers: what the hosts have found out about their sources of etcd in this run.
     :ivar variables_of: returns the variables of any host, including the play's variables.
+    :ivar targets: by cluster name, what etcd_remove_members refers to according to the run's previous plan.
     """
 
     operation: str
@@ -138,6 +140,7 @@ class Run(t.NamedTuple):
     clusters_with_new_client: tuple[str, ...] = ()
     release_answers: Answers = types.MappingProxyType({})
     variables_of: VariablesOf | None = None
+    targets: t.Mapping[str, RemovalTargets] = types.MappingProxyType({})
 
 
 class ClusterPlan(t.NamedTuple):
@@ -187,6 +190,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Ver
     cluster = gather_cluster(
         name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds, fallbacks=fallbacks
     )
+    cluster = cluster._replace(targets=run.targets.get(name, RemovalTargets()))
     if not cluster.specs:
         raise_if_invalid(cluster, cluster.errors)
     consents = HostConsents(run.variables["hostvars"], run.variables_of)
@@ -301,7 +305,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         cluster, open_directory, now, others, check_mode=run.check_mode
     )
     specs, desired = _with_kept_names(secured.specs, desired, cluster_plan.names)
-    cluster = cluster._replace(specs=specs)
+    cluster = cluster._replace(specs=specs, targets=cluster_plan.targets)
     raise_if_invalid(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))
     common = cluster_values(specs)
     voters = count_voters_after_run(cluster, cluster_plan.proxies)
@@ -433,7 +437,7 @@ def _call_planner(
     """
     if secured.needed.expired and cluster.operation == CONVERGE:
         # The members cannot connect to each other, so the rest is planned once they have new certificates.
-        return with_certificates(Plan(cluster.name, "certificates"), secured.needed.reasons)
+        return with_certificates(Plan(cluster.name, "certificates", targets=cluster.targets), secured.needed.reasons)
     options = plan_options(cluster, others, check_mode=check_mode)
     specs = {spec.host: spec for spec in secured.specs}
 
@@ -501,6 +505,7 @@ def _make_cluster_plan(
         ca_failure_advice=ca_advice.rotation_after_failure,
         replaces_cluster=is_known_replacement(hosts),
         restored_peer_urls=list_restored_peer_urls(hosts),
+        targets=cluster.targets,
     )
     client_urls = {plan.desired.host: list(plan.desired.client_urls) for plan in hosts}
     endpoints = {

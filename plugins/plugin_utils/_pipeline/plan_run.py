@@ -11,7 +11,7 @@ import typing as t
 from ansible.errors import AnsibleError
 
 from ...module_utils._core.errors import QuorumError, Refused
-from ...module_utils._core.model import encode
+from ...module_utils._core.model import decode, encode
 from ...module_utils._machine.bugs import describe_bug
 from .._ansible.compat import mark_unsafe, raw_variables
 from .._ansible.hosts import OBSERVED, PlayHost
@@ -21,11 +21,12 @@ from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.errors import make_fatal_error
 from .._desired.releases.etcd_releases import DEFAULT_VERSION
 from .._planner.member_options import add_names, add_names_to_problems, read_given_names
-from .._planner.plan import CONVERGE, DESTROY, Plan
+from .._planner.plan import CONVERGE, DESTROY, Plan, RemovalTargets
 from .._planner.planned_changes import encode_changes, list_warnings, merge_hosts
 from .._planner.refusals import PlanRefused, refusal_headline
 from .._planner.text import plan_text
 from .changes.installations import list_client_installations
+from .changes.planned_work import PlanRecord
 from .gather_clusters import warn_of_skipped_clusters
 from .plan_cluster import Run, plan_cluster
 from .releases.choose_releases import choose_releases
@@ -68,6 +69,7 @@ def plan_run(
     if INSTALL_CLIENT not in completed_preparations and any(host.client_missing for host in run.hosts):
         return {**postponed, "next": INSTALL_CLIENT, **_announce_clients(clusters)}
     rounds = _count_rounds(clusters, previous)
+    run = run._replace(targets=_read_targets(previous))
     releases = {name: choose_releases(clusters[name], run, number) for name, number in rounds.items()}
     questions = {host: wanted for choice in releases.values() for host, wanted in choice.questions.items()}
     if questions:
@@ -167,6 +169,12 @@ def _count_rounds(
         return dict.fromkeys(clusters, 0)
     counts = {name: count_previous_plans(members, previous["hosts"]) for name, members in clusters.items()}
     return {name: count for name, count in counts.items() if count is not None}
+
+
+def _read_targets(previous: t.Mapping[str, t.Any] | None) -> dict[str, RemovalTargets]:
+    """Return what the run's earlier plans have decided about etcd_remove_members, by cluster name."""
+    records = previous.get("records", {}) if previous is not None else {}
+    return {name: decode(PlanRecord, record).targets for name, record in records.items()}
 
 
 def _update_controller_directories(run: Run) -> tuple[list[str], list[str]]:

@@ -31,10 +31,12 @@ from .._desired.spec_fields import cluster_values
 from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, next_change, server_environment
 from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_upgrade_steps
+from .._planner.hosts.removal_targets import is_forgotten
 from .._planner.lost_members import find_lost_members, list_desired_addresses
 from .._planner.plan import CONVERGE, RESTORE, Plan
 from .._planner.refusals import Refusals
 from .gather_clusters import is_fully_observed, list_unreached_members, raise_if_invalid
+from .inputs.plan_options import plan_options
 from .split_by_host import Cluster
 
 OpenDirectory = t.Callable[[str], Directory]
@@ -81,8 +83,9 @@ def _has_fenced_lost_members(cluster: Cluster) -> bool:
         return False
     joining = list(map(desired_member, cluster.specs))
     taken = list_desired_addresses(joining, cluster.observed)
-    lost = find_lost_members(cluster.observed.values(), joining, cluster_values(cluster.specs).remove, taken)
-    return any(member.is_fenced for member in lost)
+    lost = find_lost_members(cluster.observed.values(), joining, taken=taken)
+    options = plan_options(cluster, ())
+    return any(member.is_fenced and not is_forgotten(member, options) for member in lost)
 
 
 def prepare_tls(cluster: Cluster, open_directory: OpenDirectory, now: dt.datetime) -> PreparedTls:
@@ -206,7 +209,7 @@ def advise_on_cas(
 def _reaches_all_members(cluster: Cluster, plan: Plan) -> bool:
     """Return whether every member that remains after the plan is on an observed host."""
     steps = [step for turn in plan.turns for step in turn.steps]
-    leaving = {*cluster_values(cluster.specs).remove, *(step.removed_label for step in steps)}
+    leaving = {*plan.targets.hosts, *(step.removed_label for step in steps)}
     keeps_absent_host = any(leaving.isdisjoint((absent.host, absent.name)) for absent in cluster.absent)
     return not keeps_absent_host and not list_unreached_members(cluster, plan)
 

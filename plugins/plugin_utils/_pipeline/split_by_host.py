@@ -40,6 +40,7 @@ from .._planner.plan import (
     HostPlan,
     HostStep,
     Plan,
+    RemovalTargets,
     Source,
     Step,
 )
@@ -83,6 +84,7 @@ class Cluster(t.NamedTuple):
     :ivar has_copied_cas: whether this plan copies the CAs from a directory that another cluster shares.
     :ivar copy_directories: the sorted directories for snapshot copies of all observed hosts. A backup writes to only
         one directory, which depends on the order of the hosts, so a restore reads all directories.
+    :ivar targets: what etcd_remove_members refers to according to the run's previous plan.
     """
 
     name: str
@@ -99,6 +101,7 @@ class Cluster(t.NamedTuple):
     fails_over: bool = False
     has_copied_cas: bool = False
     copy_directories: tuple[str, ...] = ()
+    targets: RemovalTargets = RemovalTargets()
 
 
 class Members(t.NamedTuple):

@@ -61,6 +61,7 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
         cluster_id=view.cluster_id,
         names=dict(view.kept_names),
         fence_record=draft.fence_record,
+        targets=view.targets,
     )
 
 

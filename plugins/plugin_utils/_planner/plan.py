@@ -135,11 +135,29 @@ class Source:
 
 
 @dataclasses.dataclass(frozen=True)
+class RemovalTargets:
+    """What the values of etcd_remove_members refer to in one run.
+
+    :ivar hosts: the hosts, observed or absent, that are to have no member. A running cluster removes their members and
+        decommissions them, and a new or restored cluster leaves them out.
+    :ivar member_ids: the members that the values name by their names or IDs.
+    :ivar forgotten_addresses: the left-behind members to drop from the record.
+    :ivar is_final: whether the targets apply to the rest of the run. Without a quorum, only the hosts are known.
+    """
+
+    hosts: tuple[str, ...] = ()
+    member_ids: tuple[str, ...] = ()
+    forgotten_addresses: tuple[str, ...] = ()
+    is_final: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
 class PlanOptions:
     """The user's choices for one cluster, and the state of the run.
 
     :ivar token: the cluster token for a new bootstrap. If it is empty, a random token is used.
-    :ivar remove: the names or IDs in etcd_remove_members.
+    :ivar remove: the values of etcd_remove_members. ``ClusterView.targets`` has their meaning.
+    :ivar targets: the ``Plan.targets`` of the run's previous plan.
     :ivar replace: the names in etcd_replace_members.
     :ivar replace_lost: whether a member that has lost its data may be replaced without being named.
     :ivar size: the number of members of a cluster that uses discovery, or 0 for all hosts. Further hosts run proxies.
@@ -166,6 +184,7 @@ class PlanOptions:
     skip_start_checks: tuple[str, ...] = ()
     allow_downgrade: bool = False
     remove: tuple[str, ...] = ()
+    targets: RemovalTargets = RemovalTargets()
     replace: tuple[str, ...] = ()
     replace_lost: bool = False
     size: int = 0
@@ -336,6 +355,7 @@ class Plan:
     :ivar names: the current names, by host, of the members whose rename is postponed to a later run.
     :ivar later: forecasts of the plans for the next steps of an upgrade.
     :ivar fence_record: the members' record of previous members, if the plan updates the record.
+    :ivar targets: what etcd_remove_members refers to, for the run's later plans.
     """
 
     cluster: str
@@ -348,6 +368,7 @@ class Plan:
     names: dict[str, str] = dataclasses.field(default_factory=dict)
     later: tuple[Plan, ...] = ()
     fence_record: FenceRecord | None = None
+    targets: RemovalTargets = RemovalTargets()
 
 
 @dataclasses.dataclass(frozen=True)

@@ -53,6 +53,7 @@ from .hosts.cluster_identity import (
 )
 from .hosts.matching import check_copies, match_members
 from .hosts.participants import ignore_unused_servers, leave_out_standbys, postpone_renames, select_proxies
+from .hosts.removal_targets import with_removal_targets
 from .lost_members import describe_problems
 from .maintenance.alarms import plan_alarm_disarming
 from .maintenance.defragment import draft_defragmentation
@@ -118,7 +119,7 @@ def plan(
     :param rename: returns a desired member under another name.
     :raises PlanRefused: the desired state cannot be reached safely. The exception has the reasons and their remedies.
     """
-    view = ClusterView(tuple(desired), observed, tuple(absent), options)
+    view = ClusterView(tuple(desired), observed, tuple(absent), options, targets=options.targets)
     messages: list[Message] = []
     if options.operation == CONVERGE:
         view, found = resolve_split_clusters(view)
@@ -134,7 +135,7 @@ def plan(
     if options.operation == RESTORE and options.failover_to:
         return _plan_failover(view, messages)
     if options.operation == RESTORE:
-        view, found = leave_out_standbys(view)
+        view, found = leave_out_standbys(with_removal_targets(view))
         messages += [] if options.keys else found  # a restore of keys changes no member
     return finish_plan(_draft_operation(view), messages)
 
@@ -151,6 +152,7 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     view = with_member_list(view)
     view, found = ignore_other_clusters(view, find_hosts_with_quorum(view))
     messages += found
+    view = with_removal_targets(view)
 
     raise_if_refused(view, check_loopback_names(view))
     messages += check_paths(view)
@@ -158,7 +160,7 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     if view.members is not None:
         view, found = admit_lagging_followers(view, view.members)
         messages += found
-    raise_if_refused(view, check_data(view, exempt=(*view.options.replace, *view.options.remove)))
+    raise_if_refused(view, check_data(view, exempt={*replaced, *view.targets.hosts}))
     candidates = view.desired
     view, found = select_proxies(view)
     messages += found
@@ -232,7 +234,7 @@ def _plan_failover(view: ClusterView, earlier_messages: t.Sequence[Message]) -> 
     :raises PlanRefused: the other data center is not lost, or the restore or the convergence is refused.
     """
     datacenter = view.options.failover_to
-    view = with_member_list(view)
+    view = with_removal_targets(with_member_list(view))
     survivors = select_survivors(view)
     if not has_all_votes(survivors):
         failover = finish_plan(draft_failover(view), [*earlier_messages, PlanNote(f"{datacenter} takes over")])

@@ -27,8 +27,9 @@ from ...module_utils._core.model import (
 from ...module_utils._core.text import format_extra_vars_option
 from ...module_utils._core.version import Version
 from .._desired.releases.etcd_releases import RECOMMENDED_RELEASES
-from .hosts.matching import find_named_members, read_roster
-from .plan import BACKUP, AbsentHost, Plan, PlanOptions, Turn
+from .hosts.matching import read_roster
+from .hosts.removal_targets import with_removal_targets
+from .plan import BACKUP, AbsentHost, Plan, PlanOptions, RemovalTargets, Turn
 from .planner import plan
 from .refusals import PlanRefused, make_refusal, refusal_headline
 from .step_options import BackupDestination, BackupOptions
@@ -78,12 +79,16 @@ def plan_upgrade_steps(
         only = plan(steps[0], observed, absent, options, rename)
         last = _prepend_backup(only, steps[0], observed, options) if options.again else only
         return last if last is only else _with_title(last, f"the last step: {_highest_version(steps[0])}")
-    refusals = dict.fromkeys(_check_missing_members(steps[0], observed, absent, options))
+    listed = listed_members(observed.values())
+    view = ClusterView(tuple(steps[0]), observed, tuple(absent), options, members=listed, targets=options.targets)
+    view = with_removal_targets(view)
+    refusals = dict.fromkeys(_check_missing_members(view))
     plans: list[Plan] = []
     proxies: tuple[str, ...] = ()
-    now, later_options = observed, dataclasses.replace(options, remove=(), replace=(), again=True)
+    now = observed
+    later_options = dataclasses.replace(options, remove=(), targets=RemovalTargets(), replace=(), again=True)
     for number, desired_hosts in enumerate(steps[:1] if refusals else steps):
-        staying = [desired for desired in desired_hosts if desired.name not in options.remove]
+        staying = [desired for desired in desired_hosts if desired.host not in view.targets.hosts]
         members, present, allowed = (staying, (), later_options) if number else (desired_hosts, absent, options)
         try:
             step_plan = plan(members, now, present, allowed, rename)
@@ -113,21 +118,14 @@ def _with_title(step_plan: Plan, note: str) -> Plan:
     return dataclasses.replace(step_plan, notes=(note,), warnings=(*step_plan.notes, *step_plan.warnings))
 
 
-def _check_missing_members(
-    desired_hosts: t.Sequence[Desired],
-    observed: t.Mapping[str, ObservedHost],
-    absent: t.Sequence[AbsentHost],
-    options: PlanOptions,
-) -> t.Iterator[Problem]:
+def _check_missing_members(view: ClusterView) -> t.Iterator[Problem]:
     """Yield a refusal for each listed member that is absent, drained or not in the inventory, and is not removed.
 
     This run cannot upgrade such a member. It would keep the cluster version from advancing, and the second step would
     fail.
     """
-    members = listed_members(observed.values())
-    leaving = find_named_members(members, options.remove)
-    for entry in read_roster(ClusterView(tuple(desired_hosts), observed, tuple(absent), options), members).entries:
-        if entry.member is None or entry.member in leaving:
+    for entry in read_roster(view).entries:
+        if entry.member is None or entry.member.id in view.targets.member_ids:
             continue
         if entry.observed is None:
             reason = f"its host {entry.host} {entry.absence}" if entry.host else "it is not in the inventory"

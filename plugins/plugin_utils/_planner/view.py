@@ -11,7 +11,7 @@ import typing as t
 
 from ...module_utils._core.model import Alarm, Desired, Member, ObservedHost, Status, reported_leader_id
 from ...module_utils._core.settings.server_settings import ServerSettings
-from .plan import AbsentHost, PlanOptions, find_restart_changes
+from .plan import AbsentHost, PlanOptions, RemovalTargets, find_restart_changes
 
 
 @dataclasses.dataclass(frozen=True)
@@ -29,6 +29,7 @@ class ClusterView:
     :ivar kept_names: the current names, by host, of members that are only renamed in a later run. ``desired`` has
         these names, too.
     :ivar future_names: the names, by host, that these members get in the later run.
+    :ivar targets: what etcd_remove_members refers to.
     """
 
     desired: tuple[Desired, ...]
@@ -42,6 +43,7 @@ class ClusterView:
     split_off: tuple[str, ...] = ()
     kept_names: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     future_names: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    targets: RemovalTargets = dataclasses.field(default_factory=RemovalTargets)
 
     @property
     def known_members(self) -> tuple[Member, ...]:

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.model import decode, encode
-from ..._planner.plan import RESTORE, HostPlan, Step
+from ..._planner.plan import RESTORE, HostPlan, RemovalTargets, Step
 from ..._planner.step_options import PrepareOptions, StartWithoutWaiting
 from ..._planner.titles import step_phrase
 
@@ -57,6 +57,7 @@ class PlanRecord:
     :ivar replaces_cluster: whether the run is a restore or a failover that replaces a cluster. The summary adds
         what the hosts have found in the snapshot.
     :ivar restored_peer_urls: the peer URLs of the members that start with restored data.
+    :ivar targets: what etcd_remove_members refers to, for the next plan.
     """
 
     kind: str = ""
@@ -71,6 +72,7 @@ class PlanRecord:
     ca_failure_advice: str = ""
     replaces_cluster: bool = False
     restored_peer_urls: tuple[str, ...] = ()
+    targets: RemovalTargets = dataclasses.field(default_factory=RemovalTargets)
 
     @property
     def work_before_next_plan(self) -> tuple[Work, ...]:

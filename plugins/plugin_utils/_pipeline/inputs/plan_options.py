@@ -27,6 +27,7 @@ def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool 
         size=common.discovery_size if common.bootstrap == "discovery" else 0,
         again=cluster.round > 0,
         elsewhere=others,
+        targets=cluster.targets,
         operation=cluster.operation,
         source=cluster.source,
         keys=common.restore_keys or (),

@@ -11,6 +11,7 @@ import typing as t
 
 from ....module_utils._core.model import Desired, FenceRecord, Member
 from ..hosts.matching import match_members
+from ..hosts.removal_targets import read_record
 from ..lost_members import (
     changes_peer_tls,
     describe_lost,
@@ -35,14 +36,15 @@ def with_merged_fence_record(view: ClusterView, proxies: t.Sequence[Desired]) ->
 
     :param proxies: the members that the hosts in ``view.proxies`` would have in a larger cluster.
     """
-    merged, has_fencing = merge_records(view.observed.values(), view.cluster_id), view.options.has_fencing
+    merged, has_fencing = read_record(view, [*view.desired, *proxies]), view.options.has_fencing
     if not has_fencing and not merged.members:
         return view, None
     taken = find_taken_addresses(view.observed.values(), view.cluster_id)
     # A host that does not become a member is decommissioned.
     taken |= list_desired_addresses(view.desired, view.observed) | _list_vacated_addresses(view, proxies)
     staying = _list_members_after_run(view)
-    record = prune_record(merged, view.known_members, staying, view.options.remove, taken, has_fencing=has_fencing)
+    forgotten = view.targets.forgotten_addresses
+    record = prune_record(merged, view.known_members, staying, forgotten, taken, has_fencing=has_fencing)
     return view.with_desired(dataclasses.replace(desired, fence_record=record) for desired in view.desired), record
 
 
@@ -55,18 +57,12 @@ def _list_vacated_addresses(view: ClusterView, proxies: t.Sequence[Desired]) -> 
     return list_desired_addresses(mounted, view.observed) - (answering - decommissioned)
 
 
-def list_forgotten_names(view: ClusterView) -> list[str]:
-    """Return the values of etcd_remove_members that name lost members."""
-    lost = find_lost_in_record(merge_records(view.observed.values(), view.cluster_id), view.known_members)
-    return [name for name in view.options.remove if any(member.is_named_in([name]) for member in lost)]
-
-
 def _list_members_after_run(view: ClusterView) -> list[Member | Desired]:
     """Return the members as they are after the run: the desired members, and the listed members without a host."""
     members = view.known_members
-    on_hosts, named = match_members(view, members).values(), set(view.options.remove)
-    staying: list[Member | Desired] = [desired for desired in view.desired if desired.name not in named]
-    staying += [member for member in members if member not in on_hosts and not named & {member.id, member.name}]
+    on_hosts, targets = match_members(view, members).values(), view.targets
+    staying: list[Member | Desired] = [desired for desired in view.desired if desired.host not in targets.hosts]
+    staying += [member for member in members if member not in on_hosts and member.id not in targets.member_ids]
     return staying
 
 

@@ -124,7 +124,7 @@ def _find_unknown_members(view: ClusterView, listed: t.Mapping[str, Member]) -> 
     """Return the listed members that belong to no host of the inventory and are not named in etcd_remove_members."""
     # The view lacks the hosts that leave, but ``listed`` has their members.
     unknown = [member for member in read_roster(view).members_without_host if member not in listed.values()]
-    return [member for member in unknown if {member.id, member.name}.isdisjoint(view.options.remove)]
+    return [member for member in unknown if member.id not in view.targets.member_ids]
 
 
 def _has_managed_ca(desired: Desired) -> bool:

@@ -12,11 +12,11 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.text import format_extra_vars_option
 from ..hosts.matching import find_removed_members, read_roster
-from ..messages import Message, PlanNote, PlanWarning
+from ..hosts.removal_targets import describe_targets
+from ..messages import Message, PlanWarning
 from ..plan import Step, classify_host
 from ..refusals import make_refusal
 from ..view import ClusterView
-from .fence_record import list_forgotten_names
 from .pending_changes import PendingChanges
 
 
@@ -28,7 +28,7 @@ def separate_leaving_hosts(view: ClusterView) -> tuple[ClusterView, list[Desired
     leaving = [
         desired
         for desired in view.desired
-        if desired.name in view.options.remove and desired.host not in view.kept_names
+        if desired.host in view.targets.hosts and desired.host not in view.kept_names
     ]
     return view.with_desired(desired for desired in view.desired if desired not in leaving), leaving
 
@@ -41,23 +41,16 @@ def find_removals(
     :param leaving: the desired members that etcd_remove_members names, which are not in ``view.desired``.
     :param listed: the listed members, by host.
     """
-    members = view.known_members
     hosts = {listed[desired.host].id: desired for desired in leaving if desired.host in listed}
     removed = find_removed_members(view, leaving, listed)
 
-    messages: list[Message] = [
-        *_check_ambiguous_names(view, listed),
-        *_check_kept_members(view, removed, leaving, listed),
-    ]
-    matched_names = {label for member in removed for label in (member.name, member.id)}
-    matched_names |= {desired.name for desired in hosts.values()}
-    labels = ", ".join(sorted(member.label for member in members))
-    messages += [
-        PlanNote(f"{name} (etcd_remove_members) is not a member; the members are {labels}")
-        for name in view.options.remove
-        if name not in (*matched_names, *view.options.elsewhere, *list_forgotten_names(view))
-    ]
-    messages += _check_names_of_hosts(view, set(view.options.remove) - matched_names, listed)
+    messages: list[Message] = [*_check_kept_members(view, removed, leaving, listed)]
+    if not view.options.targets.is_final:
+        matched_names = {label for member in removed for label in (member.name, member.id)}
+        matched_names |= {desired.name for desired in hosts.values()}
+        messages += _check_ambiguous_names(view, listed)
+        messages += _check_names_of_hosts(view, set(view.options.remove) - matched_names, listed)
+        messages += describe_targets(view, leaving, listed)
 
     changes = PendingChanges()
     for member in removed:
@@ -130,20 +123,6 @@ def _check_names_of_hosts(
     for host, name in sorted(own_names.items()):
         code = "host-instead-of-member/removable" if keeps_voter else "host-instead-of-member/last"
         yield make_refusal(code, host, name=name, option=option)
-
-
-def note_unmatched_removals(view: ClusterView) -> t.Iterator[Message]:
-    """Note each name in etcd_remove_members that leaves no host out of a new or restored cluster."""
-    names = {desired.host: desired.name for desired in view.desired}
-    names.update({missing.host: missing.name for missing in view.absent})
-    for name in view.options.remove:
-        if name not in (*names.values(), *view.options.elsewhere):
-            advice = (
-                f"the member on that host is {names[name]}"
-                if name in names
-                else f"the names are {', '.join(names.values())}"
-            )
-            yield PlanNote(f"no host has the etcd_name {name} (etcd_remove_members); {advice}")
 
 
 def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) -> t.Iterator[Problem]:

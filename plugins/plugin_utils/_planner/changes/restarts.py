@@ -95,7 +95,7 @@ def _refuse_restart(view: ClusterView, members: t.Sequence[Member], step: Step, 
     """Return the refusal of a restart that would lose the quorum, with a way around the downtime if there is any."""
     if tolerates_restart(members, step.member_id):
         return make_refusal("member-cannot-be-spared/others-down", step.host, reason=reason)
-    absent = [entry for entry in read_roster(view).entries if entry.absence and entry.name not in view.options.remove]
+    absent = [entry for entry in read_roster(view).entries if entry.absence and entry.host not in view.targets.hosts]
     joinable = [entry.host for entry in absent if entry.member is None]
     if joinable:
         return make_refusal("member-cannot-be-spared/absent-host", step.host, reason=reason, hosts=", ".join(joinable))

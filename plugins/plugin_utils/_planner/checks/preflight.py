@@ -56,7 +56,7 @@ def check_loopback_names(view: ClusterView) -> t.Iterator[Problem]:
 def check_paths(view: ClusterView) -> t.Iterator[Message]:
     """Refuse paths that root relies on and the run cannot secure, and warn about a WAL next to other users' files."""
     for desired in view.desired:
-        if desired.name in view.options.remove:
+        if desired.host in view.targets.hosts:
             continue
         observed = view.observed[desired.host]
         for unsafe in observed.unsafe_paths:
@@ -76,17 +76,17 @@ def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterat
 
     Without a quorum, damaged data is left to the cold start, which may not need that member.
 
-    :param exempt: the names of members that are to be replaced or removed, which are not checked. Such a member is
+    :param exempt: the hosts whose members are to be replaced or removed, which are not checked. Such a member is
         still refused for unreadable data if it is healthy or was not observed as root, because its data may be intact.
     """
     for desired in view.desired:
         observed = view.observed[desired.host]
         if is_damaged(observed):
-            if view.members is not None and desired.name not in exempt:
+            if view.members is not None and desired.host not in exempt:
                 yield refuse_damaged_member(view, desired)
             continue
         is_inconclusive = observed.data.problem and (observed.system.uid or view.is_healthy(desired.host))
-        if desired.name in exempt and not is_inconclusive:
+        if desired.host in exempt and not is_inconclusive:
             continue
         if observed.data.problem:
             yield make_refusal(

@@ -42,8 +42,8 @@ def find_removed_members(
 
     :param listed: the listed members, by host.
     """
-    named = {*view.options.remove, *(listed[desired.host].id for desired in leaving if desired.host in listed)}
-    return find_named_members(view.known_members, named)
+    ids = {*view.targets.member_ids, *(listed[desired.host].id for desired in leaving if desired.host in listed)}
+    return [member for member in view.known_members if member.id in ids]
 
 
 def find_named_members(members: t.Iterable[Member], labels: t.Iterable[str]) -> list[Member]:

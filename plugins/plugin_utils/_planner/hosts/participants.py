@@ -104,8 +104,8 @@ def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
     unmatched = [desired for desired in view.desired if desired.host not in matched]
     blank = [desired for desired in unmatched if classify_host(view.observed[desired.host]) == "blank"]
     # Without a quorum, no member is removed.
-    leaving = view.options.remove if view.members is not None else ()
-    leaving_hosts = [desired for desired in view.desired if desired.name in leaving]
+    leaving = view.targets.hosts if view.members is not None else ()
+    leaving_hosts = [desired for desired in view.desired if desired.host in leaving]
     staying_count = len(members) - len(find_removed_members(view, leaving_hosts, matched))
     unlisted = [desired for desired in unmatched if desired not in blank and desired not in leaving_hosts]
     # A removed member that is named to join again has the first claim to a vacancy. Hosts with other data always join.
@@ -120,7 +120,7 @@ def select_proxies(view: ClusterView) -> tuple[ClusterView, list[Message]]:
     rejoining = [desired for desired in unlisted if desired not in returned]
     vacancies = max(view.options.size - staying_count - len(rejoining), 0)
     # A host in etcd_remove_members fills no vacancy, and gets no new proxy.
-    candidates = [*returned, *(desired for desired in blank if desired.name not in view.options.remove)]
+    candidates = [*returned, *(desired for desired in blank if desired.host not in view.targets.hosts)]
     kept = [desired for desired in blank if desired not in candidates and view.observed[desired.host].files.proxy]
     proxies = tuple(desired.host for desired in unmatched if desired in (*candidates[vacancies:], *kept))
     view = view.with_desired(desired for desired in view.desired if desired.host not in proxies)

@@ -18,7 +18,6 @@ from ....module_utils._core.lineage import Restore, WantedCluster, choose_token,
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 from ....module_utils._core.version import Version
-from ..changes.removals import note_unmatched_removals
 from ..checks.start_checks import require_consent_to_skip
 from ..draft import Draft
 from ..hosts.damaged_data import has_recoverable_data, refuse_possible_loss
@@ -26,6 +25,7 @@ from ..hosts.data_directory import make_space
 from ..hosts.decommissioned import as_decommissioned
 from ..hosts.matching import read_roster
 from ..hosts.participants import select_proxies
+from ..hosts.removal_targets import describe_targets_of_new_cluster
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
 from ..plan import RESTORE, Step, Turn
 from ..refusals import make_refusal
@@ -74,7 +74,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     # The new cluster is planned as if all hosts were blank. ``view`` still shows the old cluster.
     blank = {host: as_decommissioned(observed) for host, observed in view.observed.items()}
     new, notes = select_proxies(dataclasses.replace(view, observed=blank, members=None))
-    new = new.with_desired(desired for desired in new.desired if desired.name not in view.options.remove)
+    new = new.with_desired(desired for desired in new.desired if desired.host not in view.targets.hosts)
     if not new.desired:
         raise InvalidInput("etcd_remove_members names every member, so no host is left for the restored cluster.")
     raise_if_refused(view, _check_snapshot_version(new))
@@ -98,7 +98,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
         Turn((verify,), "all members must have the same data"),
     ]
     notes += [PlanNote("as a copy")] if restore.declared == COPY else []
-    notes += note_unmatched_removals(view)
+    notes += describe_targets_of_new_cluster(view)
     refusals = require_consent_to_skip(view, view.options.cluster) if view.healthy_voters() else ()
     return Draft(new, RESTORE, turns, [*messages, *refusals, *notes, PlanNote(f"from {view.options.source}")])
 

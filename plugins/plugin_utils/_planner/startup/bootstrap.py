@@ -14,10 +14,10 @@ import typing as t
 from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, parse_initial_cluster, quorum
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedHost
-from ..changes.removals import note_unmatched_removals
 from ..draft import Draft, make_step, warn_of_incomplete_data
 from ..hosts.data_directory import check_data_move
 from ..hosts.decommissioned import as_decommissioned
+from ..hosts.removal_targets import describe_targets_of_new_cluster
 from ..messages import Message, PlanNote, PlanWarning, make_refusal_error, raise_if_refused
 from ..plan import Step, Turn, classify_host
 from ..refusals import make_refusal
@@ -78,8 +78,8 @@ def _draft_first_start(view: ClusterView) -> Draft:
 
     :raises PlanRefused: hosts are absent, or a bootstrap by discovery has no discovery service.
     """
-    unmatched = list(note_unmatched_removals(view))
-    view = view.with_desired(desired for desired in view.desired if desired.name not in view.options.remove)
+    meanings = list(describe_targets_of_new_cluster(view))
+    view = view.with_desired(desired for desired in view.desired if desired.host not in view.targets.hosts)
     if not view.desired:
         return Draft(view, "nothing", messages=[PlanNote("all hosts are in etcd_remove_members")])
     raise_if_refused(
@@ -104,7 +104,7 @@ def _draft_first_start(view: ClusterView) -> Draft:
     # With a discovery service, members wait until all have registered.
     enough = len(steps) if any(step.token for step in steps) else quorum(len(steps))
     messages = [*_warn_of_reused_token(view), *warn_of_incomplete_data(view, steps), PlanNote(f"token {token}")]
-    messages += unmatched
+    messages += meanings
     return Draft(view, "bootstrap", [Turn(tuple(steps), "a new cluster", enough)], messages)
 
 

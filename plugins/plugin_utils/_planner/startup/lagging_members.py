@@ -62,7 +62,8 @@ def admit_lagging_followers(view: ClusterView, members: t.Sequence[Member]) -> t
     lagging = []
     for desired in view.desired:
         observed = view.observed[desired.host]
-        data, is_named = observed.data, desired.name in (*view.options.replace, *view.options.remove)
+        data = observed.data
+        is_named = desired.name in view.options.replace or desired.host in view.targets.hosts
         if data.salvage and data.salvage.may_be_lagging and is_damaged(observed) and not is_named:
             holders = {
                 status.member_id

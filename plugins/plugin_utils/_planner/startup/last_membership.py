@@ -115,7 +115,7 @@ def _may_be_member(view: ClusterView, desired: Desired) -> bool:
     observed = view.observed[desired.host]
     if observed.data.initialised:
         return True
-    if classify_host(observed) == "blank" or desired.name in view.options.remove:
+    if classify_host(observed) == "blank" or desired.host in view.targets.hosts:
         return False
     settings = view.bootstrap_settings(desired.host)
     founders = parse_initial_cluster(settings.get("ETCD_INITIAL_CLUSTER", ""))

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 from pathlib import Path
 
 import pytest
@@ -33,6 +34,17 @@ def test_a_damaged_record_is_ignored(tmp_path: Path, text: str) -> None:
     mark_restored(str(tmp_path), ["9"], (3, 12), MEMBERS)
     (tmp_path / FILE_NAME).write_text(text)
     assert read_record(str(tmp_path)).members == MEMBERS
+
+
+def test_a_record_of_release_1_5_0_opens_and_keeps_its_replaced_members(tmp_path: Path) -> None:
+    (tmp_path / FILE_NAME).write_text(
+        '{"members": {"fra1": "http://fra1:2380"}, "former_ids": ["9"], '
+        '"resolved": {"fra1:2380": ["10.0.0.1:2380"]}, "unfenced": ["fra1:2380"]}'
+    )
+    record = FenceRecord({"fra1": "http://fra1:2380"}, ("9",), {"fra1:2380": ("10.0.0.1:2380",)}, ("fra1:2380",))
+    assert read_record(str(tmp_path)) == record
+    write_record(str(tmp_path), dataclasses.replace(record, replaced=("fra1:2380",)))
+    assert read_record(str(tmp_path)).replaced == ("fra1:2380",)
 
 
 def test_only_peer_urls_and_cluster_ids_are_read(tmp_path: Path) -> None:

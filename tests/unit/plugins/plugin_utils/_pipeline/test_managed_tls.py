@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import with_tls_mode_of_original
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, PlanOptions
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, PlanOptions, RemovalTargets
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning as plans
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     NOW,
@@ -162,3 +162,15 @@ def test_only_fenced_lost_members_hold_up_a_ca_rotation(
     with mock.patch.object(prepare_tls, "plan_cluster_tls", wraps=plan_cluster_tls) as plan_tls:
         plan(empty_cluster(fencing=fencing)._replace(observed=observed))
     assert plan_tls.call_args.kwargs["has_lost_members"] == keeps_ca
+
+
+@pytest.mark.parametrize(
+    ("run", "keeps_ca"),
+    [({}, False), ({"operation": RESTORE}, True), ({"round": 1, "targets": RemovalTargets(is_final=True)}, True)],
+    ids=["site", "restore", "after a restore"],
+)
+def test_a_restore_keeps_the_ca_of_the_left_behind_members_that_it_names(run: dict[str, t.Any], keeps_ca: bool) -> None:
+    fence = ObservedFence(FenceRecord({"lost": "https://10.9.0.1:2380"}))
+    observed = {"etcd1": dataclasses.replace(blank_host(), fence=fence)}
+    cluster = empty_cluster(fencing=True, remove=("lost",))._replace(observed=observed, **run)
+    assert prepare_tls._has_fenced_lost_members(cluster) == keeps_ca

@@ -325,7 +325,7 @@ def test_a_server_without_files_is_stopped_on_a_host_that_leaves() -> None:
 def test_a_member_outside_the_inventory_gets_no_warning_while_it_is_removed() -> None:
     scene = Scene()
     made = scene.members(*scene.listed, OLD).plan(remove=("old",))
-    assert made.warnings == ()
+    assert not warnings_with(made, "inventory")
     assert "dead" not in made.turns[0].reason
 
 

@@ -52,14 +52,15 @@ def test_lost_members_are_named_until_they_are_removed() -> None:
     assert "-e etcd_remove_members=fra1" in status_of(scene)
     assert [lost.label for lost in find_lost_members(scene.observed.values())] == ["fra1"]
     plan = scene.plan(datacenter="ams", remove=("fra1",))
-    assert "fra1" not in warned(plan)
+    assert "-e etcd_remove_members" not in warned(plan)
     assert plan.fence_record == FenceRecord({"etcd1": peer_url(1)}, ("9",))
     assert actions(plan) == [dict.fromkeys(scene.observed, "sync_files")]
 
 
 def after_rebuild() -> Scene:
     """Return a cluster whose member etcd2 was lost in a failover, and has been rebuilt at another address."""
-    return after_failover(FenceRecord({"etcd1": peer_url(1), "etcd2": "http://10.9.0.2:2380"}, ("9",)))
+    members = {"etcd1": peer_url(1), "etcd2": "http://10.9.0.2:2380"}
+    return after_failover(FenceRecord(members, ("9",), replaced=("10.9.0.2:2380",)))
 
 
 def test_a_lost_address_is_reported_although_its_name_is_back() -> None:
@@ -83,6 +84,20 @@ def test_removing_a_member_does_not_drop_its_lost_namesake() -> None:
     record = after_rebuild().plan(datacenter="ams", remove=("etcd2",)).fence_record
     assert record is not None
     assert "http://10.9.0.2:2380" in record.members.values()
+
+    removed = after_failover(record).unlist(2).leave_out(2)
+    repeated = removed.plan(datacenter="ams", remove=("etcd2",))
+    assert (repeated.fence_record, repeated.turns) == (record, ())
+    assert "-e etcd_remove_members=10.9.0.2:2380" in warned(repeated)
+
+
+def test_a_record_of_an_earlier_release_learns_of_a_namesake_without_a_restart() -> None:
+    earlier = FenceRecord({"etcd1": peer_url(1), "etcd2": "http://10.9.0.2:2380"}, ("9",))
+    scene = after_failover(earlier)
+    plan = scene.plan(datacenter="ams", remove=("etcd2",))
+    assert plan.fence_record == dataclasses.replace(earlier, replaced=("10.9.0.2:2380",))
+    # An interruption after the removal must find the record updated.
+    assert actions(plan) == [{"etcd1": "sync_files", "etcd3": "sync_files"}, {"etcd2": "remove"}]
 
 
 def test_an_address_that_a_current_member_leaves_is_dropped() -> None:

@@ -220,7 +220,8 @@ def test_an_address_at_which_the_cluster_itself_answers_is_not_lost() -> None:
 def test_a_named_member_is_forgotten_without_a_restart() -> None:
     assert restored().plan().kind == "nothing"
     made = restored().plan(remove=("etcd4",))
-    assert (made.fence_record, made.notes, made.warnings) == (FenceRecord(), (), ())
+    assert (made.fence_record, made.notes) == (FenceRecord(), ())
+    assert made.targets.forgotten_addresses == (LOST_ADDRESS,)
     assert {step.action for step in steps_of(made)} == {"sync_files"}
 
 

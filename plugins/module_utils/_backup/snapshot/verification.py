@@ -21,6 +21,7 @@ import tempfile
 import time
 import typing as t
 
+from ..._core.backup_space import LARGE_DATABASE_BYTES, NEW_WAL_BYTES, SnapshotNeeds, calculate_snapshot_needs
 from ..._core.errors import not_a_member_error, other_cluster_error
 from ..._data_directory.restore_note import read_restore_note
 from ..._machine.files import require_free_space
@@ -33,10 +34,8 @@ from .unprivileged import scratch_directory
 NO_SPACE_REMEDY = "Free space there, or shorten etcd_backup_keep."
 MAX_ATTEMPTS = 3  # a compaction in the meantime makes the hashes incomparable
 DISCARDED = "not compared with the members, which have discarded the history since then"
-LARGE_DATABASE_BYTES = 32 << 20  # etcd hashes a database of this size in 0.4 s, even with the shortest keys
 MAX_STALL_SECONDS = 0.5  # how long a member may stop writing to compute a hash
 _MAX_REPEATABLE_SECONDS = 60.0  # a slower snapshot is not repeated, because a compaction would overtake each attempt
-_NEW_WAL_BYTES = 160 << 20  # what etcd preallocates for the WAL of a new member
 
 
 class Cluster:
@@ -91,6 +90,14 @@ class Cluster:
         """
         healthy = sorted(self._find_healthy_voters())
         return healthy[period % len(healthy)] == self._own
+
+    def find_largest_database_bytes(self) -> int:
+        """Return the size of the largest database among the members that answer."""
+        try:
+            answers = self._ask_members("status") or ()
+        except SnapshotError:  # with a login, etcdctl gives up at the first member that is down
+            answers = ()
+        return max([self.size, *(int(answer["Status"].get("dbSize", 0)) for answer in answers)])
 
     def find_other_voter_url(self) -> str:
         """Return the client URL of another healthy voter, preferably a follower, or an empty string if there is none.
@@ -148,7 +155,12 @@ class Cluster:
         }
 
 
-def take_verified_snapshot(programs: Binaries, directory: str, cluster: str, *, prove: bool = True) -> Snapshot:
+MakeRoom = t.Callable[[Cluster], SnapshotNeeds]
+
+
+def take_verified_snapshot(
+    programs: Binaries, directory: str, cluster: str, *, prove: bool = True, room: MakeRoom | None = None
+) -> Snapshot:
     """Take a snapshot of the cluster into ``directory``, verify it against the members, and return its description.
 
     The snapshot only appears there after the verification. If ``prove`` is false, or there is no space for a test
@@ -156,6 +168,7 @@ def take_verified_snapshot(programs: Binaries, directory: str, cluster: str, *, 
 
     A snapshot that could not be compared is still kept, and its ``problem`` says why.
 
+    :param room: called under the lock of the directory. It may free space, and returns how much must be free.
     :raises SnapshotError: there is no quorum or not enough disk space, or the snapshot's content differs from the
         cluster's.
     """
@@ -163,13 +176,15 @@ def take_verified_snapshot(programs: Binaries, directory: str, cluster: str, *, 
     require_mounted(directory)
     make_directory(directory, service_user_name(programs.owner))
     with lock_backup_directory(directory):
-        free = require_free_space(directory, seen.size + _NEW_WAL_BYTES, "the snapshot", SnapshotError, NO_SPACE_REMEDY)
-        prove = prove and free > 2 * seen.size + _NEW_WAL_BYTES
+        needs = room(seen) if room else calculate_snapshot_needs(seen.size)
+        purpose = "the snapshot, with the space that stays free for etcd," if room else "the snapshot"
+        free = require_free_space(directory, needs.unverified, purpose, SnapshotError, NO_SPACE_REMEDY)
+        prove = prove and free > needs.restored
         attempts = 0
         while True:
             attempts += 1
             with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
-                snapshot = _save_and_verify(programs, seen, cluster, temporary, prove=prove)
+                snapshot = _save_and_verify(programs, seen, cluster, temporary, needs, prove=prove)
                 if (
                     snapshot.problem != DISCARDED
                     or attempts == MAX_ATTEMPTS
@@ -178,7 +193,9 @@ def take_verified_snapshot(programs: Binaries, directory: str, cluster: str, *, 
                     return move_snapshot_into(snapshot, directory)
 
 
-def _save_and_verify(programs: Binaries, seen: Cluster, cluster: str, directory: str, *, prove: bool) -> Snapshot:
+def _save_and_verify(
+    programs: Binaries, seen: Cluster, cluster: str, directory: str, needs: SnapshotNeeds, *, prove: bool
+) -> Snapshot:
     """Save one snapshot into the temporary ``directory``, and return its description."""
     moment = time.time()
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
@@ -186,7 +203,7 @@ def _save_and_verify(programs: Binaries, seen: Cluster, cluster: str, directory:
     programs.save(path)
     content, problem = Hash(0, 0, 0), "it was not restored for a test"
     if prove and seen.size > LARGE_DATABASE_BYTES:
-        content, problem = _verify_against_second_snapshot(programs, seen, path, directory)
+        content, problem = _verify_against_second_snapshot(programs, seen, path, directory, needs)
     elif prove:
         content = hash_snapshot(programs, path, directory)
         problem = compare_with_cluster(seen, content)
@@ -210,7 +227,9 @@ def _save_and_verify(programs: Binaries, seen: Cluster, cluster: str, directory:
     )
 
 
-def _verify_against_second_snapshot(programs: Binaries, seen: Cluster, path: str, directory: str) -> tuple[Hash, str]:
+def _verify_against_second_snapshot(
+    programs: Binaries, seen: Cluster, path: str, directory: str, needs: SnapshotNeeds
+) -> tuple[Hash, str]:
     """Verify a large snapshot against a second snapshot from another member.
 
     Return the snapshot's hash, and why it is not verified, or an empty string. The second snapshot is saved before any
@@ -220,7 +239,7 @@ def _verify_against_second_snapshot(programs: Binaries, seen: Cluster, path: str
     """
     other, second = seen.find_other_voter_url(), f"{path}.second"
     lacking = "" if other else "other healthy member"
-    if other and shutil.disk_usage(directory).free < 2 * seen.size + _NEW_WAL_BYTES:
+    if other and shutil.disk_usage(directory).free < needs.verified - seen.size:
         lacking = "space for the data of another member"
     if lacking:
         content = hash_snapshot(programs, path, directory)
@@ -243,7 +262,7 @@ def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int =
     :raises SnapshotError: the snapshot is damaged, etcd does not start with it, or it lacks ``revision``.
     """
     size = os.path.getsize(path) if os.path.exists(path) else 0
-    with scratch_directory(directory, programs.owner, required_space(size) + _NEW_WAL_BYTES) as scratch:
+    with scratch_directory(directory, programs.owner, required_space(size) + NEW_WAL_BYTES) as scratch:
         data_dir = os.path.join(scratch, "data")
         programs.restore(path, data_dir)
         with run_temporary_server(programs, data_dir, leaderless=50) as server:

@@ -1,0 +1,12 @@
+---
+bugfixes:
+  - fencing - never let a boot complete a restore or a failover that has failed or was interrupted. If the previous
+    members had returned meanwhile, fencing stopped them, and their acknowledged writes were missing from the cluster.
+    Restored members now get their first quorum only during a run.
+  - fencing - start a voter after a short reboot or power cut despite an unidentified server at another member's
+    address, if running members of its cluster form a majority with the voter.
+  - fencing - keep a restarting voter waiting if another restore of its cluster has served. The first minute after a
+    stop now only excuses unidentified servers.
+minor_changes:
+  - etcd role and server module - add the start check ``cluster-maybe-replaced`` to ``etcd_skip_start_checks`` and
+    ``skip_start_checks``. Skipping it starts all voters that fencing keeps waiting.

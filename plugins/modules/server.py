@@ -170,11 +170,14 @@ options:
       - The codes of the start checks that only cause a warning, instead of keeping a running server from being stopped.
         The checks of the data files cannot be skipped.
       - If a skipped check fails and the quorum needs the member, O(allow_downtime) is also required.
+      - V(cluster-maybe-replaced) starts a voter that fencing keeps waiting. Use it only if no restore or failover has
+        replaced the cluster.
     type: list
     elements: str
     choices:
       - address-without-interface
       - binary-unusable
+      - cluster-maybe-replaced
       - config-file-unusable
       - container-cannot-start
       - directory-inaccessible

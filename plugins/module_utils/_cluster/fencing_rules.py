@@ -22,7 +22,9 @@ import dataclasses
 import typing as t
 
 from .._core.former_members import address_of
-from .._core.lineage import is_related, is_successor
+from .._core.lineage import CLOCK_SKEW_SECONDS, is_related, is_successor
+from .quorum import quorum
+from .skipped_checks import FENCING_CHECK
 
 # The states of the watcher, the unit that checks a running member.
 RUNNING, OUTDATED, MISSING, FAILING = "running", "outdated", "missing", "failing"
@@ -35,14 +37,25 @@ REJOIN_REMEDY = (
 STRANGER_MEMORY_SECONDS = 60.0
 """How long an unknown server must be silent to count as gone. It may be a newer cluster, which only restarts."""
 
+SHORT_ABSENCE_SECONDS = 600.0
+"""Long enough for the reboot of a physical server. A restore and a change of the CA hardly both fit into this time."""
+
+PENDING_RESTORE = "its restore is pending: the restored cluster has never had a quorum"
+"""The reason for the wait of a member that only a run may start."""
+
 
 @dataclasses.dataclass(frozen=True)
 class Peer:
-    """A member to query. ``is_listed`` is false if the member only belonged to the cluster before a restore."""
+    """A member to query, at one of its peer URLs.
+
+    :param is_listed: false if the member only belonged to the cluster before a restore.
+    :param voter_id: the member ID of a listed voter.
+    """
 
     name: str
     url: str
     is_listed: bool
+    voter_id: str = ""
 
     def __str__(self) -> str:
         """Format the peer as ``NAME (URL)``."""
@@ -58,6 +71,7 @@ class Answer:
     :param has_quorum: the cluster has quorum now.
     :param rejection: why a server that is running there could not be verified or understood.
     :param is_unresolved: the host name of the peer could not be resolved.
+    :param clock: the time on the peer's host, in seconds since the epoch.
     """
 
     peer: Peer
@@ -66,6 +80,7 @@ class Answer:
     has_quorum: bool = False
     rejection: str = ""
     is_unresolved: bool = False
+    clock: float = 0.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -74,12 +89,34 @@ class LocalMember:
 
     :param former_ids: the IDs that its cluster had before it was restored.
     :param has_served: its cluster has had quorum with this data.
+    :param needs_run: its data is from a restore that only a run may complete.
+    :param voter_count: the number of voters in its member list.
+    :param last_write: when its server last wrote to the data, in seconds since the epoch.
     """
 
     cluster_id: str
     former_ids: tuple[str, ...] = ()
     is_learner: bool = False
     has_served: bool = True
+    needs_run: bool = False
+    voter_count: int = 1
+    last_write: float = 0.0
+
+
+@dataclasses.dataclass(frozen=True)
+class Start:
+    """The circumstances under which a member is about to start.
+
+    :param clock: the time on this host, in seconds since the epoch.
+    :param is_restart: the member has stopped less than a minute ago, and its host has not booted since.
+    :param has_permit: a run has started the member, and is waiting for the result.
+    :param is_overridden: the user has declared that the cluster was not replaced.
+    """
+
+    clock: float
+    is_restart: bool = False
+    has_permit: bool = False
+    is_overridden: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -117,12 +154,19 @@ def override_path(service: str) -> str:
     return f"/run/{service}-fence.override"
 
 
+def advise_on_wait(reason: str, service: str) -> str:
+    """Return the sentences that say how to end the wait of a member, given the result of ``reason_to_wait``."""
+    if reason == PENDING_RESTORE:
+        return "Only a run completes a restore. Repeat the restore or the failover, or run quorum.etcd.site"
+    return describe_end_of_doubt(service)
+
+
 def describe_end_of_doubt(service: str) -> str:
     """Return the sentences that say how to end the wait of a voter."""
     return (
-        "The member starts when fencing can rule out that its cluster was replaced. Otherwise, run quorum.etcd.site "
-        "for all hosts. If you are sure that no restore or failover has happened, run "
-        f"`touch {override_path(service)}` on the host"
+        "If a restore or a failover has replaced this cluster, run quorum.etcd.site for the hosts of both clusters. "
+        "Only if you are sure that there was none, start all waiting members with quorum.etcd.site -e "
+        f"etcd_skip_start_checks={FENCING_CHECK}, or without Ansible, run `touch {override_path(service)}` on each host"
     )
 
 
@@ -143,8 +187,56 @@ def reason_to_stop(member: LocalMember, answers: t.Iterable[Answer]) -> str:
     return ""
 
 
-def reason_to_stay_down(member: LocalMember, answers: t.Sequence[Answer]) -> str:
-    """Return why a voter must not start while its cluster is down, or an empty string if it may start."""
+def is_restore_pending(member: LocalMember, answers: t.Iterable[Answer]) -> bool:
+    """Return whether the member has restored data, and no member is known to have had a quorum with such data."""
+    has_peer_served = any(answer.has_served and answer.cluster_id == member.cluster_id for answer in answers)
+    return member.needs_run and not member.has_served and not has_peer_served
+
+
+def reason_to_wait(
+    member: LocalMember, start: Start, answers: t.Sequence[Answer], doubts: t.Sequence[Doubt] = ()
+) -> str:
+    """Return why a member must not start yet, or an empty string if it may start.
+
+    :param doubts: the result of ``update_doubts``, if this start has already been waiting.
+    """
+    if is_restore_pending(member, answers) and not start.has_permit:
+        return PENDING_RESTORE
+    if start.is_overridden:
+        return ""
+    remembered = [doubt.answer for doubt in doubts]
+    if start.is_restart or _is_back_in_time(member, start, answers):
+        answers = [answer for answer in answers if not is_stranger(member, answer)]
+        remembered = [answer for answer in remembered if not is_stranger(member, answer)]
+    current = _reason_to_doubt(member, answers)
+    if current:
+        return current
+    earlier = _reason_to_doubt(member, [*answers, *remembered])
+    return f"an earlier check has found that {earlier}" if earlier else ""
+
+
+def is_stranger(member: LocalMember, answer: Answer) -> bool:
+    """Return whether the server at a listed address cannot be identified, or is in an unrelated cluster."""
+    is_relative = bool(answer.cluster_id) and is_related(member.cluster_id, answer.cluster_id)
+    return is_suspicious(member, answer) and not is_relative
+
+
+def _is_back_in_time(member: LocalMember, start: Start, answers: t.Iterable[Answer]) -> bool:
+    """Return whether a voter was only briefly away, and forms a majority with running members of its cluster.
+
+    A host without a hardware clock boots with the time of its shutdown. So the host's own clock is never enough, and
+    the clocks of all these members must agree that the absence was short.
+    """
+    witnesses = [answer for answer in answers if answer.peer.is_listed and answer.cluster_id == member.cluster_id]
+    other_voter_ids = {witness.peer.voter_id for witness in witnesses} - {""}
+    if not witnesses or len(other_voter_ids) + 1 < quorum(member.voter_count):
+        return False
+    clocks = [start.clock, *(witness.clock for witness in witnesses)]
+    return all(-CLOCK_SKEW_SECONDS <= clock - member.last_write <= SHORT_ABSENCE_SECONDS for clock in clocks)
+
+
+def _reason_to_doubt(member: LocalMember, answers: t.Sequence[Answer]) -> str:
+    """Return why the cluster of a voter may have been replaced, or an empty string if nothing suggests that."""
     own_cluster_serves = any(answer.has_quorum and answer.cluster_id == member.cluster_id for answer in answers)
     if own_cluster_serves or member.is_learner:
         return ""
@@ -174,7 +266,7 @@ def update_doubts(
         doubt = earlier.get(answer.peer)
         if doubt is not None and _outlasts(member, doubt, answer, now):
             updated.append(doubt)
-        elif reason_to_stay_down(member, [answer]):
+        elif _reason_to_doubt(member, [answer]):
             updated.append(Doubt(answer, now))
     return tuple(updated)
 
@@ -187,15 +279,6 @@ def _outlasts(member: LocalMember, doubt: Doubt, answer: Answer, now: float) -> 
         return answer.cluster_id in ("", doubted_id)
     is_silent = not answer.cluster_id and not answer.rejection
     return is_silent and now - doubt.received < STRANGER_MEMORY_SECONDS
-
-
-def reason_to_keep_waiting(member: LocalMember, doubts: t.Iterable[Doubt], answers: t.Sequence[Answer]) -> str:
-    """Return why a voter must not start yet, given its doubts and the latest answers, or an empty string."""
-    current = reason_to_stay_down(member, answers)
-    if current:
-        return current
-    earlier = reason_to_stay_down(member, [*answers, *(doubt.answer for doubt in doubts)])
-    return f"an earlier check has found that {earlier}" if earlier else ""
 
 
 def find_problems(member: LocalMember, answers: t.Iterable[Answer]) -> t.Iterator[str]:

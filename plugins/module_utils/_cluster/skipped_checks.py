@@ -11,10 +11,14 @@ import typing as t
 
 from .._core.errors import Problem
 
+FENCING_CHECK = "cluster-maybe-replaced"
+"""The check with which fencing keeps a voter waiting. It is part of the unit, and so never causes a refusal."""
+
 # The checks of the data files are not listed, because a server that stops without its files loses them for good.
 SKIPPABLE_START_CHECKS = (
     "address-without-interface",
     "binary-unusable",
+    FENCING_CHECK,
     "config-file-unusable",
     "container-cannot-start",
     "directory-inaccessible",
@@ -65,4 +69,11 @@ def mark_as_skipped(reason: str, code: str) -> str:
 
 def describe_skipped_checks(codes: t.Iterable[str]) -> str:
     """Return the warning with which a plan names the skipped checks."""
-    return f"these start checks only warn, so a server may not start: {', '.join(dict.fromkeys(codes))}"
+    skipped = list(dict.fromkeys(codes))
+    predictions = [code for code in skipped if code != FENCING_CHECK]
+    clauses = []
+    if predictions:
+        clauses.append(f"these start checks only warn, so a server may not start: {', '.join(predictions)}")
+    if FENCING_CHECK in skipped:
+        clauses.append(f"voters start even if fencing cannot rule out that their cluster was replaced: {FENCING_CHECK}")
+    return "; ".join(clauses)

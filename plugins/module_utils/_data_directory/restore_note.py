@@ -17,6 +17,8 @@ from .._core.branches import parse_branches
 from .._machine.owner_files import open_directory, read_file, replace_entry
 
 RESTORE_NOTE_FILE = "restored"  # the name of the file
+NEEDS_RUN = "needs-run"
+"""The line of a note that keeps a boot from completing the restore. Releases up to 1.5.0 write no start permits."""
 _MAX_NOTE_BYTES = 1 << 20
 _ID = re.compile(r"\w+", re.ASCII)
 
@@ -29,6 +31,7 @@ class RestoreNote(t.NamedTuple):
     * ``end``: the term and index of the last entry of the previous WAL that the restored data includes.
     * ``members``: one peer URL for each previous member, by name.
     * ``branches``: the cluster's history, the last restore first, see ``branches.Branch``.
+    * ``needs_run``: whether the note has the line ``NEEDS_RUN``.
     """
 
     time: int = 0
@@ -36,6 +39,7 @@ class RestoreNote(t.NamedTuple):
     end: t.Sequence[int] = (0, 0)
     members: t.Mapping[str, str] = {}
     branches: tuple[str, ...] = ()
+    needs_run: bool = False
 
 
 def read_restore_note(data_dir: str) -> RestoreNote:
@@ -49,7 +53,7 @@ def read_restore_note(data_dir: str) -> RestoreNote:
         moment, *ids = read_file(os.path.join(data_dir, RESTORE_NOTE_FILE), _MAX_NOTE_BYTES).decode().splitlines()
         more = json.loads(ids.pop()) if ids and ids[-1].startswith("[") else ()
         note = RestoreNote(int(moment), tuple(filter(_ID.fullmatch, ids)), *more)
-        note = note._replace(branches=tuple(map(str, parse_branches(ids))))
+        note = note._replace(branches=tuple(map(str, parse_branches(ids))), needs_run=NEEDS_RUN in ids)
         has_end = [type(number) for number in note.end] == [int, int]
         if has_end and isinstance(note.members, dict) and all(isinstance(url, str) for url in note.members.values()):
             return note

@@ -18,13 +18,15 @@ import time
 import typing as t
 
 from .._cluster.fencing_rules import (
+    PENDING_RESTORE,
     REJOIN_REMEDY,
     Doubt,
-    describe_end_of_doubt,
+    advise_on_wait,
     find_problems,
-    override_path,
-    reason_to_keep_waiting,
+    is_restore_pending,
+    is_stranger,
     reason_to_stop,
+    reason_to_wait,
     update_doubts,
 )
 from .._core.errors import DataError
@@ -35,7 +37,7 @@ from .._core.settings.unit import path_on_host
 from .._core.text import escape_unprintable
 from .._deployment.host_tool.doubt_note import write_wait_reason
 from .._deployment.host_tool.launcher import COMMAND, read_options
-from .._instance.fencing.check import Inquiry, prepare_inquiry
+from .._instance.fencing.check import Inquiry, observe_start, prepare_inquiry
 from .._machine.files import read_text
 from .._machine.systemd.properties import show_unit
 from .._machine.waiting import start_in_thread
@@ -49,6 +51,7 @@ _DOUBT_PAUSE_SECONDS = 2.0
 _WATCH_TIMEOUT_SECONDS = 40.0  # longer than a resolver needs to fall back to its third server
 _WATCH_INTERVAL_SECONDS = 10.0
 _RESTART_SECONDS = 60.0
+_HEARTBEAT_SECONDS = 60.0
 
 
 def main(config_dir: str, arguments: t.Sequence[str]) -> int:
@@ -66,7 +69,6 @@ def _check_start(options: t.Mapping[str, str]) -> int:
     service = options["service"]
     shown = show_unit(service, ["ActiveExitTimestampMonotonic", "NRestarts"], run_command)
     stopped_at = int(shown.get("ActiveExitTimestampMonotonic") or 0) / 1e6
-    # A member that stopped only recently counts as running, so that a restart cannot take down a working cluster.
     is_restart = stopped_at > 0 and time.monotonic() - stopped_at < _RESTART_SECONDS
     stop = _wait_for_decision(options, is_restart=is_restart)
     _publish_wait_reason(service, "")
@@ -75,7 +77,7 @@ def _check_start(options: t.Mapping[str, str]) -> int:
     _log(f"{service} is not started, because {stop}. {REJOIN_REMEDY}.")
     # systemd 243 to 245 restarts a unit whose condition has failed. Only a stop job ends that loop.
     if int(shown.get("NRestarts") or 0):
-        _stop(service)
+        _queue_job("stop", service)
     return EXIT_FENCED
 
 
@@ -88,24 +90,27 @@ def _wait_for_decision(options: t.Mapping[str, str], *, is_restart: bool) -> str
     doubts: tuple[Doubt, ...] = ()
     reason = ""
     while True:
-        may_doubt = not is_restart and not os.path.exists(override_path(service))
+        start = observe_start(service, is_restart=is_restart)
         previous_reason = reason
-        # An unreadable file neither causes a doubt nor ends a doubt.
-        with contextlib.suppress(DataError):
+        try:
             inquiry = _prepare_inquiry_from_options(options)
             if inquiry is None:
                 return ""
-            answers = inquiry.ask_until_fenced(_START_TIMEOUT_SECONDS, asks_own_quorum=may_doubt)
+            # Without a quorum, asking for it takes the full timeout, which would prolong each restart.
+            answers = inquiry.ask_until_fenced(_START_TIMEOUT_SECONDS, asks_own_quorum=bool(reason) or not is_restart)
             stop = reason_to_stop(inquiry.member, answers)
             if stop:
                 return stop
             doubts = update_doubts(inquiry.member, doubts, answers, time.monotonic())
-            reason = reason_to_keep_waiting(inquiry.member, doubts, answers)
-        if not may_doubt or not reason:
+            reason = reason_to_wait(inquiry.member, start, answers, doubts)
+        except DataError:  # An unreadable file neither causes a wait nor ends a wait, but the override still works.
+            if start.is_overridden and reason != PENDING_RESTORE:
+                return ""
+        if not reason:
             return ""
         if reason != previous_reason:
             _publish_wait_reason(service, reason)
-            _log(f"{service} is not started yet, because {reason}. {describe_end_of_doubt(service)}.")
+            _log(f"{service} is not started yet, because {reason}. {advise_on_wait(reason, service)}.")
         time.sleep(_DOUBT_PAUSE_SECONDS)
 
 
@@ -119,18 +124,28 @@ def _publish_wait_reason(service: str, reason: str) -> None:
 
 def _watch(options: t.Mapping[str, str]) -> int:
     """Check the running member periodically. Once it is fenced, stop it and return the exit status of ``systemctl``."""
+    service = options["service"]
     reported: tuple[str, ...] = ()
     for observed in _check_periodically(options):
         if observed.stop:
-            _log(f"Stopping {options['service']}, because {observed.stop}. {REJOIN_REMEDY}.")
+            _log(f"Stopping {service}, because {observed.stop}. {REJOIN_REMEDY}.")
             break
+        if observed.doubt and _has_process(service):
+            _log(f"Stopping {service}, because {observed.doubt}. {advise_on_wait(observed.doubt, service)}.")
+            # The new start waits, and goes ahead if the restored cluster turns out to have served.
+            _queue_job("restart", service)
         for problem in observed.problems:
             if problem not in reported:
                 _log(f"Fencing is incomplete: {problem}.")
         if reported and not observed.problems:
             _log("Fencing works again.")
         reported = observed.problems
-    return _stop(options["service"])
+    return _queue_job("stop", service)
+
+
+def _has_process(service: str) -> bool:
+    """Return whether the service has a main process. The watcher also runs while a restart of the service waits."""
+    return bool(int(show_unit(service, ["MainPID"], run_command).get("MainPID") or 0))
 
 
 def _check_periodically(options: t.Mapping[str, str]) -> t.Iterator[ObservedFence]:
@@ -139,12 +154,13 @@ def _check_periodically(options: t.Mapping[str, str]) -> t.Iterator[ObservedFenc
     Checks overlap, so that a silent peer does not delay the next question to the other peers. If a run replaces the
     host tool, this process becomes the new tool, which begins a check at once.
     """
-    tool = _read_tool_inode()
+    tool, heartbeat = _read_tool_inode(), _Heartbeat(options["config_dir"])
     pending: list[concurrent.futures.Future[ObservedFence]] = []
     while _read_tool_inode() == tool:
         next_check = time.monotonic() + _WATCH_INTERVAL_SECONDS
         try:
-            pending.append(start_in_thread(functools.partial(_check_running, _prepare_inquiry_from_options(options))))
+            inquiry = _prepare_inquiry_from_options(options)
+            pending.append(start_in_thread(functools.partial(_check_running, options, inquiry, heartbeat)))
         except DataError as error:
             yield ObservedFence(problems=(error.message,))
         with contextlib.suppress(concurrent.futures.TimeoutError):
@@ -156,13 +172,38 @@ def _check_periodically(options: t.Mapping[str, str]) -> t.Iterator[ObservedFenc
     os.execv(launcher, [launcher, "--fence", "--watch"])  # noqa: S606 - root's own script
 
 
-def _check_running(inquiry: Inquiry | None) -> ObservedFence:
+class _Heartbeat:
+    """Makes an idle cluster write to its WAL, whose modification time tells a later boot how long the member was away.
+
+    The watcher's unit cannot write a file of its own. A separate process keeps the client's code out of the watcher.
+    """
+
+    def __init__(self, config_dir: str) -> None:
+        self._command = [sys.executable, "-I", "-B", sys.argv[0], "heartbeat", config_dir]
+        self._next_attempt = 0.0
+
+    def send_if_due(self, last_write: float) -> None:
+        """Start a heartbeat in the background, unless there was a recent write or attempt. Failures are ignored."""
+        if abs(time.time() - last_write) >= _HEARTBEAT_SECONDS and time.monotonic() >= self._next_attempt:
+            self._next_attempt = time.monotonic() + _HEARTBEAT_SECONDS
+            start_in_thread(functools.partial(run_command, self._command))
+
+
+def _check_running(options: t.Mapping[str, str], inquiry: Inquiry | None, heartbeat: _Heartbeat) -> ObservedFence:
     """Ask the peers of a running member, and return why it must stop and what keeps fencing from working."""
     if inquiry is None:
         return ObservedFence()
-    answers = inquiry.ask_until_fenced(_WATCH_TIMEOUT_SECONDS, asks_own_quorum=False)
+    member = inquiry.member
+    is_unattended = is_restore_pending(member, ()) and not observe_start(options["service"]).has_permit
+    # A silent peer must not prolong the time in which a pending restore could complete itself.
+    seconds = _START_TIMEOUT_SECONDS if is_unattended else _WATCH_TIMEOUT_SECONDS
+    answers = inquiry.ask_until_fenced(seconds, asks_own_quorum=False)
+    if any(is_stranger(member, answer) for answer in answers):
+        heartbeat.send_if_due(member.last_write)
     return ObservedFence(
-        stop=reason_to_stop(inquiry.member, answers), problems=tuple(find_problems(inquiry.member, answers))
+        stop=reason_to_stop(member, answers),
+        doubt=PENDING_RESTORE if is_unattended and is_restore_pending(member, answers) else "",
+        problems=tuple(find_problems(member, answers)),
     )
 
 
@@ -180,9 +221,9 @@ def _read_tool_inode() -> int:
     return os.stat(sys.argv[0]).st_ino
 
 
-def _stop(service: str) -> int:
-    """Queue a stop job for a service without waiting, log a failure, and return the exit status of ``systemctl``."""
-    status, _output, error = run_command(["systemctl", "stop", "--no-block", f"{service}.service"])
+def _queue_job(verb: str, service: str) -> int:
+    """Queue a stop or a restart without waiting, log a failure, and return the exit status of ``systemctl``."""
+    status, _output, error = run_command(["systemctl", verb, "--no-block", f"{service}.service"])
     if status:
         _log(f"{service} could not be stopped: {error.strip()}")
     return status

@@ -23,6 +23,7 @@ usage: python3 -I quorum-etcd.pyz SUBCOMMAND ...
 
   drain CONFIG_DIR [--help]      stop the members of this machine before it reboots
   fence CONFIG_DIR [--watch]     check whether a restored cluster has taken over
+  heartbeat CONFIG_DIR           make the cluster write an entry that changes nothing to its WAL
   snapshot BACKUP_JSON           take the scheduled snapshot
   log BACKUP_JSON                archive the WAL until interrupted
   keep BACKUP_JSON MEMBER_ID     prune the WAL archive, and store it in the restic repository
@@ -53,6 +54,11 @@ def _run_subcommand(arguments: t.Sequence[str]) -> int:
         from . import fence
 
         return fence.main(arguments[1], arguments[2:])
+    if subcommand == "heartbeat":
+        from .member import send_heartbeat
+
+        send_heartbeat(arguments[1])
+        return 0
     if subcommand in ("snapshot", "log", "keep"):
         try:
             from .._backup.wal_archive import archiver as backup

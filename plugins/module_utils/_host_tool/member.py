@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Drain one member or start it again, as the module ``server`` does with the states ``away`` and ``back``."""
+"""Work with one member as the module ``server`` does: drain it, start it again, or send it a heartbeat."""
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import os
 import traceback
@@ -15,11 +16,12 @@ from .._backup.snapshot.binaries import read_variables
 
 # The client imports this only when it needs gRPC, and by then a run may have replaced the tool.
 from .._client import grpc  # noqa: F401  # pylint: disable=unused-import
-from .._client.transport import Connection
+from .._client.transport import Connection, local_url
 from .._core.errors import InvalidInput, QuorumError
 from .._deployment.host_tool.installer import DEFAULT_DIRECTORY
 from .._deployment.host_tool.launcher import read_options
 from .._machine.bugs import bug_text
+from .._rollout.context import LOGIN_TIMEOUT_SECONDS
 from .._rollout.drain import change_drain_state
 from .._rollout.local import build_context, run_locked
 from .commands import run_command
@@ -65,6 +67,18 @@ def change_state(config_dir: str, state: str, wait_seconds: float, skip_start_ch
         lacks_privileges = isinstance(error, PermissionError) and os.geteuid() != 0
         return Outcome(error="Run this as root." if lacks_privileges else f"{traceback.format_exc()}{bug_text(error)}")
     return Outcome((*result.actions, *result.notes), warnings=tuple(result.warnings))
+
+
+def send_heartbeat(config_dir: str) -> None:
+    """Make the cluster of an instance commit an entry that changes nothing.
+
+    :raises QuorumError: the member does not answer, has no quorum, or needs a login that the host does not have.
+    """
+    options = {**_DEFAULTS, **read_options(config_dir)}
+    context = build_context(options, run_command, read_connection(config_dir, os.environ))
+    environment = context.files.parse(context.files.environment() or "")
+    with contextlib.closing(context.connect(local_url(environment))) as client:
+        client.alarms(timeout=LOGIN_TIMEOUT_SECONDS)  # etcd passes even this query through raft
 
 
 def read_connection(config_dir: str, environment: t.Mapping[str, str]) -> Connection:

@@ -134,9 +134,7 @@ class Rollback:
         previous = self.context.files.previous()
         if previous is not None and self._matches_current_files(previous):
             self.context.files.drop_previous()
-        return self._error(
-            failure, (), "", remedy="Run again once it has started. `systemctl list-jobs` shows the queue."
-        )
+        return self._error(failure, (), "", remedy=failure.remedy)
 
     def _matches_current_files(self, previous: _instance.PreviousFiles) -> bool:
         """Return whether ``etcd.env``, the release link and the unit on disk all equal their copies in ``previous``."""

@@ -20,6 +20,7 @@ import os
 import typing as t
 
 from .._client.transport import local_url
+from .._cluster.skipped_checks import FENCING_CHECK
 from .._cluster.version import VersionChange
 from .._core.choices import CANCEL_DOWNGRADE, FAIL_UNLESS_CONNECTED, ROLL_BACK_UNLESS_CONNECTED
 from .._core.duration import time_text
@@ -27,10 +28,12 @@ from .._core.errors import ClientError, InvalidInput, QuorumError, Refused, refu
 from .._core.model import Change, ObservedData, ObservedFiles, ObservedProcess, ObservedService, Supervisor
 from .._core.settings import environment as _environment
 from .._core.settings.listen_addresses import describe_port_settings, listen_addresses, port_conflicts
-from .._core.settings.unit import conflicting_drop_ins, unit_drift
+from .._core.settings.unit import conflicting_drop_ins, has_fencing, unit_drift
 from .._core.version import Version
 from .._data_directory.other_files import find_occupying_files
+from .._data_directory.restore_note import read_restore_note
 from .._deployment import files as _instance
+from .._deployment.host_tool.start_permit import PermitIssuer
 from .._instance.peers.listener import stop_listeners
 from .._instance.start_check.obstacles import NextStart
 from .._machine import service_user as _owner
@@ -51,6 +54,15 @@ _CONNECT_TIMEOUT_SECONDS = 30.0
 def _parent_directory(path: str) -> str:
     """Return the directory that contains ``path``, even if the path has a trailing slash."""
     return os.path.dirname(os.path.normpath(path))
+
+
+def _prepare_permit(context: Context, request: UpdateRequest) -> PermitIssuer | None:
+    """Return the issuer of the start permit, or ``None`` if fencing would not read a permit for this start."""
+    service = context.service.name
+    overrides_doubts = FENCING_CHECK in request.skip_start_checks
+    if has_fencing(request.unit, service) and (overrides_doubts or read_restore_note(request.data_dir).needs_run):
+        return PermitIssuer(service, context.clock.monotonic, overrides_doubts=overrides_doubts)
+    return None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -88,8 +100,11 @@ class ServerUpdate:
         self._result = UpdateResult()
         self._servers = Servers(context)
         self._gate = Gate(context, request.gate, self._servers, self._result)
+        self._permit: PermitIssuer | None = None
         # While all members start there is no cluster yet that could commit anything.
-        self._wait = Wait(context, request, self._servers, commits_noops=not request.simultaneous)
+        self._wait = Wait(
+            context, request, self._servers, commits_noops=not request.simultaneous, renew_permit=self._renew_permit
+        )
         self._peers = PeerCheck(context, request, self._servers)
         self._snapshot = RaftSnapshot(self._wait)
         self._relocation = Relocation(context, request, self._result)
@@ -109,23 +124,37 @@ class ServerUpdate:
         :raises ServerFailed: the server did not become healthy. The message says whether it was rolled back.
         """
         with self._context.lock, refusals_as_failures(lambda: self._result.changed and not self._check_mode):
-            host = self._observe_when_startable()
-            if self._phase == "check":
-                self._check(host)
-                return self._result
-            if self._phase != "wait":
-                self._validate(host)
-                host = self._write_and_start(host)
-            if self._check_mode:
-                self._predict_finish(host)
-                return self._result
-            if self._phase == "start":
-                self._result.pid = host.process.pid if host.process and not self._needs_restart(host) else 0
-                return self._result
-            self._wait_and_clean_up(host)
-            if self._request.disarm and not self._result.waiting:
-                disarm_nospace(self._servers, local_url(self._request.environment), self._result)
+            try:
+                self._run_phase()
+            except QuorumError:
+                if self._permit is not None:
+                    self._permit.withdraw()
+                raise
             return self._result
+
+    def _run_phase(self) -> None:
+        host = self._observe_when_startable()
+        if self._phase == "check":
+            self._check(host)
+            return
+        if self._phase != "wait":
+            self._validate(host)
+            host = self._write_and_start(host)
+        if self._check_mode:
+            self._predict_finish(host)
+            return
+        if self._phase == "start":
+            self._result.pid = host.process.pid if host.process and not self._needs_restart(host) else 0
+            return
+        self._wait_and_clean_up(host)
+        if self._request.disarm and not self._result.waiting:
+            disarm_nospace(self._servers, local_url(self._request.environment), self._result)
+
+    def _renew_permit(self) -> None:
+        """Tell fencing that this run attends the start. The data must already be in the desired directory."""
+        self._permit = self._permit or _prepare_permit(self._context, self._request)
+        if self._permit is not None:
+            self._permit.renew()
 
     # --- 1: observe and compare ---
 
@@ -468,6 +497,7 @@ class ServerUpdate:
             # The unit cannot start while the supervisor's server is running.
             pid = host.process.pid if host.process is not None else 0
             self._result.notes += self._context.keepers.stop(host.keeper, pid, self._context.lock.renew)
+        self._renew_permit()
         if down:
             self._context.service.start()
         else:

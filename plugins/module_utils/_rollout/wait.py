@@ -13,7 +13,7 @@ import typing as t
 from .._client.client import Client
 from .._client.cluster import request_from_any
 from .._client.transport import local_url
-from .._cluster.fencing_rules import describe_end_of_doubt
+from .._cluster.fencing_rules import advise_on_wait
 from .._cluster.lock import TTL_SECONDS
 from .._core.errors import ClientError, ForVoters, PermissionDenied, Problem, Refused, Unauthenticated
 from .._core.formats.log_messages import failed_to_publish, rejects_peer_certificate
@@ -106,6 +106,7 @@ class StartQueued(NotHealthy):
     def __init__(self, awaited: str, seconds: float) -> None:
         """Build the reason from what systemd is waiting for, and for how many seconds."""
         super().__init__(f"systemd has been waiting for {awaited} for {seconds:.0f} s", alive=False)
+        self.remedy = "Run again once it has started. `systemctl list-jobs` shows the queue."
 
     def described(self, service: str, log: t.Sequence[str]) -> str:  # noqa: ARG002 - nothing was logged yet
         """Return sentences that say why the service has not started, and that its start stays queued."""
@@ -115,14 +116,15 @@ class StartQueued(NotHealthy):
 class StartFenced(StartQueued):
     """Fencing keeps the start waiting, because it cannot rule out a takeover. It keeps checking after the run."""
 
-    def __init__(self, doubt: str, seconds: float) -> None:
+    def __init__(self, service: str, doubt: str, seconds: float) -> None:
         """Store why fencing is in doubt, and for how many seconds the run has waited."""
         super().__init__("fencing", seconds)
         self._doubt = doubt
+        self.remedy = f"{advise_on_wait(doubt, service)}."
 
     def described(self, service: str, log: t.Sequence[str]) -> str:  # noqa: ARG002 - the server has not run
-        """Return sentences that say why the service is fenced, and what lets it start."""
-        return f"{service} is fenced, because {self._doubt}. {describe_end_of_doubt(service)}."
+        """Return sentences that say why the service is fenced, and that it keeps checking."""
+        return f"{service} is fenced, because {self._doubt}. The member keeps checking whether it may start."
 
 
 class RejectsLeader(NotHealthy):
@@ -152,7 +154,7 @@ class StillWaiting(Exception):
 
 @dataclasses.dataclass(frozen=True)
 class Wait:
-    """The wait for one server, during which the cluster lock is renewed.
+    """The wait for one server, during which the cluster lock and the start permit are renewed.
 
     With ``commits_noops``, another member regularly commits an entry during the wait (see ``_commit_noop``).
     """
@@ -161,6 +163,7 @@ class Wait:
     request: UpdateRequest
     servers: Servers
     commits_noops: bool
+    renew_permit: t.Callable[[], None] = lambda: None
 
     def until_healthy(
         self, expected: ExpectedProcess, *, old: int, return_after: float = 0.0
@@ -186,6 +189,7 @@ class Wait:
         self.servers.forget(local_url(expected.environment))
         while True:
             self.context.lock.renew()
+            self.renew_permit()
             if self.commits_noops and clock.monotonic() - last_noop >= NOOP_INTERVAL_SECONDS:
                 self._commit_noop()
                 last_noop = clock.monotonic()
@@ -265,7 +269,7 @@ class Wait:
         """Return the error for a wait that is over."""
         waited_seconds = self.context.clock.monotonic() - waiting.since
         if watch.fenced:
-            return StartFenced(watch.fenced, waited_seconds)
+            return StartFenced(self.context.service.name, watch.fenced, waited_seconds)
         if watch.queued_behind is not None:
             return StartQueued(describe_awaited_units(watch.queued_behind), waited_seconds)
         alive = process is not None

@@ -1302,6 +1302,11 @@ Start checks on a host:
     page: |
       The peer certificate has expired, or is valid for none of the member's peer URLs.
 
+  cluster-maybe-replaced:
+    page: |
+      Fencing [keeps a voter waiting](../explanations/fencing.md#a-voter-that-waits), because it cannot rule out that a
+      restore or a failover has replaced the cluster. Unlike the other checks, this check is part of each start.
+
   token-key-unusable:
     page: |
       A key in the setting `auth-token` is missing, unreadable or invalid.

@@ -551,12 +551,15 @@ argument_specs:
           - The codes of the start checks that only warn in this run. Use it if a refusal wrongly predicts that a server
             could not start. The checks of the data files cannot be skipped.
           - If the quorum needs the member, as in a cluster of one member, O(etcd_allow_downtime) is also required.
+          - V(cluster-maybe-replaced) starts the voters that fencing keeps waiting. Use it only if no restore or
+            failover has replaced the cluster.
         type: list
         elements: str
         default: []
         choices:
           - address-without-interface
           - binary-unusable
+          - cluster-maybe-replaced
           - config-file-unusable
           - container-cannot-start
           - directory-inaccessible

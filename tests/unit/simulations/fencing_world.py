@@ -147,7 +147,7 @@ class Fencing:
         return ObservedFence(
             machine.record,
             stop=fencing.reason_to_stop(member, answers),
-            doubt="" if is_running else fencing.reason_to_stay_down(member, answers),
+            doubt="" if is_running else fencing.reason_to_wait(member, fencing.Start(1e9), answers),
             problems=tuple(fencing.find_problems(member, answers)),
         )
 

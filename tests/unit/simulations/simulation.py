@@ -663,9 +663,8 @@ class World:
             for leader in [self.leader(other.data.cluster)]
         ]
         member = fencing.LocalMember(data.cluster, data.former, data.member in data.learners, data.has_served)
-        return bool(
-            fencing.reason_to_stop(member, answers) or (not runs and fencing.reason_to_stay_down(member, answers))
-        )
+        must_wait = not runs and fencing.reason_to_wait(member, fencing.Start(0.0), answers)
+        return bool(fencing.reason_to_stop(member, answers) or must_wait)
 
     def look_around(self) -> None:
         """Stop the running members that are fenced, in random order, as their periodic checks do."""

@@ -21,7 +21,7 @@ from ..._core.model import FenceRecord, Space, format_size
 from ..._core.settings.data_directories import DataDirectories, is_staging_path
 from ..._data_directory import datadir
 from ..._data_directory.fence_record import write_record
-from ..._data_directory.restore_note import set_last_restore_time
+from ..._data_directory.restore_note import NEEDS_RUN, set_last_restore_time
 from ..._machine.files import remove_path, require_free_space, sync
 from ..._machine.owner_files import create_private_directory, open_directory
 from ..._machine.pinned_paths import descriptor_path
@@ -102,8 +102,8 @@ def stage_restored_data(
             sync(staging)
         if member.record is not None:
             write_record(staging, member.record)
-        history = (*member.former_ids, *member.branches)
-        datadir.mark_restored(staging, history, member.former_end, datadir.known_members(data_dir))
+        lines = (*member.former_ids, *member.branches, NEEDS_RUN)
+        datadir.mark_restored(staging, lines, member.former_end, datadir.known_members(data_dir))
     ensure_private_directory(staged.data, owner)
     if places.is_wal_outside:
         ensure_private_directory(staged.log, owner)

@@ -17,18 +17,23 @@ from ..._cluster.fencing_rules import (
     Answer,
     LocalMember,
     Peer,
+    Start,
     choose_peers,
     find_problems,
     override_path,
-    reason_to_stay_down,
     reason_to_stop,
+    reason_to_wait,
 )
 from ..._core.errors import DataError, QuorumError
 from ..._core.lineage import is_related
-from ..._core.model import ObservedFence
+from ..._core.model import FenceRecord, ObservedFence
+from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.datadir import read_members
 from ..._data_directory.fence_record import PEER_URL, read_record
+from ..._data_directory.restore_note import read_restore_note
 from ..._data_directory.wal import read_member_and_cluster_id, segments
+from ..._deployment.host_tool.start_permit import read_permit
+from ..._machine.files import modification_time
 from ..tls.peer_connection import peer_connection
 from .probe import build_context, query_peers
 
@@ -82,6 +87,13 @@ def prepare_inquiry(
         raise DataError(f"the other members cannot be checked: {reason.rstrip('.')}") from error
 
 
+def observe_start(service: str, *, is_restart: bool = False) -> Start:
+    """Return the circumstances under which the member would start now."""
+    permit = read_permit(service, time.monotonic())
+    is_overridden = os.path.exists(override_path(service)) or (permit is not None and permit.overrides_doubts)
+    return Start(time.time(), is_restart=is_restart, has_permit=permit is not None, is_overridden=is_overridden)
+
+
 def observe_fencing(
     service: str,
     data_dir: str,
@@ -96,7 +108,7 @@ def observe_fencing(
 
     A member whose data or TLS files are unreadable is not fenced. The read error is reported in ``problems``.
 
-    :param is_running: a running member never has a ``doubt``, and neither has a member with an override file.
+    :param is_running: a running member never has a ``doubt``.
     :param seconds: the time limit of each of the two requests to a peer.
     """
     record = read_record(data_dir)
@@ -106,14 +118,20 @@ def observe_fencing(
         return ObservedFence(record, problems=(error.message,))
     if inquiry is None:
         return ObservedFence(record)
-    member, answers = inquiry.member, inquiry.ask_all(seconds)
+    answers = inquiry.ask_all(seconds)
+    return judge_answers(inquiry.member, record, answers, None if is_running else observe_start(service))
+
+
+def judge_answers(
+    member: LocalMember, record: FenceRecord, answers: t.Sequence[Answer], start: Start | None
+) -> ObservedFence:
+    """Return the state of fencing that follows from the peers' answers. ``start`` is ``None`` for a running member."""
     related = [answer for answer in answers if answer.cluster_id and is_related(member.cluster_id, answer.cluster_id)]
     stop = reason_to_stop(member, answers)
-    may_doubt = not stop and not is_running and not os.path.exists(override_path(service))
     return ObservedFence(
         record,
         stop=stop,
-        doubt=reason_to_stay_down(member, answers) if may_doubt else "",
+        doubt="" if stop or start is None else reason_to_wait(member, start, answers),
         problems=tuple(find_problems(member, answers)),
         related_ids=tuple(sorted({answer.cluster_id for answer in related} - {member.cluster_id})),
         serving_peers=tuple(answer.peer.name for answer in related if answer.has_quorum),
@@ -132,9 +150,12 @@ def _read_membership(
         record.former_ids,
         is_learner=bool(own_entry.get("isLearner")),
         has_served=any(entry.get("clientURLs") for entry in entries.values()),
+        needs_run=read_restore_note(data_dir).needs_run,
+        voter_count=sum(not entry.get("isLearner") for entry in entries.values()),
+        last_write=max(map(modification_time, [DataDirectories.of(data_dir).database, *segments(wal_dir)])),
     )
     listed = [
-        Peer(entry.get("name") or identifier, url, is_listed=True)
+        Peer(entry.get("name") or identifier, url, True, voter_id="" if entry.get("isLearner") else identifier)
         for identifier, entry in entries.items()
         if identifier != member_id
         for url in filter(PEER_URL.fullmatch, entry.get("peerURLs") or ())

@@ -9,6 +9,7 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import dataclasses
+import email.utils
 import functools
 import http.client
 import json
@@ -29,6 +30,14 @@ _QUORUM_PATH = "/downgrade/enabled"
 _CLUSTER_ID_HEADER = "X-Etcd-Cluster-ID"
 _MAX_BODY_BYTES = 1 << 20
 _X509_V_FLAG_NO_CHECK_TIME = 0x200000  # from OpenSSL; Python has no name for it
+
+
+class _Response(t.NamedTuple):
+    """The parts of a peer's response. ``clock`` is its time in seconds since the epoch, or 0 if it has no time."""
+
+    cluster_id: str
+    body: bytes
+    clock: float
 
 
 def build_context(connection: Connection) -> ssl.SSLContext:
@@ -84,9 +93,9 @@ def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer
     A failure is recorded in the answer instead of being raised. The answer is unchanged if the peer cannot be reached.
     """
     try:
-        cluster_id, body = _get(answer.peer.url, _MEMBERS_PATH, context, seconds)
+        response = _get(answer.peer.url, _MEMBERS_PATH, context, seconds)
         # A member publishes its client URLs through raft, which needs quorum.
-        has_served = any(listed.get("clientURLs") for listed in json.loads(body))
+        has_served = any(listed.get("clientURLs") for listed in json.loads(response.body))
     except socket.gaierror:
         return dataclasses.replace(answer, is_unresolved=True)
     except ssl.SSLCertVerificationError as error:
@@ -97,20 +106,20 @@ def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer
         return answer
     except (ValueError, TypeError, AttributeError, RecursionError):
         return dataclasses.replace(answer, rejection="it does not answer like the peer port of etcd")
-    return dataclasses.replace(answer, cluster_id=cluster_id, has_served=has_served)
+    return dataclasses.replace(answer, cluster_id=response.cluster_id, has_served=has_served, clock=response.clock)
 
 
 def _check_quorum(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
     """Request ``/downgrade/enabled`` from the peer, and return a copy of ``answer`` with ``has_quorum`` set."""
     if answer.cluster_id:
         with contextlib.suppress(OSError, http.client.HTTPException, ValueError):
-            cluster_id, _body = _get(answer.peer.url, _QUORUM_PATH, context, seconds)
-            return dataclasses.replace(answer, has_quorum=cluster_id == answer.cluster_id)
+            response = _get(answer.peer.url, _QUORUM_PATH, context, seconds)
+            return dataclasses.replace(answer, has_quorum=response.cluster_id == answer.cluster_id)
     return answer
 
 
-def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[str, bytes]:
-    """Send a GET request, without proxies or redirects. Return the cluster ID and the body of the response.
+def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> _Response:
+    """Send a GET request, without proxies or redirects.
 
     :raises ValueError: the status is not 200, or the response has no cluster ID.
     :raises OSError: the connection fails.
@@ -126,7 +135,15 @@ def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> tuple[
         cluster_id = response.getheader(_CLUSTER_ID_HEADER, "")
         if response.status != http.client.OK or not CLUSTER_ID.fullmatch(cluster_id):
             raise ValueError(f"unexpected response with status {response.status}")
-        return cluster_id, response.read(_MAX_BODY_BYTES)
+        return _Response(cluster_id, response.read(_MAX_BODY_BYTES), _parse_date(response.getheader("Date", "")))
+
+
+def _parse_date(header: str) -> float:
+    """Return the time in an HTTP ``Date`` header in seconds since the epoch, or 0 if the header is not valid."""
+    try:
+        return email.utils.parsedate_to_datetime(header).timestamp()
+    except (ValueError, TypeError, OverflowError):
+        return 0.0
 
 
 def _diagnose(url: str, seconds: float) -> str:

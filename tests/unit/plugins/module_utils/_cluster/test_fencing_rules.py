@@ -9,16 +9,18 @@ import dataclasses
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import (
+    PENDING_RESTORE,
+    SHORT_ABSENCE_SECONDS,
     STRANGER_MEMORY_SECONDS,
     Answer,
     Doubt,
     LocalMember,
     Peer,
+    Start,
     choose_peers,
     find_problems,
-    reason_to_keep_waiting,
-    reason_to_stay_down,
     reason_to_stop,
+    reason_to_wait,
     update_doubts,
 )
 
@@ -26,6 +28,8 @@ ANCESTOR, SIBLING, OWN, SUCCESSOR, UNRELATED = "a100", "a200", "a300", "a400", "
 MEMBER = LocalMember(OWN, (ANCESTOR,))
 LISTED, FORMER = Peer("ams1", "https://ams1:2380", is_listed=True), Peer("fra2", "https://fra2:2380", is_listed=False)
 STOPS, STAYS_DOWN, RUNS = "stops", "stays down", "runs"
+NOW = 1e9
+BOOT = Start(NOW)
 
 
 def serving(peer: Peer, cluster_id: str) -> Answer:
@@ -33,7 +37,7 @@ def serving(peer: Peer, cluster_id: str) -> Answer:
 
 
 def outcome(member: LocalMember, *answers: Answer) -> str:
-    return STOPS if reason_to_stop(member, answers) else STAYS_DOWN if reason_to_stay_down(member, answers) else RUNS
+    return STOPS if reason_to_stop(member, answers) else STAYS_DOWN if reason_to_wait(member, BOOT, answers) else RUNS
 
 
 @pytest.mark.parametrize(
@@ -104,12 +108,74 @@ def test_later_answers_end_or_keep_a_doubt(
     doubts = update_doubts(MEMBER, (), [first], 100.0)
     assert doubts == (Doubt(first, 100.0),)
     doubts = update_doubts(MEMBER, doubts, later, 100.0 + seconds)
-    assert bool(reason_to_keep_waiting(MEMBER, doubts, later)) == keeps_waiting
+    assert bool(reason_to_wait(MEMBER, BOOT, later, doubts)) == keeps_waiting
 
 
 def test_silence_counts_from_the_last_rejection() -> None:
     doubts = update_doubts(MEMBER, [Doubt(REJECTED, 100.0)], [REJECTED], 130.0)
     assert doubts == (Doubt(REJECTED, 130.0),)
+
+
+PENDING = dataclasses.replace(MEMBER, has_served=False, needs_run=True)
+
+
+@pytest.mark.parametrize(
+    ("member", "start", "answers", "is_pending"),
+    [
+        pytest.param(PENDING, BOOT, [], True, id="a boot while everything is silent"),
+        pytest.param(PENDING, BOOT, [serving(FORMER, ANCESTOR)], True, id="the previous cluster serves"),
+        pytest.param(PENDING, BOOT, [Answer(LISTED, OWN)], True, id="another pending member runs"),
+        pytest.param(PENDING, Start(NOW, is_restart=True, is_overridden=True), [], True, id="no grace or override"),
+        pytest.param(PENDING, Start(NOW, has_permit=True), [serving(FORMER, ANCESTOR)], False, id="a run starts it"),
+        pytest.param(PENDING, BOOT, [Answer(LISTED, OWN, has_served=True)], False, id="the run has started a quorum"),
+        pytest.param(dataclasses.replace(PENDING, has_served=True), BOOT, [], False, id="the member has served"),
+        pytest.param(dataclasses.replace(PENDING, needs_run=False), BOOT, [], False, id="an earlier release's restore"),
+    ],
+)
+def test_only_a_run_completes_a_restore(
+    member: LocalMember, start: Start, answers: list[Answer], is_pending: bool
+) -> None:
+    assert reason_to_wait(member, start, answers) == (PENDING_RESTORE if is_pending else "")
+
+
+def witness(voter_id: str, clock: float = NOW, port: int = 2380) -> Answer:
+    peer = Peer("fra1", f"https://fra1:{port}", is_listed=True, voter_id=voter_id)
+    return Answer(peer, OWN, has_served=True, clock=clock)
+
+
+LONG_AGO = NOW - SHORT_ABSENCE_SECONDS - 1
+
+
+@pytest.mark.parametrize(
+    ("voter_count", "last_write", "own_clock", "answers", "starts"),
+    [
+        pytest.param(3, NOW - 30, NOW, [witness("b")], True, id="a majority after a short absence"),
+        pytest.param(5, NOW - 30, NOW, [witness("b"), witness("c")], True, id="three of five"),
+        pytest.param(1, NOW - 30, NOW, [witness("")], True, id="the only voter, and a standby member"),
+        pytest.param(1, NOW - 30, NOW, [], False, id="the only voter has no second clock"),
+        pytest.param(3, NOW - 30, NOW, [witness("")], False, id="a learner does not vote"),
+        pytest.param(5, NOW - 30, NOW, [witness("b"), witness("b", port=1)], False, id="two URLs of one voter"),
+        pytest.param(3, LONG_AGO, NOW, [witness("b")], False, id="a long absence"),
+        pytest.param(3, LONG_AGO, LONG_AGO + 30, [witness("b")], False, id="the own clock has stood still"),
+        pytest.param(3, LONG_AGO, NOW, [witness("b", LONG_AGO + 30)], False, id="the other clock has stood still"),
+        pytest.param(3, NOW + 3600, NOW, [witness("b")], False, id="the last write is in the future"),
+        pytest.param(3, NOW - 30, NOW, [witness("b", 0.0)], False, id="the other clock is unknown"),
+        pytest.param(3, NOW - 30, NOW, [witness("b"), REPLACED], False, id="a successor has served"),
+    ],
+)
+def test_a_voter_that_was_briefly_away_starts_despite_a_stranger(
+    voter_count: int, last_write: float, own_clock: float, answers: list[Answer], starts: bool
+) -> None:
+    member = dataclasses.replace(MEMBER, voter_count=voter_count, last_write=last_write)
+    assert (not reason_to_wait(member, Start(own_clock), [REJECTED, *answers])) == starts
+    assert (not reason_to_wait(member, Start(own_clock), answers, [Doubt(REJECTED, 0.0)])) == starts
+
+
+def test_a_restart_ignores_strangers_but_not_another_restore() -> None:
+    restart = Start(NOW, is_restart=True)
+    assert not reason_to_wait(MEMBER, restart, [REJECTED, serving(LISTED, UNRELATED)])
+    assert reason_to_wait(MEMBER, restart, [REPLACED])
+    assert reason_to_wait(MEMBER, restart, [SILENT], [Doubt(REPLACED, 0.0)])
 
 
 def test_a_cluster_with_tls_asks_each_recorded_address_once_and_with_tls() -> None:

@@ -12,14 +12,21 @@ import http.server
 import socket
 import ssl
 import threading
+import time
 import typing as t
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import LocalMember, Peer
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import (
+    PENDING_RESTORE,
+    LocalMember,
+    Peer,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool import start_permit
 from ansible_collections.quorum.etcd.plugins.module_utils._host_tool import fence
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing import check
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import Inquiry
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import poll_until, start_in_thread
 
@@ -51,6 +58,8 @@ class Machine(http.server.ThreadingHTTPServer):
         self.override = override
         self.answer = UNRELATED
         self.peers = [Peer("ams1", f"http://127.0.0.1:{self.server_port}", is_listed=True)]
+        self.member = LocalMember(OWN)
+        self.main_pid = 0
         self.is_readable = True
         self.checks = 0
         self.doubt = ""
@@ -60,9 +69,11 @@ class Machine(http.server.ThreadingHTTPServer):
         self.checks += 1
         if not self.is_readable:
             raise DataError("unreadable")
-        return Inquiry(LocalMember(OWN), tuple(self.peers), ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
+        return Inquiry(self.member, tuple(self.peers), ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
 
     def run_command(self, command: list[str]) -> tuple[int, str, str]:
+        if command[:2] == ["systemctl", "show"]:
+            return 0, f"MainPID={self.main_pid}\n", ""
         self.commands.append(command)
         return 0, "", ""
 
@@ -76,9 +87,8 @@ class Machine(http.server.ThreadingHTTPServer):
 def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[Machine]:
     with Machine(tmp_path / "override") as machine:
         replacements = {
-            "read_options": lambda _config_dir: {"service": "etcd"},
+            "read_options": lambda _config_dir: {"service": "etcd", "config_dir": "/etc/etcd"},
             "run_command": machine.run_command,
-            "override_path": lambda _service: str(machine.override),
             "write_wait_reason": lambda _service, _invocation_id, reason: setattr(machine, "doubt", reason),
             "_prepare_inquiry_from_options": machine.prepare,
             "_read_tool_inode": lambda: 1,
@@ -89,6 +99,8 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[Machi
         }
         for name, replacement in replacements.items():
             monkeypatch.setattr(fence, name, replacement)
+        monkeypatch.setattr(check, "override_path", lambda _service: str(machine.override))
+        monkeypatch.setattr(start_permit, "_DIRECTORY", str(tmp_path))
         monkeypatch.setenv("INVOCATION_ID", "1")
         threading.Thread(target=machine.serve_forever, args=(0.01,), daemon=True).start()
         yield machine
@@ -125,6 +137,67 @@ def test_the_override_ends_a_doubt_but_an_unreadable_file_does_not(machine: Mach
     assert not start.done()
     machine.override.touch()
     assert start.result(LIMIT_SECONDS) == 0
+
+
+def issue_permit(*, age_seconds: float = 0.0, overrides_doubts: bool = False) -> start_permit.PermitIssuer:
+    issuer = start_permit.PermitIssuer(
+        "etcd", lambda: time.monotonic() - age_seconds, overrides_doubts=overrides_doubts
+    )
+    issuer.renew()
+    return issuer
+
+
+def test_a_permit_ends_a_doubt_only_if_the_user_has_asked_for_that(machine: Machine) -> None:
+    issue_permit()
+    start = start_in_doubt(machine)
+    issue_permit(overrides_doubts=True)
+    assert start.result(LIMIT_SECONDS) == 0
+
+
+def test_a_pending_restore_waits_for_a_valid_permit(machine: Machine) -> None:
+    machine.member = LocalMember(OWN, has_served=False, needs_run=True)
+    machine.override.touch()
+    issue_permit(age_seconds=start_permit.PERMIT_SECONDS)
+    start = start_in_doubt(machine)
+    assert machine.doubt == PENDING_RESTORE
+    issue_permit()
+    assert start.result(LIMIT_SECONDS) == 0
+
+
+@contextlib.contextmanager
+def watching(machine: Machine) -> t.Iterator[None]:
+    watcher = start_in_thread(lambda: fence.main("", ["--watch"]))
+    try:
+        machine.wait_for_checks()
+        yield
+    finally:
+        machine.answer = SUCCESSOR
+        watcher.result(LIMIT_SECONDS)
+
+
+@pytest.mark.parametrize("main_pid", [0, 7])
+def test_the_watcher_sends_a_pending_member_back_to_wait_after_the_run(machine: Machine, main_pid: int) -> None:
+    machine.member, machine.main_pid = LocalMember(OWN, has_served=False, needs_run=True), main_pid
+    machine.answer = OWN
+    issuer = issue_permit()
+    with watching(machine):
+        assert not machine.commands
+        issuer.withdraw()
+        machine.wait_for_checks()
+        if main_pid:
+            assert poll_until(lambda: machine.commands, bool, LIMIT_SECONDS, 0.005)
+        assert (["systemctl", "restart", "--no-block", "etcd.service"] in machine.commands) == bool(main_pid)
+
+
+@pytest.mark.parametrize(("answer", "idle_seconds", "count"), [(UNRELATED, 3600, 1), (UNRELATED, 0, 0), (OWN, 3600, 0)])
+def test_only_an_idle_member_with_a_stranger_sends_a_heartbeat(
+    machine: Machine, answer: str, idle_seconds: int, count: int
+) -> None:
+    machine.member, machine.answer = LocalMember(OWN, last_write=time.time() - idle_seconds), answer
+    with watching(machine):
+        poll_until(lambda: len(machine.commands) >= count, bool, LIMIT_SECONDS, 0.005)
+        machine.wait_for_checks()
+        assert [command[-2:] for command in machine.commands] == [["heartbeat", "/etc/etcd"]] * count
 
 
 def test_an_unreadable_file_does_not_keep_a_member_down(machine: Machine) -> None:

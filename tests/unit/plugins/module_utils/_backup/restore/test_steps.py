@@ -120,7 +120,7 @@ def test_prepared_data_replaces_the_former_data_which_is_moved_aside(
     assert (stop, str(aside) in restore, os.listdir(aside / "member")) == ("stop", True, ["former"])
     assert (restored_keys(asked), sorted(os.listdir(asked.data_dir))) == (["110"], ["member", "restored"])
     note = read_restore_note(asked.data_dir)
-    assert (note.former_ids, parse_branches(note.branches)[0].time) == (("c1",), clock.now)
+    assert (note.former_ids, parse_branches(note.branches)[0].time, note.needs_run) == (("c1",), clock.now, True)
 
 
 def test_a_separate_wal_directory_is_restored_and_synced(

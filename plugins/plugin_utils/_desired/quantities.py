@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import fractions
 import re
 import typing as t
 
@@ -24,7 +23,7 @@ _BYTES_BY_SUFFIX = {
     "b": 1,
     **{prefix + rest: 1024**power for power, prefix in enumerate("kmgt", 1) for rest in ("", "b", "i", "ib")},
 }
-_TERM = re.compile(r"([0-9]{1,20}(?:\.[0-9]{1,20})?) ?([a-z]+)")
+_TERM = re.compile(r"([0-9]{1,20})(?:\.([0-9]{1,9}))? ?([a-z]+)")
 
 
 class Unit(t.NamedTuple):
@@ -43,11 +42,12 @@ class Unit(t.NamedTuple):
         """Convert a quantity such as ``1m30s`` or ``8GiB`` to this unit, or return ``None`` without an exact result."""
         text = text.strip().lower()
         terms = _TERM.findall(text)
-        if not terms or _TERM.sub("", text) or any(suffix not in self.sizes for _number, suffix in terms):
+        if not terms or _TERM.sub("", text) or any(suffix not in self.sizes for *_number, suffix in terms):
             return None
-        total = sum(fractions.Fraction(number) * self.sizes[suffix] for number, suffix in terms)
-        number, remainder = divmod(total, self.sizes[self.suffix])
-        return None if remainder else int(number)
+        # Integers keep the result exact.
+        billionths = sum(int(whole + decimals.ljust(9, "0")) * self.sizes[suffix] for whole, decimals, suffix in terms)
+        number, remainder = divmod(billionths, 10**9 * self.sizes[self.suffix])
+        return None if remainder else number
 
 
 MILLISECONDS = Unit("milliseconds", "ms", _MILLISECONDS_BY_SUFFIX)

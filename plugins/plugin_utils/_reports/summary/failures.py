@@ -52,7 +52,7 @@ def read_failure(host: str, host_variables: Result) -> Failure:
         return Failure(host, (_UNKNOWN_CAUSE,))
     stage = _find_stage(name, result, host_variables)
     if result.get("unreachable"):
-        cause = _read_message(result).splitlines()[-1].removeprefix("Task failed: ")
+        cause = _describe_lost_connection(_read_message(result))
         remedy = f"Make {host} reachable for Ansible."
         return Failure(host, (cause,), (remedy,), stage, is_unreachable=True, server=UNKNOWN)
     causes, remedies = _split_message(result)
@@ -80,6 +80,16 @@ def find_failed_result(host_variables: Result) -> tuple[str, Result]:
         if isinstance(result, dict) and (result.get("failed") or result.get("unreachable")):
             return name, result
     return "", {}
+
+
+def _describe_lost_connection(message: str) -> str:
+    """Return the cause in Ansible's message about an unreachable host.
+
+    The message may end with a module's traceback, because a shutdown unmounts the directory with the module's code.
+    """
+    if "Traceback (most recent call last)" in message:
+        return "The connection was lost during a task, for example because the host has shut down."
+    return message.splitlines()[-1].removeprefix("Task failed: ")
 
 
 def _omits_own_host(host: str, result: Result) -> bool:

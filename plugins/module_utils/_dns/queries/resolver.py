@@ -14,6 +14,7 @@ import concurrent.futures
 import functools
 import ipaddress
 import socket
+import sys
 import time
 import typing as t
 
@@ -91,9 +92,9 @@ class Resolver:
         """
         if not HAS_DNSPYTHON:
             raise InvalidInput(
-                "dnspython is not installed for the Python on this host.",
-                remedy="Install the package python3-dnspython (Debian) or python3-dns (Red Hat), or `pip install "
-                "dnspython`.",
+                f"dnspython is not installed for {sys.executable} on this host.",
+                remedy=f"Run `{sys.executable} -m pip install dnspython`, or install the package python3-dnspython "
+                "(Debian) or python3-dns (RHEL 9 and newer).",
                 missing="dnspython",
             )
         self.address = address

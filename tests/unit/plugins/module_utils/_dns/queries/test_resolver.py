@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import socket
+import sys
 import threading
 import types
 import typing as t
@@ -199,7 +200,7 @@ def test_a_missing_dns_library_is_reported(monkeypatch: pytest.MonkeyPatch) -> N
     tried(
         lambda: Resolver("192.0.2.53"),
         install,
-        mentions=["python3-dnspython", "python3-dns", "pip install dnspython"],
+        mentions=["python3-dnspython", "python3-dns", f"{sys.executable} -m pip install dnspython"],
     )
 
 

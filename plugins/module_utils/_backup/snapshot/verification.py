@@ -10,6 +10,7 @@ The server's hash of all keys and revisions (HashKV) must match the hash of the 
 While a member computes this hash, it applies no writes and answers no reads (etcd 3.4 to 3.7). That takes minutes if
 the keys are not in memory, because etcd reads its file in random order. Members are therefore not asked for the hash of
 a large database. Instead, a second snapshot is taken from another member, and hashed in the same way.
+If the two snapshots differ, snapshots of further members show which member is wrong.
 """
 
 from __future__ import annotations
@@ -22,10 +23,12 @@ import time
 import typing as t
 
 from ..._core.backup_space import LARGE_DATABASE_BYTES, NEW_WAL_BYTES, SnapshotNeeds, calculate_snapshot_needs
+from ..._core.comparison import Comparison, group_equal_hashes
 from ..._core.errors import not_a_member_error, other_cluster_error
 from ..._data_directory.restore_note import read_restore_note
-from ..._machine.files import require_free_space
+from ..._machine.files import remove_file, require_free_space
 from .binaries import Binaries
+from .difference_note import read_difference, record_comparison
 from .directory import lock_backup_directory, make_directory, require_mounted, service_user_name
 from .files import PARTIAL, Snapshot, SnapshotError, move_snapshot_into, required_space, safe_file_name, verify
 from .server import Hash, run_temporary_server
@@ -105,10 +108,33 @@ class Cluster:
         That member has all revisions that this member had before the call, because the health check is a linearizable
         read.
         """
+        return next(iter(self.list_other_voter_urls()), "")
+
+    def list_other_voter_urls(self) -> list[str]:
+        """Return a client URL of each other healthy voter, with the leader last."""
         others = [
             (member == self._leader, url) for member, url in self._find_healthy_voters().items() if member != self._own
         ]
-        return min(others, default=(False, ""))[1]
+        return [url for _is_leader, url in sorted(others)]
+
+    @property
+    def member_ids(self) -> list[str]:
+        """The hexadecimal IDs of all members."""
+        return [format(int(member["ID"]), "x") for member in self._members]
+
+    def identify_voter(self, url: str) -> str:
+        """Return the hexadecimal ID of the voter at a client URL, or an empty string if the voter is not certain."""
+        voters = [member for member in self._members if not member.get("isLearner")]
+        ids = [int(voter["ID"]) for voter in voters if url in self._client_urls(voter)]
+        if not ids and url == self._programs.endpoint:
+            ids = [self._own]
+        return format(ids[0], "x") if len(ids) == 1 else ""
+
+    def group_voters(self, content: Hash, hashes: t.Mapping[str, Hash], moment: float) -> Comparison:
+        """Group the voters by their ``hashes``, which are given by endpoint, as far as ``content`` is comparable."""
+        by_id = {self.identify_voter(url): each.value for url, each in _select_comparable(content, hashes).items()}
+        by_id.pop("", None)
+        return Comparison(moment, content.revision, group_equal_hashes(by_id), self.voters)
 
     def _find_healthy_voters(self) -> dict[int, str]:
         """Return a client URL by member ID for each voter that ``etcdctl endpoint health`` reports as healthy."""
@@ -196,17 +222,21 @@ def take_verified_snapshot(
 def _save_and_verify(
     programs: Binaries, seen: Cluster, cluster: str, directory: str, needs: SnapshotNeeds, *, prove: bool
 ) -> Snapshot:
-    """Save one snapshot into the temporary ``directory``, and return its description."""
+    """Save one snapshot into ``directory``, a temporary directory in the backup directory, and describe it."""
     moment = time.time()
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
     path = os.path.join(directory, f"{safe_file_name(cluster)}-{stamp}-{safe_file_name(seen.member)}.db")
     programs.save(path)
     content, problem = Hash(0, 0, 0), "it was not restored for a test"
-    if prove and seen.size > LARGE_DATABASE_BYTES:
-        content, problem = _verify_against_second_snapshot(programs, seen, path, directory, needs)
-    elif prove:
-        content = hash_snapshot(programs, path, directory)
-        problem = compare_with_cluster(seen, content)
+    if prove:
+        content, members, problem = (
+            _hash_other_snapshots(programs, seen, path, directory, needs)
+            if seen.size > LARGE_DATABASE_BYTES
+            else _hash_members(programs, seen, path, directory)
+        )
+        comparison = seen.group_voters(content, members, moment)
+        record_comparison(os.path.dirname(directory), seen.ids[0], comparison, seen.member_ids)
+        problem = problem or _compare(content, members)
     else:
         verify(path)
     return Snapshot(
@@ -227,31 +257,58 @@ def _save_and_verify(
     )
 
 
-def _verify_against_second_snapshot(
+class _Hashes(t.NamedTuple):
+    """The hash of a snapshot, and the hashes of members by endpoint, or else why no member was asked."""
+
+    content: Hash
+    members: t.Mapping[str, Hash]
+    obstacle: str = ""
+
+
+def _hash_members(programs: Binaries, seen: Cluster, path: str, directory: str) -> _Hashes:
+    """Hash a snapshot, and ask the running members for their hashes.
+
+    :raises SnapshotError: the snapshot is damaged.
+    """
+    content = hash_snapshot(programs, path, directory)
+    stall = _describe_stall(content)
+    return _Hashes(content, {} if stall else seen.hashes(content.revision), stall)
+
+
+def _hash_other_snapshots(
     programs: Binaries, seen: Cluster, path: str, directory: str, needs: SnapshotNeeds
-) -> tuple[Hash, str]:
-    """Verify a large snapshot against a second snapshot from another member.
+) -> _Hashes:
+    """Hash a large snapshot and a snapshot of another member, and of further members if there is a difference.
 
-    Return the snapshot's hash, and why it is not verified, or an empty string. The second snapshot is saved before any
-    hash is computed, because the cluster may soon compact the history that both snapshots share.
+    The second snapshot is saved before any hash is computed, because the cluster may soon compact the history that both
+    snapshots share.
 
-    :raises SnapshotError: the snapshots have different data, or the first snapshot is damaged.
+    :raises SnapshotError: the first snapshot is damaged.
     """
     other, second = seen.find_other_voter_url(), f"{path}.second"
     lacking = "" if other else "other healthy member"
     if other and shutil.disk_usage(directory).free < needs.verified - seen.size:
         lacking = "space for the data of another member"
     if lacking:
-        content = hash_snapshot(programs, path, directory)
-        stalls = content.seconds > MAX_STALL_SECONDS
-        return content, f"not compared, as there is no {lacking}" if stalls else compare_with_cluster(seen, content)
+        hashes = _hash_members(programs, seen, path, directory)
+        return hashes._replace(obstacle=f"not compared, as there is no {lacking}") if hashes.obstacle else hashes
     members = {}
     with contextlib.suppress(SnapshotError):  # the first snapshot is still usable without the second
         programs.save(second, other)
     content = hash_snapshot(programs, path, directory)
     with contextlib.suppress(SnapshotError):
         members[other] = hash_snapshot(programs, second, directory, content.revision)
-    return content, _compare(content, members)
+    if not _select_comparable(content, members):
+        return _Hashes(content, members)
+    members[programs.endpoint] = content
+    is_in_doubt = members[other].value != content.value or read_difference(os.path.dirname(directory), seen.ids[0])
+    further_urls = seen.list_other_voter_urls() if is_in_doubt and seen.identify_voter(other) else []
+    for url in (url for url in further_urls if seen.identify_voter(url) != seen.identify_voter(other)):
+        remove_file(second)  # there may be no space for a third snapshot
+        with contextlib.suppress(SnapshotError):
+            programs.save(second, url)
+            members[url] = hash_snapshot(programs, second, directory, content.revision)
+    return _Hashes(content, members)
 
 
 def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int = 0) -> Hash:
@@ -277,30 +334,39 @@ def compare_with_cluster(seen: Cluster, hashed: Hash) -> str:
 
     :raises SnapshotError: at least half of the compared members have different data.
     """
+    return _describe_stall(hashed) or _compare(hashed, seen.hashes(hashed.revision))
+
+
+def _describe_stall(hashed: Hash) -> str:
+    """Return why the members must not be asked for a hash that takes as long as ``hashed``, or an empty string."""
     if hashed.seconds > MAX_STALL_SECONDS:
         return f"not compared with the members, whose clients would wait for {hashed.seconds:.1f} s or longer"
-    return _compare(hashed, seen.hashes(hashed.revision))
+    return ""
+
+
+def _select_comparable(proof: Hash, members: t.Mapping[str, Hash]) -> dict[str, Hash]:
+    """Return the hashes that have the same compacted revision as ``proof``."""
+    return {endpoint: member for endpoint, member in members.items() if member.compacted == proof.compacted}
 
 
 def _compare(proof: Hash, members: t.Mapping[str, Hash]) -> str:
     """Compare a snapshot's hash with the hashes of members by endpoint. Return the problem, or an empty string.
 
-    Only hashes with the same compacted revision are comparable.
-
     :raises SnapshotError: at least half of the comparable members have different data.
     """
     if not members:
         return "not compared with the members, which did not return their data"
-    comparable = {endpoint: member for endpoint, member in members.items() if member.compacted == proof.compacted}
+    comparable = _select_comparable(proof, members)
     if not comparable:
         return DISCARDED
     other = [endpoint for endpoint, member in comparable.items() if member.value != proof.value]
     if 2 * len(other) >= len(comparable):
         raise SnapshotError(
             f"The snapshot does not have the same content as {', '.join(other)} at revision {proof.revision}. The data "
-            "of a member is damaged: compare `etcdctl endpoint hashkv --cluster`, and replace the one that differs."
+            "of a member is damaged. Replace a member only if a majority agrees against it, as quorum.etcd.status or "
+            "`etcdctl endpoint hashkv --cluster` shows."
         )
-    return f"{', '.join(other)} has other data at revision {proof.revision}: replace this member" if other else ""
+    return f"{', '.join(other)} has other data at revision {proof.revision}: see quorum.etcd.status" if other else ""
 
 
 def _is_healthy(answer: t.Mapping[str, t.Any]) -> bool:

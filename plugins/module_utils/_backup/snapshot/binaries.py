@@ -51,6 +51,9 @@ _MAX_UNUSED_SECONDS = DAY_SECONDS  # copied binaries that were not used for this
 _VERSION_LINE = re.compile(r"etcd Version: (\S+)")
 # etcdctl ends with "context deadline exceeded" after a failed TLS handshake, and logs the cause only in a warning.
 _TLS_FAILURE = re.compile(r'(?:x509|remote error: tls): [^"\\\n]+')
+_LOGIN_FAILURE = re.compile(
+    r"etcdserver: (?:user name is empty|user name not found|permission denied|authentication failed[\w, ]*)"
+)
 _SANDBOXED = "QUORUM_SANDBOXED"  # a variable that the backup units set
 _NEW_USER, _NEW_NETWORK = 0x10000000, 0x40000000  # for unshare(2)
 _USUAL_PATH = "/usr/local/bin:/usr/bin:/bin"
@@ -124,6 +127,7 @@ class Binaries:
         asks_own_member = not endpoint and "--cluster" not in words
         if code and asks_own_member:
             self._raise_tls_failure(problem)
+            self._raise_login_failure(problem)
         try:
             return json.loads(out)
         except ValueError:
@@ -148,6 +152,15 @@ class Binaries:
         if failure:
             raise SnapshotError(f"The TLS connection to {self.endpoint} failed: {failure[0]}.")
 
+    def _raise_login_failure(self, error_output: str, endpoint: str = "") -> None:
+        """Raise ``SnapshotError`` if etcdctl has reported a missing or rejected login."""
+        failure = _LOGIN_FAILURE.search(error_output)
+        if failure:
+            raise SnapshotError(
+                f"{endpoint or self.endpoint} requires a valid login ({failure[0]}).",
+                remedy="Set login_user and login_password to a user with the role root.",
+            )
+
     @property
     def version(self) -> str:
         """The version that ``etcd --version`` reports, or an empty string if it reports none."""
@@ -168,6 +181,7 @@ class Binaries:
         """
         code, _out, problem = self._run("etcdctl", "snapshot", "save", path, endpoint=endpoint)
         if code:
+            self._raise_login_failure(problem, endpoint)
             raise SnapshotError(f"{endpoint or self.endpoint} returned no snapshot: {failure_reason(problem, code)}")
 
     def restore(self, path: str, data_dir: str, *options: str) -> None:

@@ -1,0 +1,131 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Recognize a restore that has not taken effect, and the left-behind members that it would displace.
+
+A restore is pending from the moment at which a host has the restored data until the restored cluster first has a
+quorum. The previous cluster may serve again in the meantime, so each run that would complete the restore has to ask.
+This module does no I/O.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._core.errors import Problem
+from ...module_utils._core.former_members import LostMember, find_lost
+from ...module_utils._core.model import ObservedHost, ServerAtLostAddress
+from ...module_utils._core.settings.data_directories import is_staging_path
+from ...module_utils._core.text import escape_unprintable, format_extra_vars_option
+from .lost_members import RESTORED_TERM, is_unused_restore, merge_records
+from .messages import Message, PlanWarning
+from .refusals import make_refusal
+from .view import ClusterView
+
+
+@dataclasses.dataclass(frozen=True)
+class PendingRestore:
+    """A restored cluster that has never had a quorum, as far as the observed hosts show.
+
+    :ivar hosts: the hosts on which the restored data is in place.
+    :ivar time: when the first of these hosts got the data, in seconds since the epoch.
+    :ivar left_behind: the previous members that the restore has recorded.
+    """
+
+    cluster_id: str
+    hosts: tuple[str, ...]
+    time: int
+    left_behind: tuple[LostMember, ...]
+
+
+def find_pending_ids(observed: t.Collection[ObservedHost]) -> set[str]:
+    """Return the IDs of the restored clusters that have never had a quorum."""
+    restored_ids = {host.data.cluster_id for host in observed if is_unused_restore(host.data)}
+    return restored_ids - {host.data.cluster_id for host in observed if _has_served(host)}
+
+
+def find_pending_restores(observed: t.Mapping[str, ObservedHost]) -> list[PendingRestore]:
+    """Return the pending restores on the hosts. Interrupted attempts can leave several."""
+    placed = {host: each for host, each in observed.items() if not is_staging_path(each.data.path)}
+    restores = []
+    for cluster_id in sorted(find_pending_ids(placed.values())):
+        own = {host: each for host, each in placed.items() if each.data.cluster_id == cluster_id}
+        left_behind = find_lost(merge_records(own.values(), cluster_id), (), ())
+        time = min(each.data.restored for each in own.values() if each.data.restored)
+        restores.append(PendingRestore(cluster_id, tuple(own), time, tuple(left_behind)))
+    return restores
+
+
+def _has_served(host: ObservedHost) -> bool:
+    """Return whether a host shows that its cluster has had a quorum. The WAL of a healthy server may not be read."""
+    return host.data.last_term > RESTORED_TERM or (host.local is not None and host.local.healthy)
+
+
+def collect_servers(observed: t.Iterable[ObservedHost]) -> dict[str, ServerAtLostAddress]:
+    """Return the most informative answer from each address. A server may reject the hosts that it does not know."""
+    servers = [server for host in observed for server in host.internal.servers_at_lost_addresses]
+    servers.sort(key=lambda server: (server.has_quorum is not False, server.cluster_id))
+    return {server.address: server for server in servers}
+
+
+def find_serving_members(
+    left_behind: t.Iterable[LostMember], observed: t.Collection[ObservedHost]
+) -> dict[LostMember, str]:
+    """Return the cluster ID of each left-behind member that may accept writes for an incarnation of the cluster."""
+    known_ids = {
+        cluster_id
+        for host in observed
+        for cluster_id in (
+            *host.data.ids,
+            *host.fence_record.former_ids,
+            *(host.fence.related_ids if host.fence else ()),
+        )
+    }
+    serving_ids = {
+        address: server.cluster_id
+        for address, server in collect_servers(observed).items()
+        if server.cluster_id and server.cluster_id in known_ids and server.has_quorum is not False
+    }
+    return {member: serving_ids[member.address] for member in left_behind if member.address in serving_ids}
+
+
+def describe_members(cluster_ids: t.Mapping[LostMember, str]) -> str:
+    """Format members with the cluster IDs that they have answered."""
+    distinct_ids = ", ".join(sorted(set(cluster_ids.values())))
+    return escape_unprintable(f"{', '.join(map(str, cluster_ids))}, with the cluster ID {distinct_ids}")
+
+
+def warn_of_unidentified_servers(view: ClusterView, left_behind: t.Iterable[LostMember]) -> t.Iterator[Message]:
+    """Warn of each server at a left-behind member's address that may or may not be that member."""
+    servers = collect_servers(view.observed.values())
+    for member in left_behind:
+        server = servers.get(member.address)
+        if server is not None and not server.cluster_id:
+            yield PlanWarning(
+                f"the server at the address of {member} cannot be identified ({escape_unprintable(server.rejection)}). "
+                "If that server is the member and serves clients, their writes are lost"
+            )
+
+
+def refuse_displacement(view: ClusterView, serving: t.Mapping[LostMember, str]) -> Problem:
+    """Return the refusal to displace a cluster that serves, which etcd_allow_data_loss overrides."""
+    pending_hosts = {host for restore in find_pending_restores(view.observed) for host in restore.hosts}
+    names = [desired.name for desired in view.desired if desired.host in pending_hosts]
+    code = "data-would-be-lost/pending" if names else "data-would-be-lost/left-behind"
+    option = format_extra_vars_option("etcd_replace_members", names)
+    return make_refusal(code, view.options.cluster, members=describe_members(serving), option=option)
+
+
+def check_completion(view: ClusterView) -> t.Iterator[Message]:
+    """Check a start of the cluster ``view.cluster_id``, which completes that cluster's restore if it is pending."""
+    for restore in find_pending_restores(view.observed):
+        if restore.cluster_id != view.cluster_id:
+            continue
+        yield PlanWarning("this start completes a pending restore")
+        yield from warn_of_unidentified_servers(view, restore.left_behind)
+        serving = find_serving_members(restore.left_behind, view.observed.values())
+        if serving:
+            refusal = refuse_displacement(view, serving)
+            yield PlanWarning(refusal.reason) if view.options.allow_data_loss else refusal

@@ -158,8 +158,8 @@ KINDS = {
     "versions-differ": Kind("members have different versions", "Run quorum.etcd.site for all members."),
     "settings-differ": Kind(
         "members have different settings",
-        "Put the values that you want into etcd_settings for all members, and run quorum.etcd.site, which reverts "
-        "manual changes.",
+        "Put the values that you want into etcd_settings for all members, and remove any such settings from the unit's "
+        "drop-ins. Then run quorum.etcd.site, which reverts manual changes to etcd.env.",
     ),
 }
 

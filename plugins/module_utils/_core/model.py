@@ -639,6 +639,8 @@ class InternalObservations:
     nonlocal_bind_versions: t.Tuple[int, ...] = ()
     lacks_trust_store: bool = False  # the host has no CA certificates for HTTPS
     lacks_spal: bool = False  # the host runs Amazon Linux 2023 without the repository that has Podman
+    confines_crun: bool = False  # AppArmor has a profile for Podman's runtime
+    missing_engine_part: str = ""  # the program or service that the desired engine is installed without
     is_installing_packages: t.Optional[bool] = None  # None if the package manager's locks cannot be read
     runs_dnsmasq: t.Optional[bool] = None  # only observed for the status
     record_without_fencing: t.Optional[FenceRecord] = None

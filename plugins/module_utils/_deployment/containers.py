@@ -20,6 +20,7 @@ from .._core.errors import ServiceError
 from .._core.image_name import ImageName
 from .._core.model import RunCommand
 from .._core.settings.container_mappings import container_labels
+from .._machine.systemd.properties import show_unit
 from .._machine.trust import privilege_drop_prefix
 
 LABEL = "quorum.etcd.service"
@@ -65,6 +66,20 @@ class Engine:
     def present(self) -> bool:
         """Whether the engine's client is on the PATH."""
         return shutil.which(self.name) is not None
+
+    def find_missing_part(self, *, root: str = "/") -> str:
+        """Return the program or service that a member's unit needs and an installed engine lacks, or an empty string.
+
+        Docker's snap has neither, and Podman's command ``docker`` has no service. ``root`` is for tests.
+        """
+        if not self.present:
+            return ""
+        if not os.path.exists(os.path.join(root, "usr/bin", self.name)):
+            return f"/usr/bin/{self.name}"
+        if self.name != "docker" or not os.path.isdir(os.path.join(root, "run/systemd/system")):
+            return ""
+        is_missing = show_unit("docker.service", ["LoadState"], self._run).get("LoadState") == "not-found"
+        return "docker.service" if is_missing else ""
 
     @property
     def repair_advice(self) -> str:

@@ -298,6 +298,8 @@ def observe(
             stored_members=_read_stored_members(data) if stored_members else (),
             lacks_trust_store=_system.lacks_trust_store("/"),
             lacks_spal=_system.lacks_spal("/"),
+            confines_crun=_system.confines_crun("/"),
+            missing_engine_part=engine.find_missing_part() if engine else "",
             is_installing_packages=is_installing_packages(),
             nonlocal_bind_versions=_system.read_nonlocal_bind_versions("/"),
             missing_hosts_entries=_find_missing_hosts_entries(process, run)

@@ -108,6 +108,12 @@ def lacks_spal(root: str) -> bool:
     )
 
 
+def confines_crun(root: str) -> bool:
+    """Return whether AppArmor is enabled and has a profile for Podman's runtime crun, as on Ubuntu 24.04."""
+    is_enabled = read_text(os.path.join(root, "sys/module/apparmor/parameters/enabled")).strip() == "Y"
+    return is_enabled and os.path.exists(os.path.join(root, "etc/apparmor.d/crun"))
+
+
 def default_address(addresses: t.Sequence[str]) -> str:
     """Return the source address of the default route, preferring IPv4."""
     sources = map(_source_address, _DOCUMENTATION_ADDRESSES)

@@ -144,6 +144,14 @@ def with_hosts_entries(spec: MemberSpec, specs: t.Iterable[MemberSpec], observed
     return dataclasses.replace(spec, hosts_entries=",".join(entries) or present)
 
 
+# --- Podman, whose options depend on the host's AppArmor profiles ---
+
+
+def with_apparmor(spec: MemberSpec, observed: ObservedHost) -> MemberSpec:
+    """Return the spec with what the host's unit must know about AppArmor."""
+    return dataclasses.replace(spec, confines_crun=True) if observed.internal.confines_crun else spec
+
+
 # --- The desired member that follows from a host's variables ---
 
 

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import pathlib
 import pkgutil
 import posixpath
 import re
@@ -123,7 +122,7 @@ def _is_in_writable_mount(spec: MemberSpec, path: str) -> bool:
         is_writable_by_target[target] = "ro" not in options.split(",")
     for option in spec.container_options:
         is_writable_by_target.update(dict.fromkeys(_PATH_IN_OPTION.findall(option), True))
-    targets = [target for target in is_writable_by_target if pathlib.PurePosixPath(path).is_relative_to(target)]
+    targets = [target for target in is_writable_by_target if f"{path}/".startswith(f"{target.rstrip('/')}/")]
     return bool(targets) and is_writable_by_target[max(targets, key=len)]
 
 
@@ -247,9 +246,13 @@ def _render_container_unit(spec: MemberSpec, needs: Privileges, fence: str, shut
     ``fence`` and ``shutdown`` are the rendered unit lines for fencing and for draining at shutdown.
     """
     unit_lines, service_lines, options = _ENGINES[spec.deployment]
+    # With no-new-privileges, crun stacks the container's AppArmor profile on its own profile. That combination denies
+    # network sockets on Ubuntu 24.04 (Ubuntu bug 2118824).
+    stacks_profiles = spec.deployment == "podman" and spec.confines_crun
     lines = [
         *options,
-        "--log-driver=none --read-only --cap-drop=all --security-opt=no-new-privileges",
+        "--log-driver=none --read-only --cap-drop=all"
+        + ("" if stacks_profiles else " --security-opt=no-new-privileges"),
         *(f"--cap-add={name}" for name in needs.capabilities),
         f"--network={spec.container_network}",
         *(_publish_options(spec) if spec.container_network == "bridge" else ()),

@@ -211,6 +211,7 @@ class MemberSpec:
     stands_by: t.Annotated[bool, Parsed.NEVER] = False
     had_learners: t.Annotated[bool, Parsed.NEVER] = False
     hosts_entries: t.Annotated[str, Parsed.NEVER] = ""  # the value of QUORUM_HOSTS_ENTRIES
+    confines_crun: t.Annotated[bool, Parsed.NEVER] = False  # the host's AppArmor has a profile for Podman's runtime
 
     @property
     def manages_users(self) -> bool:

@@ -21,7 +21,13 @@ from .._ansible.hosts import PlayHost
 from .._ansible.inventory_dir import common_default_directory
 from .._desired.datacenters import with_standby_roles
 from .._desired.errors import make_fatal_error, make_validation_error
-from .._desired.member import default_member_version, joining_address, with_hosts_entries, with_newer_data
+from .._desired.member import (
+    default_member_version,
+    joining_address,
+    with_apparmor,
+    with_hosts_entries,
+    with_newer_data,
+)
 from .._desired.parse import parse_member_spec
 from .._desired.releases.etcd_releases import DEFAULT_RELEASE
 from .._desired.settings.former_settings import translate_settings
@@ -133,7 +139,7 @@ def build_specs(
     ]
     desired = [with_newer_data(spec, observed[spec.host]) for _host, spec in specs]
     stages = [[with_hosts_entries(spec, stage, observed[spec.host]) for spec in stage] for stage in (*steps, desired)]
-    return stages, tuple(errors)
+    return [[with_apparmor(spec, observed[spec.host]) for spec in stage] for stage in stages], tuple(errors)
 
 
 def plan_upgrade_versions(

@@ -207,6 +207,19 @@ Variables:
     reason: "drop-ins on {subject} override the unit {service}: {overrides}"
     remedy: Remove these lines from the drop-in, and put etcd's settings into etcd_settings.
 
+  engine-unsupported:
+    page: |
+      A member's unit runs `/usr/bin/docker` and requires `docker.service`, or it runs `/usr/bin/podman`. The engine on
+      the host is installed in another way, for example as a snap.
+    docker:
+      reason: "{subject} has a command docker, but no {missing}, which the member's unit needs"
+      remedy: >-
+        Install Docker from a package, such as docker.io or docker-ce, because its snap is not supported. If the command
+        docker runs Podman, set etcd_deployment to podman.
+    podman:
+      reason: "{subject} has a command podman, but no {missing}, which the member's unit needs"
+      remedy: Install Podman from a package, or create {missing} as a symbolic link to the installed podman.
+
   port-taken:
     page: |
       Another process on the host uses a port that etcd or dnsmasq needs.

@@ -34,6 +34,9 @@ _ADDED_LATER = re.compile(
     r"|^  --property=.* \\\n"  # the sandbox and restart policy of the fencing watcher
     r"|^(?:CapabilityBoundingSet|AmbientCapabilities)=CAP_DAC_OVERRIDE\n|^  --cap-add=DAC_OVERRIDE \\\n"
 )
+# Podman's unit lacks the last option if AppArmor confines crun. A container that runs with the option needs no restart.
+_WITHOUT_NO_NEW_PRIVILEGES = "  --log-driver=none --read-only --cap-drop=all \\\n"
+_WITH_NO_NEW_PRIVILEGES = "  --log-driver=none --read-only --cap-drop=all --security-opt=no-new-privileges \\\n"
 # A name in capitals is a variable on a line that lacks its continuation.
 _NOT_SHOWN = re.compile(r"comment|Environment|Exec\w+|SetCredential|[A-Z\d_]+")
 _VOLUME = re.compile(r"--volume=([^:\s]+):([^:\s]+)")
@@ -202,5 +205,6 @@ def conflicting_drop_ins(
 
 def _significant_lines(unit: str) -> str:
     """Return the unit without comments and without the lines that do not require a restart."""
+    unit = unit.replace(_WITHOUT_NO_NEW_PRIVILEGES, _WITH_NO_NEW_PRIVILEGES)
     lines = _ADDED_LATER.sub("", _RESUME_LINES.sub("", unit)).splitlines()
     return "\n".join(line for line in lines if not line.startswith("#"))

@@ -63,6 +63,7 @@ def _run_checks(view: ClusterView, step: Step, *, is_essential: bool) -> t.Itera
     yield from _check_config_dir(desired, observed)
     yield from check_security_policy(desired, observed)
     yield from _check_drop_ins(desired, observed)
+    yield from _check_engine(desired, observed)
     yield from _check_installed_version(desired, observed)
     yield from _check_quota(view, desired)
     yield from _warn_of_corrected_paths(step, observed)
@@ -129,6 +130,14 @@ def _check_drop_ins(desired: Desired, observed: ObservedHost) -> t.Iterator[Prob
         yield make_refusal(
             "drop-in-overrides-unit", desired.host, service=desired.service, overrides="; ".join(overrides)
         )
+
+
+def _check_engine(desired: Desired, observed: ObservedHost) -> t.Iterator[Problem]:
+    """Refuse a container engine that can pull an image, but that the unit cannot use."""
+    missing = observed.internal.missing_engine_part
+    if missing:
+        code = "engine-unsupported/docker" if desired.deployment == "docker" else "engine-unsupported/podman"
+        yield make_refusal(code, desired.host, missing=missing)
 
 
 def _check_installed_version(desired: Desired, observed: ObservedHost) -> t.Iterator[Problem]:

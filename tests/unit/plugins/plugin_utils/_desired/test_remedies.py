@@ -1099,7 +1099,7 @@ SETTINGS: dict[str, Case] = {
     ),
     "no boolean": Case(settings, {"pre-vote": "yes"}, {"Use `true` or `false`.": {"pre-vote": True}}),
     "no number": Case(
-        settings, {"quota-backend-bytes": "8G"}, {"Write digits only.": {"quota-backend-bytes": 8589934592}}
+        settings, {"quota-backend-bytes": "8G"}, {"Write `8589934592`.": {"quota-backend-bytes": 8589934592}}
     ),
     "a large number": Case(
         settings,

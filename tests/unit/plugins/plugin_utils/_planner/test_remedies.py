@@ -624,6 +624,27 @@ CASES: dict[str, Case] = {
         ),
         {"remove these lines from the drop-in": shows(1, "service", drop_ins={})},
     ),
+    "engine-unsupported/docker": Case(
+        lambda: (
+            Scene(formed=False)
+            .set_desired(2, deployment="docker")
+            .change(2, "internal", missing_engine_part="docker.service")
+        ),
+        {
+            "install `docker.io`": shows(2, "internal", missing_engine_part=""),
+            "set `etcd_deployment` to `podman`": lambda scene: scene.set_desired(2, deployment="podman").change(
+                2, "internal", missing_engine_part=""
+            ),
+        },
+    ),
+    "engine-unsupported/podman": Case(
+        lambda: (
+            Scene(formed=False)
+            .set_desired(2, deployment="podman")
+            .change(2, "internal", missing_engine_part="/usr/bin/podman")
+        ),
+        {"create `/usr/bin/podman`": shows(2, "internal", missing_engine_part="")},
+    ),
     "program-not-allowed": Case(
         lambda: Scene(formed=False).change(2, policy=ObservedPolicy({"/opt/etcd": "var_t"})),
         {

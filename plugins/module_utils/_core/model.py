@@ -20,6 +20,7 @@ import typing as t
 from .accounts import ObservedAccounts
 from .backup_schedule import ObservedSchedule, RepositoryProof
 from .clients import ObservedClients
+from .comparison import Comparison
 from .identity import Identity
 from .links import HostsEntry, ObservedLink, ObservedNameserver
 from .settings.data_directories import DataDirectories
@@ -122,6 +123,7 @@ class Alarm:
 NOSPACE = "NOSPACE"
 
 DEFAULT_QUOTA_BYTES = 2 * 2**30
+NEARLY_FULL_PERCENT = 80  # of the quota, as in the alert etcdDatabaseQuotaLow
 _MAX_REQUEST_BYTES = 3 * 2**19  # etcd's default for max-request-bytes
 
 
@@ -157,6 +159,11 @@ class Space:
     def percent(self) -> int:
         """The file size as a percentage of the quota, or 0 if there is no limit."""
         return 0 if self.quota < 0 else 100 * self.size // self.limit
+
+    @property
+    def is_nearly_full(self) -> bool:
+        """Whether the file has reached ``NEARLY_FULL_PERCENT`` of the quota."""
+        return self.percent >= NEARLY_FULL_PERCENT
 
     def __str__(self) -> str:
         """Format the size and ``limit``, such as ``1.5 GiB of 2.0 GiB``, even if the quota is negative (no limit)."""
@@ -629,6 +636,25 @@ class ObservedProxy:
 
 
 @dataclasses.dataclass(frozen=True)
+class ObservedHistory:
+    """The numbers of a member's current keys and of its revisions.
+
+    :ivar compacted_revision: 0 if the history has never been compacted.
+    :ivar compacted_at: the Unix time of the last compaction, 0 without a compaction since the server's start, and
+        ``None`` before etcd 3.5.
+    """
+
+    keys: int
+    revision: int
+    compacted_revision: int = 0
+    compacted_at: t.Optional[float] = None
+
+
+REPEATED_CRASHES = 3
+"""From this number of automatic restarts on, the crashes of the last day are counted and reported."""
+
+
+@dataclasses.dataclass(frozen=True)
 class InternalObservations:
     """The observations that ``server_info`` neither documents nor promises to keep. New observations belong here."""
 
@@ -646,6 +672,10 @@ class InternalObservations:
     record_without_fencing: t.Optional[FenceRecord] = None
     servers_at_lost_addresses: t.Tuple[ServerAtLostAddress, ...] = ()
     stored_members: t.Tuple[StoredMember, ...] = ()  # only observed for a restore
+    recent_crashes: t.Optional[int] = 0  # None if the journal does not show when systemd has restarted the server
+    backup_login_rejection: str = ""  # etcd's reason for rejecting the login of scheduled backups
+    history: t.Optional[ObservedHistory] = None  # only observed for a nearly full database
+    data_difference: t.Optional[Comparison] = None  # what a backup on this host has found
 
 
 @dataclasses.dataclass(frozen=True)
@@ -719,6 +749,13 @@ class ObservedHost:
         """The database size in bytes from the server's status, or else from the data directory (0 without data)."""
         status = self.local.status if self.local is not None else None
         return status.db_size if status is not None else self.data.size
+
+    @property
+    def space(self) -> t.Optional[Space]:
+        """The size and the quota of a running server's database, or ``None`` if the server has reported no size."""
+        if self.local is None or self.local.status is None or self.process is None:
+            return None
+        return Space(self.local.status.db_size, int(self.running.get("ETCD_QUOTA_BACKEND_BYTES") or 0))
 
     @property
     def version(self) -> t.Optional[Version]:

@@ -29,6 +29,7 @@ from .._core.address import is_host_name, is_loopback, url_host
 from .._core.backup_schedule import ObservedSchedule, RepositoryProof
 from .._core.choices import CONTAINER_ENGINES
 from .._core.clients import ObservedClients
+from .._core.comparison import Comparison
 from .._core.errors import DataError, QuorumError
 from .._core.identity import Identity
 from .._core.image_name import ImageName
@@ -140,6 +141,7 @@ class _Backups(t.NamedTuple):
     listed_at: float = 0.0
     unread: str = ""
     proof: RepositoryProof | None = None
+    difference: Comparison | None = None
 
 
 def observe(
@@ -296,6 +298,7 @@ def observe(
             record_without_fencing=None if fence else record,
             servers_at_lost_addresses=servers_at_lost_addresses,
             stored_members=_read_stored_members(data) if stored_members else (),
+            data_difference=backups.difference,
             lacks_trust_store=_system.lacks_trust_store("/"),
             lacks_spal=_system.lacks_spal("/"),
             confines_crun=_system.confines_crun("/"),
@@ -510,6 +513,7 @@ def _read_backups(instance: Instance, wanted: BackupQuery, data: ObservedData) -
 
 def _read_backup_files(instance: Instance, wanted: BackupQuery, data: ObservedData, problem: str) -> _Backups:
     """Summarize the files in the backup directory in a child process, and add the directory's ``problem``."""
+    from .._backup.snapshot.difference_note import read_difference
     from .._backup.snapshot.stored_note import note_path, read_proof, read_store_outcome, read_upkeep
     from .._core.lineage import Trace
     from .backups import summarize_backups
@@ -528,6 +532,7 @@ def _read_backup_files(instance: Instance, wanted: BackupQuery, data: ObservedDa
             listed_at=upkeep.listed_at,
             unread=upkeep.unread,
             proof=read_proof(note),
+            difference=read_difference(wanted.directory, data.cluster_id),
         )
 
     return read_in_child(wanted.directory, read)

@@ -320,13 +320,19 @@ def _check_clocks(servers: t.Sequence[Server]) -> _Evidence:
 
 def _check_compaction(servers: t.Sequence[Server]) -> _Evidence:
     """Yield ``history-kept`` if auto-compaction is off, revisions have piled up, and nothing has compacted lately."""
-    if any(server.setting("auto-compaction-retention") != "0s" for server in servers):
+    if any(has_auto_compaction(server.host) for server in servers):
         return
     server = max(servers, key=lambda candidate: candidate.age)
     compacted = max(server.value("etcd_debugging_mvcc_compact_revision"), 0)
     revisions = server.value("etcd_debugging_mvcc_current_revision") - compacted
     if revisions > MAX_HISTORY_REVISIONS and (not compacted or _compacted_long_ago(server)):
         yield "history-kept", "", f"it has {revisions:,.0f} revisions"
+
+
+def has_auto_compaction(host: ObservedHost) -> bool:
+    """Return whether a running server compacts the history by itself."""
+    name = "auto-compaction-retention"
+    return effective_value(name, host.running.get(environment_variable(name)), host.version or _OLDEST_VERSION) != "0s"
 
 
 def _compacted_long_ago(server: Server) -> bool:

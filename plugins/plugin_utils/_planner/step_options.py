@@ -176,10 +176,14 @@ class DefragmentOptions:
 
     :ivar compact: whether the history of all keys is discarded first.
     :ivar disarm: whether the NOSPACE alarm is disarmed afterwards.
+    :ivar min_size: if not 0, the size in bytes from which the module defragments, instead of its default.
+    :ivar min_free: if not 0, the percentage of free space from which the module defragments, instead of its default.
     """
 
     compact: bool = False
     disarm: bool = False
+    min_size: int = 0
+    min_free: int = 0
 
 
 @dataclasses.dataclass(frozen=True)

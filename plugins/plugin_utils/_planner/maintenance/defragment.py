@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 
 from ....module_utils._core.defragmentation import is_worth_defragmenting
-from ....module_utils._core.model import NOSPACE, format_size
+from ....module_utils._core.model import NOSPACE, Space, format_size
 from ..draft import Draft
 from ..hosts.data_directory import move_aside_hint
 from ..hosts.matching import replace_option
@@ -37,6 +37,7 @@ def draft_defragmentation(view: ClusterView) -> Draft:
     steps = []
     for desired, status in sorted(view.healthy_voters(), key=lambda pair: pair[1].member_id == leader_id):
         free = status.db_size - status.db_size_in_use
+        reason = f"{format_size(free)} of {format_size(status.db_size)} is free"
         if status.member_id in corrupt_ids:
             warning = PlanWarning(
                 f"{desired.host} has the alarm CORRUPT, which is never disarmed: stop {desired.service} there, "
@@ -45,8 +46,11 @@ def draft_defragmentation(view: ClusterView) -> Draft:
             )
             messages.append(warning)
         elif is_full or is_worth_defragmenting(status.db_size, free):
-            reason = f"{format_size(free)} of {format_size(status.db_size)} is free"
             options = DefragmentOptions(compact=is_full)
+            steps.append(Step(desired.host, DEFRAGMENT, reason, member_id=status.member_id, options=options))
+        elif _regains_room(view.observed[desired.host].space, free):
+            options = DefragmentOptions(min_size=1, min_free=1)
+            reason += ", and the database is nearly full"
             steps.append(Step(desired.host, DEFRAGMENT, reason, member_id=status.member_id, options=options))
     if is_full and steps:
         # The alarm only ends once the history is compacted and the files of all members are smaller.
@@ -54,3 +58,10 @@ def draft_defragmentation(view: ClusterView) -> Draft:
         messages.append(PlanNote("writes are refused (NOSPACE): the history of all keys is discarded"))
     turns = [Turn((step,), "one member at a time, so that the cluster keeps its quorum") for step in steps]
     return Draft(view, DEFRAGMENT if turns else "nothing", turns, messages)
+
+
+def _regains_room(space: Space | None, free_bytes: int) -> bool:
+    """Return whether a database is nearly full only because of its free space, which is at least 1 % of the file."""
+    if space is None or not space.is_nearly_full or 100 * free_bytes < space.size:
+        return False
+    return not Space(space.size - free_bytes, space.quota).is_nearly_full

@@ -10,7 +10,14 @@ import dataclasses
 import typing as t
 
 from ....module_utils._cluster.health import ServersView, member_health
-from ....module_utils._core.model import Member, ObservedData, ObservedHost, dataclass_from_mapping, format_size
+from ....module_utils._core.model import (
+    Member,
+    ObservedData,
+    ObservedHost,
+    ObservedService,
+    dataclass_from_mapping,
+    format_size,
+)
 from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.text import format_extra_vars_option
 from ....module_utils._machine.systemd.jobs import describe_awaited_units
@@ -198,13 +205,21 @@ def _why_down(observed: ObservedHost) -> str:
         return describe_drain(service)
     if service.fenced:
         return "its server has not started yet: fencing cannot rule out a failover"
-    if service.queued:
+    if _keeps_exiting(service) and not observed.data.damage:
+        cause = f": {service.error}" if service.error else ""
+        return f"its server keeps exiting, and systemd has restarted it {service.restarts} times{cause}"
+    if service.queued and not _keeps_exiting(service):
         return f"its server has not started yet: systemd waits for {describe_awaited_units(service.queued_behind)}"
     if observed.data.damage:
         return f"its server is not running: its data is damaged or outdated ({service.error or observed.data.damage})"
     if is_empty(observed) and not service.error:
         return "its server is not running, and it has no data"
     return NOT_RUNNING + (f" (etcd logged: {service.error})" if service.error else "")
+
+
+def _keeps_exiting(service: ObservedService) -> bool:
+    """Return whether a unit without a server is in a restart loop, in which each attempt briefly looks like a start."""
+    return service.restarts > 1 and service.state in ("activating", "active") and not service.queued_behind
 
 
 def _role_of_host(observed: ObservedHost, member: Member | None) -> str:

@@ -26,7 +26,7 @@ AUTOMATIC = {
 MANUAL = {
     "etcdClustersMixed": "quorum.etcd.status",
     "etcdInsufficientMembers": "quorum.etcd.site",
-    "etcdAlarm CORRUPT": "quorum.etcd.site -e etcd_replace_members=NAME",
+    "etcdAlarm CORRUPT": "quorum.etcd.status",  # names the member, and the steps that replace it
 }
 
 AT_STAKE = "data or the quorum are at stake, so nothing was done"

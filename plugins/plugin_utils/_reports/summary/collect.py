@@ -212,14 +212,23 @@ def _summarize(
         record=record,
         reports=tuple(dict.fromkeys(line for own in hosts.values() if record.kind for line in read_reports(own))),
         check_mode=check_mode,
+        finding_codes=_read_finding_codes(cluster, planned) if record.kind and operation == CONVERGE else (),
     )
+
+
+def _read_latest_plans(hosts: Hosts) -> Variables:
+    """Return the latest result of the action ``plan``."""
+    return max((_result(own, PLANS) for own in hosts.values()), key=lambda result: result.get("number", -1))
+
+
+def _read_finding_codes(cluster: str, hosts: Hosts) -> tuple[str, ...]:
+    findings = _read_latest_plans(hosts).get("findings", ())
+    return tuple(dict.fromkeys(str(found["code"]) for found in findings if found["cluster"] == cluster))
 
 
 def _read_record(cluster: str, hosts: Hosts) -> PlanRecord:
     """Return the record of the cluster's latest plan, or an empty record if this run of the role has made no plan."""
-    results = (_result(own, PLANS) for own in hosts.values())
-    latest = max(results, key=lambda result: result.get("number", -1))
-    record = decode(PlanRecord, latest.get("records", {}).get(cluster, {}))
+    record = decode(PlanRecord, _read_latest_plans(hosts).get("records", {}).get(cluster, {}))
     if record.restored_peer_urls and any(map(has_found_replacement, hosts.values())):
         record = dataclasses.replace(record, replaces_cluster=True)
     return PlanRecord() if _is_observed_again(record, hosts) and not record.continues else record

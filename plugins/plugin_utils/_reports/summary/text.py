@@ -41,6 +41,7 @@ class Summary:
     :ivar dns_work: what the plays for DNS have done.
     :ivar dns_advice: what remains to be done about the SRV records.
     :ivar reminders: what remains to be done about drained members, and unreachable hosts that the run did not need.
+    :ivar finding_codes: the codes of the findings that the plan has reported.
     """
 
     subject: str
@@ -55,6 +56,7 @@ class Summary:
     dns_work: tuple[Work, ...] = ()
     reminders: tuple[str, ...] = ()
     dns_advice: str = ""
+    finding_codes: tuple[str, ...] = ()
 
 
 def format_summaries(summaries: t.Iterable[Summary]) -> str:
@@ -197,7 +199,8 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
     if not summary.progress.done and _is_left_stopped(summary):
         return "to start", summary.command.replace("{}", "site")
     if not (summary.progress.done or summary.dns_work or summary.reminders or _advise_on_ca_rotation(summary)):
-        return "next", f"nothing. To see the details: {status}"
+        findings = f"Follow the remedies of the findings above: {', '.join(summary.finding_codes)}."
+        return "next", findings if summary.finding_codes else f"nothing. To see the details: {status}"
     if summary.check_mode and (summary.progress.done or summary.dns_work):
         consent = ", and with -e etcd_allow_data_loss=true" if _replaces_served_data(summary) else ""
         return "next", f"To make these changes, run the same command without --check{consent}."

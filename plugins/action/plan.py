@@ -121,7 +121,8 @@ def _collect_remedies(result: Result, cluster: str, run: Run) -> PlannedRemedies
     for host in (host for host in run.hosts if host.known.cluster == cluster):
         desired = result["hosts"].get(host.known.host, {}).get("desired", {})
         version, environment = desired.get("version", ""), desired.get("environment", {})
-        members.append(PlannedMember(host.known.host, host.known.name, host.observed, version, environment))
+        record = result["hosts"].get(host.known.host, {}).get("server", {}).get("fence_record")
+        members.append(PlannedMember(host.known.host, host.known.name, host.observed, version, environment, record))
     return PlannedRemedies(members, [change for change in result["changes"] if change["cluster"] == cluster])
 
 

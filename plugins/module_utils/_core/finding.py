@@ -42,6 +42,9 @@ class Kind(t.NamedTuple):
 
 # The most urgent kind comes first.
 KINDS = {
+    "restore-pending": Kind(
+        "a restore has not taken effect", "To complete the restore, repeat the command that has failed."
+    ),
     "previous-cluster-running": Kind(
         "members that a restore has left behind are running", "Keep clients away from these machines."
     ),
@@ -69,6 +72,14 @@ KINDS = {
     ),
     "start-blocked": Kind(
         "the server would not start again", "Without a repair, the member stays down after its next stop."
+    ),
+    "fencing-stopped": Kind(
+        "fencing does not work", "Run quorum.etcd.site, which does not restart the member for that."
+    ),
+    "fencing-incomplete": Kind(
+        "fencing is incomplete",
+        "Repair that member's host, or stop it permanently and name the member in etcd_remove_members (by its address, "
+        "if a current member has taken its name).",
     ),
     "data-in-memory": Kind(
         "its files are in temporary storage",

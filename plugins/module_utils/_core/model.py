@@ -600,11 +600,15 @@ class StoredMember:
 
 @dataclasses.dataclass(frozen=True)
 class ServerAtLostAddress:
-    """A server that answers where a lost member was. Without a ``cluster_id``, ``rejection`` has the reason."""
+    """A server that answers where a lost member was. Without a ``cluster_id``, ``rejection`` has the reason.
+
+    :ivar has_quorum: ``None`` for etcd 3.4, whose peer port cannot prove a quorum.
+    """
 
     address: str
     cluster_id: str = ""
     rejection: str = ""
+    has_quorum: t.Optional[bool] = False
 
 
 @dataclasses.dataclass(frozen=True)

@@ -176,7 +176,7 @@ def observe(
     :param tls_files: the paths of the desired TLS files, by setting names such as ``peer-cert-file``.
     :param last_entry: read the last WAL entry even if the server is healthy, for a restore from the members' data.
         Without data, the staging directory of an interrupted restore is observed instead.
-    :param stored_members: read the members that the data lists, and resolve their host names, for a restore.
+    :param stored_members: read the members that the data lists, and ask whether they serve, for a restore.
     :param backup: the backups to observe, if any.
     :param ports: the TCP ports that the firewall must allow. Without ports, the firewall is not observed.
     :param wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
@@ -243,7 +243,8 @@ def observe(
     nameservers = _observe_nameservers(process, links, run) if process else ()
     observes_fence = not os.geteuid() and has_fencing(files.unit, instance.service)  # only root can read the data
     record = read_record(data.path) if observes_fence else read_record_without_fencing(data.path)
-    wait_for_lost_addresses = _start_asking_lost_addresses(record, local, uses, on_host)
+    stored = _read_stored_members(data) if stored_members else ()
+    wait_for_lost_addresses = _start_asking_lost_addresses(record, stored, local, uses, on_host)
     fence = _observe_fence(instance, files, data, process, run) if observes_fence else None
     servers_at_lost_addresses = wait_for_lost_addresses()
     return ObservedHost(
@@ -297,7 +298,7 @@ def observe(
             nameservers=nameservers,
             record_without_fencing=None if fence else record,
             servers_at_lost_addresses=servers_at_lost_addresses,
-            stored_members=_read_stored_members(data) if stored_members else (),
+            stored_members=stored,
             data_difference=backups.difference,
             lacks_trust_store=_system.lacks_trust_store("/"),
             lacks_spal=_system.lacks_spal("/"),
@@ -401,11 +402,14 @@ def _observe_fence(
         is_running=process is not None,
         seconds=_FENCE_TIMEOUT_SECONDS,
     )
-    return dataclasses.replace(observed, watcher=observe_watcher(instance.service, run)) if process else observed
+    if process is None:
+        return observed
+    return dataclasses.replace(observed, watcher=observe_watcher(instance.service, files.unit or "", run))
 
 
 def _start_asking_lost_addresses(
     record: FenceRecord | None,
+    stored: t.Sequence[StoredMember],
     local: ObservedEndpoint | None,
     environment: t.Mapping[str, str],
     on_host: t.Callable[[str], str],
@@ -415,12 +419,13 @@ def _start_asking_lost_addresses(
     The fencing check runs meanwhile, so that a silent machine costs only one timeout. The answers of that check cannot
     be reused, because it asks by host name, and a name may lead to another machine by now.
     """
-    if record is None or not record.members:
+    record = record or FenceRecord()
+    if not record.members and not stored:
         return tuple
     from .fencing.lost_addresses import ask_lost_addresses
 
     listed = (local.members or local.last_known or ()) if local is not None else ()
-    ask = functools.partial(ask_lost_addresses, record, listed, environment, on_host, _FENCE_TIMEOUT_SECONDS)
+    ask = functools.partial(ask_lost_addresses, record, listed, environment, on_host, _FENCE_TIMEOUT_SECONDS, stored)
     return start_in_thread(ask).result
 
 

@@ -38,7 +38,7 @@ def update_fencing(
             with reporting_os_errors(request.data_dir, "written", DataError):
                 write_record(request.data_dir, record)
     if service.main_pid and has_fencing(request.unit, service.name):
-        state = observe_watcher(service.name, run)
+        state = observe_watcher(service.name, request.unit, run)
         if state in (MISSING, OUTDATED):
             actions.append(f"start {service.name}-fence, which is {state}")
             if not check_mode:

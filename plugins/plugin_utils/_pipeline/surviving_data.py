@@ -15,6 +15,7 @@ from ...module_utils._core.lineage import History
 from ...module_utils._core.model import ObservedData, ObservedHost, ObservedSalvage
 from .._desired.errors import make_fatal_error
 from .._desired.variables import ObservedHosts
+from .._planner.lost_members import is_unused_restore
 from .._planner.plan import Source
 from .cluster_history import member_data_by_host
 
@@ -30,17 +31,15 @@ def find_survivor_source(observed: ObservedHosts, history: History, named: str, 
     Among equal data, the first host in ``observed`` wins.
 
     :param observed: the result of ``with_recoverable_data``.
-    :param named: if not empty, only data that has this current or previous cluster ID counts.
+    :param named: if not empty, only data with this cluster ID counts, or without such data, its restores.
     :param passing: the temporary file on the controller through which the data is copied.
     :param now: the current time, in seconds since the epoch, which becomes the source's ``time``.
     :raises InvalidInput: ``named`` is empty, and the hosts have data of unrelated clusters.
     """
+    with_data = {host: each for host, each in observed.items() if each.data.initialised and each.data.last_index}
+    exact = {host: each for host, each in with_data.items() if named and each.data.cluster_id == named}
     data_by_host = member_data_by_host(
-        {
-            host: each
-            for host, each in observed.items()
-            if each.data.initialised and each.data.last_index and named in ("", *each.data.ids)
-        }
+        exact or {host: each for host, each in with_data.items() if named in ("", *each.data.ids)}
     )
     if not data_by_host:
         return Source()
@@ -55,6 +54,8 @@ def find_survivor_source(observed: ObservedHosts, history: History, named: str, 
     text = f"the surviving data on {host} (term {end.term}, index {end.index:,})"
     if salvage is not None:
         text = f"the {salvage.source} on {host} ({_describe_revision(salvage)})"
+    if named or any(each.data.cluster_id != newest_id for each in with_data.values()):
+        text += f", of the cluster {newest_id}"
     loss = "; ".join(_describe_losses(observed, newest_id))
     path, size = data_by_host[host].path, observed[host].db_size
     return Source(
@@ -136,8 +137,7 @@ def _find_newest_id(everything: t.Sequence[ObservedData], history: History) -> s
 
 def _is_overtaken(restored: ObservedData, everything: t.Iterable[ObservedData]) -> bool:
     """Return whether data was restored from survivors but never used, while the previous cluster advanced."""
-    # The first leader begins the second term.
-    if restored.last_term != 1 or not restored.former_ids or not any(restored.former_end):
+    if not is_unused_restore(restored) or not restored.former_ids or not any(restored.former_end):
         return False
     origin = Position(restored.former_ids[0], 0, *restored.former_end)
     return any(_end_of(data) > origin for data in everything if data.cluster_id == origin.cluster_id)

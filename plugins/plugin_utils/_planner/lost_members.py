@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._cluster.fencing_rules import FAILING, MISSING, OUTDATED, REJOIN_REMEDY, describe_end_of_doubt
+from ...module_utils._cluster.fencing_rules import REJOIN_REMEDY, advise_on_wait
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.address import is_loopback, url_host
 from ...module_utils._core.former_members import (
@@ -28,10 +28,12 @@ from ...module_utils._core.former_members import (
     with_port_of,
     without_fencing,
 )
-from ...module_utils._core.model import Desired, FenceRecord, Member, ObservedHost
+from ...module_utils._core.model import Desired, FenceRecord, Member, ObservedData, ObservedHost
+from ...module_utils._core.settings.data_directories import is_staging_path
 from ...module_utils._core.settings.server_settings import ServerSettings
 from ...module_utils._core.text import escape_unprintable, format_extra_vars_option
 
+RESTORED_TERM = 1  # the raft term of restored data; the first leader begins the second term
 _PEER_TLS_PREFIX = "ETCD_PEER_"
 
 
@@ -40,7 +42,18 @@ def merge_records(observed: t.Iterable[ObservedHost], cluster_id: str) -> FenceR
     hosts = [host for host in observed if host.data.cluster_id == cluster_id]
     records = sorted((host.fence_record for host in hosts), key=lambda record: sorted(record.members.items()))
     merged = combine_records(records)
-    return merged if any(host.fence for host in hosts) else without_fencing(merged)
+    may_have_fencing = any(host.fence for host in hosts) or all(map(has_only_restored_data, hosts))
+    return merged if may_have_fencing else without_fencing(merged)
+
+
+def is_unused_restore(data: ObservedData) -> bool:
+    """Return whether data was restored, and has never been in contact with a leader since."""
+    return bool(data.restored) and data.last_term == RESTORED_TERM
+
+
+def has_only_restored_data(host: ObservedHost) -> bool:
+    """Return whether a restore has prepared or placed data on a host, but has not set up a server for that data."""
+    return is_staging_path(host.data.path) or (is_unused_restore(host.data) and host.files.unit is None)
 
 
 def find_taken_addresses(observed: t.Collection[ObservedHost], cluster_id: str) -> set[str]:
@@ -176,34 +189,22 @@ def changes_peer_tls(desired: Desired, observed: ObservedHost) -> bool:
     return is_replaced or any(running.get(name) != desired.environment.get(name) for name in names)
 
 
-def describe_problems(observed: t.Mapping[str, ObservedHost], *, repairs: bool = False) -> t.Iterator[str]:
-    """Yield messages that say why members are fenced or why fencing does not work. Each message lists its hosts.
-
-    :param repairs: whether the run installs missing or outdated fence services, so that they need no message.
-    """
+def describe_problems(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[str]:
+    """Yield messages that say why members are fenced. Each message lists its hosts."""
     hosts_by_text: dict[str, list[str]] = {}
     for host, observation in observed.items():
-        for text in _describe_host(observation, repairs=repairs):
+        text = _describe_fenced_member(observation)
+        if text:
             hosts_by_text.setdefault(text, []).append(host)
     return (escape_unprintable(f"{', '.join(hosts)}: {text}") for text, hosts in hosts_by_text.items())
 
 
-def _describe_host(observed: ObservedHost, *, repairs: bool) -> t.Iterator[str]:
-    """Yield the fencing problems of one host, each with its remedy."""
-    fence, service = observed.fence, observed.service.name
+def _describe_fenced_member(observed: ObservedHost) -> str:
+    """Return why a member is fenced, with the remedy, or an empty string if the member may run."""
+    fence = observed.fence
     if fence is None:
-        return
+        return ""
     if fence.stop:
-        yield f"fenced, because {fence.stop}. {REJOIN_REMEDY}"
-    elif observed.service.fenced or fence.doubt:
-        yield f"fenced, because {observed.service.fenced or fence.doubt}. {describe_end_of_doubt(service)}"
-    else:
-        for problem in fence.problems:
-            yield (
-                f"fencing is incomplete, because {problem}. Repair that member's host, or stop it permanently and name "
-                "the member in etcd_remove_members (by its address, if a current member has taken its name)"
-            )
-    if fence.watcher == FAILING:
-        yield f"fencing does not work, because {service}-fence.service fails. See `journalctl --unit={service}-fence`"
-    elif fence.watcher in (MISSING, OUTDATED) and not repairs:
-        yield f"fencing does not work, because {service}-fence.service is {fence.watcher}. Run quorum.etcd.site"
+        return f"fenced, because {fence.stop}. {REJOIN_REMEDY}"
+    doubt = observed.service.fenced or fence.doubt
+    return f"fenced, because {doubt}. {advise_on_wait(doubt, observed.service.name)}" if doubt else ""

@@ -59,6 +59,7 @@ from .maintenance.alarms import plan_alarm_disarming
 from .maintenance.defragment import draft_defragmentation
 from .maintenance.destroy import draft_destruction
 from .messages import Message, PlanNote, PlanWarning, raise_if_refused, select_refusals, warn_of_absent_hosts
+from .pending_restore import check_completion
 from .plan import (
     BACKUP,
     CONVERGE,
@@ -147,7 +148,7 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     """
     replaced = {desired.host for desired in view.desired if desired.name in view.options.replace}
     kept = {host: observed for host, observed in view.observed.items() if host not in replaced}
-    messages = [*earlier_messages, *map(PlanWarning, describe_problems(kept, repairs=True))]
+    messages = [*earlier_messages, *map(PlanWarning, describe_problems(kept))]
     view = ignore_unused_servers(view)
     view = with_member_list(view)
     view, found = ignore_other_clusters(view, find_hosts_with_quorum(view))
@@ -177,7 +178,8 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     if not view.desired:
         return finish_plan(Draft(view, "nothing"), messages)
     raise_if_refused(view, check_servers_are_observable(view))
-    return finish_plan(draft_bootstrap(view) or draft_cold_start(view), messages)
+    draft = draft_bootstrap(view) or draft_cold_start(view)
+    return finish_plan(draft, [*messages, *check_completion(draft.view)])
 
 
 def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member], proxies: t.Sequence[Desired]) -> Draft:

@@ -8,7 +8,7 @@
 Backups and restores:
   data-would-be-lost:
     page: |
-      The restore could discard newer data,
+      The restore could discard newer data, the writes of left-behind members that serve clients,
       [keys of the v2 API](../guides/backup.md#keys-of-the-v2-api-are-not-included), or the last writes in
       [damaged data](../guides/damaged-data.md), so it needs
       [your confirmation](../guides/restore.md#restore-a-cluster-from-a-backup).
@@ -35,6 +35,18 @@ Backups and restores:
       remedy: >-
         To recover from the data that remains on the hosts, use -e etcd_restore=survivors. To restore the snapshot
         anyway, add -e etcd_allow_data_loss=true.
+    left-behind:
+      reason: "members that the restore leaves out serve clients now: {members}. Their writes would be lost"
+      remedy: >-
+        To keep that cluster, put its members into the inventory, and run quorum.etcd.site. To replace it anyway, add
+        -e etcd_allow_data_loss=true.
+    pending:
+      reason: >-
+        a restore is pending, but the members that it leaves out serve clients now: {members}. Their writes would be
+        lost
+      remedy: >-
+        To keep that cluster, add its members to the inventory, and run quorum.etcd.site with {option}. To complete the
+        restore anyway, add -e etcd_allow_data_loss=true.
     v2:
       reason: >-
         there is data of the v2 API on {subject}, and the restored cluster would have no v2 keys. They would only remain

@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     FenceRecord,
     ObservedFence,
     ServerAtLostAddress,
+    StoredMember,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.fence_record import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import observe_fencing
@@ -100,8 +101,11 @@ def test_a_lost_member_is_asked_at_its_recorded_ip_address(clusters: Clusters, t
     assert ask_lost_addresses(record, (), environment, str, TIMEOUT_SECONDS) == ()
 
     start_alone(cluster, lost)
-    expected = ServerAtLostAddress(address, cluster.client("lost").status().cluster_id)
+    has_quorum = None if version.startswith("3.4.") else True
+    expected = ServerAtLostAddress(address, cluster.client("lost").status().cluster_id, has_quorum=has_quorum)
     assert ask_lost_addresses(record, (), environment, str, TIMEOUT_SECONDS) == (expected,)
+    stored = [StoredMember("lost", lost.peer_url)]
+    assert ask_lost_addresses(FenceRecord(), (), environment, str, TIMEOUT_SECONDS, stored) == (expected,)
 
 
 def test_a_stopped_member_sees_that_its_own_cluster_serves(clusters: Clusters) -> None:

@@ -49,6 +49,7 @@ LAYERS = (*PACKAGES, "modules", "action", "filter", "lookup", "inventory", "call
 PLANNER_LAYERS = (
     "member_options",
     *("step_options", "plan", "refusals", "view", "messages", "broken_links", "clients", "lost_members"),
+    "pending_restore",
     *("planned_changes", "differences", "step_changes", "protection", "users", "titles", "text"),
     *("upgrades", "draft", "hosts", "checks", "changes", "startup", "snapshots", "datacenters", "maintenance"),
     *("finish", "planner", "upgrade_steps"),

@@ -40,6 +40,10 @@ class _Response(t.NamedTuple):
     clock: float
 
 
+class _UnknownRequestError(ValueError):
+    """A server has answered with the status 404."""
+
+
 def build_context(connection: Connection) -> ssl.SSLContext:
     """Build a TLS context that verifies peers as etcd does, except for the validity period of their certificates.
 
@@ -85,6 +89,17 @@ def identify_peer(peer: Peer, context: ssl.SSLContext, seconds: float) -> Answer
         return call_with_timeout(seconds, functools.partial(_identify, context, seconds, Answer(peer)))
     except socket.timeout:
         return Answer(peer)
+
+
+def ask_quorum(answer: Answer, context: ssl.SSLContext, seconds: float) -> bool | None:
+    """Ask an identified peer whether its cluster has a quorum. Return ``None`` if its etcd is too old to say."""
+    request = functools.partial(_get, answer.peer.url, _QUORUM_PATH, context, seconds)
+    try:
+        return call_with_timeout(seconds, request).cluster_id == answer.cluster_id
+    except _UnknownRequestError:
+        return None
+    except (OSError, http.client.HTTPException, ValueError):
+        return False
 
 
 def _identify(context: ssl.SSLContext, seconds: float, answer: Answer) -> Answer:
@@ -133,6 +148,8 @@ def _get(url: str, path: str, context: ssl.SSLContext, seconds: float) -> _Respo
         connection.request("GET", path)
         response = connection.getresponse()
         cluster_id = response.getheader(_CLUSTER_ID_HEADER, "")
+        if response.status == http.client.NOT_FOUND:
+            raise _UnknownRequestError(path)
         if response.status != http.client.OK or not CLUSTER_ID.fullmatch(cluster_id):
             raise ValueError(f"unexpected response with status {response.status}")
         return _Response(cluster_id, response.read(_MAX_BODY_BYTES), _parse_date(response.getheader("Date", "")))

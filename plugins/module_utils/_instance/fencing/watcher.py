@@ -16,33 +16,37 @@ from ..._machine.process import arguments
 from ..._machine.systemd.properties import show_unit
 
 _START_COMMAND = re.compile(r"exec (systemd-run .*?)'$", re.DOTALL | re.MULTILINE)
+# Without this property, systemd takes SIGTERM for a clean exit, and does not restart the watcher.
+_RESTART_SIGNALS = "RestartForceExitStatus"
 
 
-def observe_watcher(service: str, run: RunCommand) -> str:
-    """Return the state of a running member's watcher, the unit ``SERVICE-fence.service``."""
-    shown = show_unit(f"{service}-fence.service", ["ActiveState", "SubState", "MainPID"], run)
+def observe_watcher(service: str, unit: str, run: RunCommand) -> str:
+    """Return the state of a running member's watcher, given the text of the member's unit file."""
+    shown = show_unit(f"{service}-fence.service", ["ActiveState", "SubState", "MainPID", _RESTART_SIGNALS], run)
     if shown.get("ActiveState") not in ("active", "activating"):
         return MISSING
     if shown.get("SubState", "").startswith("auto-restart"):
         return FAILING
+    if f'--property="{_RESTART_SIGNALS}=' in unit and not shown.get(_RESTART_SIGNALS):
+        return OUTDATED
     # In releases without the host tool, the watcher was a separate script, which keeps running its old code.
     command = arguments(int(shown.get("MainPID") or 0))
     return OUTDATED if "--fence" in command and "/bin/sh" not in command else RUNNING
 
 
 def repair_watcher(service: str, unit: str, state: str, run: RunCommand) -> None:
-    """Start the watcher with the command in the member's ``unit`` if ``state`` is ``MISSING``, or else restart it.
-
-    ``unit`` is the text of the unit file.
+    """Start a missing watcher, or replace an outdated watcher, with the command in the text of the member's unit.
 
     :raises ServiceError: the command fails, and the watcher is not running afterwards.
     """
     command = ["systemctl", "try-restart", f"{service}-fence.service"]
     found = _START_COMMAND.search(unit)
-    if state == MISSING and found is not None:
+    if found is not None:
+        if state == OUTDATED:  # A restart would keep the properties of the transient unit.
+            run(["systemctl", "stop", f"{service}-fence.service"])
         command = shlex.split(found.group(1).replace("\\\n", " "))
     status, _output, error = run(command)
-    if status and observe_watcher(service, run) != RUNNING:
+    if status and observe_watcher(service, unit, run) != RUNNING:
         raise ServiceError(
             f"{service}-fence.service was not started: {error.strip()}.",
             remedy=f"Check `journalctl --unit={service}-fence`.",

@@ -12,6 +12,7 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ....module_utils._core.text import format_extra_vars_option
+from ..lost_members import is_unused_restore
 from ..messages import Message, PlanWarning, make_refusal_error
 from ..plan import CONVERGE
 from ..refusals import make_refusal
@@ -137,7 +138,8 @@ def refuse_several_clusters(
     every_name = [name for names in clusters.values() for name in names.values()]
     if len(set(every_name)) < len(every_name):
         return make_refusal("clusters-mixed/same-names", subject, details=details)
-    former_ids = {cluster_id for host in observed for cluster_id in host.data.former_ids}
+    # A restore that has never served has not replaced its predecessor.
+    former_ids = {each for host in observed if not is_unused_restore(host.data) for each in host.data.former_ids}
     options = []
     for cluster in [cluster for cluster in clusters if cluster not in former_ids] or clusters:
         others = [name for other, names in clusters.items() if other != cluster for name in names.values()]

@@ -27,6 +27,12 @@ from ..hosts.matching import read_roster
 from ..hosts.participants import select_proxies
 from ..hosts.removal_targets import describe_targets_of_new_cluster
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
+from ..pending_restore import (
+    find_pending_restores,
+    find_serving_members,
+    refuse_displacement,
+    warn_of_unidentified_servers,
+)
 from ..plan import RESTORE, Step, Turn
 from ..refusals import make_refusal
 from ..startup.bootstrap import fresh_token
@@ -68,7 +74,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     :raises InvalidInput: no member would be left.
     """
     raise_if_refused(view, check_source(view))
-    messages = [*_check_original_is_kept(view), *_check_data_loss(view)]
+    messages = check_consent(view)
     raise_if_refused(view, messages)
 
     # The new cluster is planned as if all hosts were blank. ``view`` still shows the old cluster.
@@ -92,6 +98,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     succession = plan_succession(view, new)
     left_behind = tuple(find_left_behind(view, succession))
     messages += [PlanWarning(f"the restore leaves out {describe_left_behind(left_behind)}")] if left_behind else []
+    messages += warn_of_unidentified_servers(view, left_behind)
     turns = [
         *_make_prepare_turns(new, restore, token, _compute_revision_bump(view), succession, left_behind),
         _make_restart_turn(view, ids),
@@ -101,6 +108,11 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     notes += describe_targets_of_new_cluster(view)
     refusals = require_consent_to_skip(view, view.options.cluster) if view.healthy_voters() else ()
     return Draft(new, RESTORE, turns, [*messages, *refusals, *notes, PlanNote(f"from {view.options.source}")])
+
+
+def check_consent(view: ClusterView) -> list[Message]:
+    """Return the refusals and warnings about the clusters and the data that a restore would replace."""
+    return [*_check_original_is_kept(view), *_check_data_loss(view)]
 
 
 def check_source(view: ClusterView) -> t.Iterator[Problem]:
@@ -269,16 +281,35 @@ def _find_preceding_id(view: ClusterView) -> str:
     return max(candidates, key=lambda known_id: int(known_id, 16))
 
 
-def _check_original_is_kept(view: ClusterView) -> t.Iterator[Problem]:
+def _check_original_is_kept(view: ClusterView) -> t.Iterator[Message]:
     """Refuse a copy on its original's hosts, and an undeclared restore of a cluster that serves on other hosts."""
     source = view.options.source
     if source.restore.declared == COPY and (source.kind == "data" or _is_copy_onto_original(view)):
         yield make_refusal("copy-onto-original", view.options.cluster, cluster_id=source.restore.hosts.cluster_id)
-    fences = [observed.fence for observed in view.observed.values() if observed.fence]
-    serving = sorted({escape_unprintable(name) for fence in fences for name in fence.serving_peers})
-    is_here = view.absent or any(observed.process for observed in view.observed.values())
-    if serving and not is_here and not source.restore.declared and not view.options.failover_to:
+    serving = _list_members_serving_elsewhere(view)
+    if serving and not source.restore.declared and not _find_displaced_members(view):
         yield make_refusal("cluster-serves-elsewhere", view.options.cluster, members=", ".join(serving))
+    elif serving and source.restore.declared == REPLACEMENT:
+        yield PlanWarning(f"the cluster still serves on {', '.join(serving)}. The restore stops these members")
+
+
+def _list_members_serving_elsewhere(view: ClusterView) -> list[str]:
+    """Return the names of the serving members that fencing has found, if none of them can be on an inventory host."""
+    if view.absent or view.options.failover_to or any(observed.process for observed in view.observed.values()):
+        return []
+    fences = [observed.fence for observed in view.observed.values() if observed.fence]
+    return sorted({escape_unprintable(name) for fence in fences for name in fence.serving_peers})
+
+
+def _find_displaced_members(view: ClusterView) -> dict[LostMember, str]:
+    """Return the serving members that the restore leaves out, unless etcd_restore_as decides about them."""
+    declared = view.options.source.restore.declared
+    if declared == COPY:
+        return {}
+    # Without a pending restore, the hosts may be a former member's machines, on which the user only wants to practise.
+    if _list_members_serving_elsewhere(view) and (declared or not find_pending_restores(view.observed)):
+        return {}
+    return find_serving_members(find_left_behind(view, plan_succession(view, view)), view.observed.values())
 
 
 def _is_copy_onto_original(view: ClusterView) -> bool:
@@ -333,6 +364,9 @@ def _find_data_loss_risks(view: ClusterView) -> t.Iterator[Problem]:
             yield _refuse_lost_revisions(view)
         elif newer:
             yield make_refusal("data-would-be-lost/disks", ", ".join(newer))
+    displaced = _find_displaced_members(view)
+    if displaced and not view.healthy_voters():  # A cluster that serves on the hosts has its own refusals.
+        yield refuse_displacement(view, displaced)
     yield from check_v2_keys(view.observed)
     if len(view.absent) >= quorum(len(view.desired) + len(view.absent)):
         hosts = ", ".join(host.host for host in view.absent)

@@ -26,6 +26,7 @@ from ....module_utils._core.model import FenceRecord, ObservedHost, StoredMember
 from ..lost_members import (
     advise_on_lost,
     find_members_at_recorded_addresses,
+    has_only_restored_data,
     list_desired_addresses,
     list_server_addresses,
     merge_records,
@@ -67,7 +68,8 @@ def _may_be_of_other_cluster(source: Source) -> bool:
 def _record_cluster(old: ClusterView, new: ClusterView, succession: Succession, cluster_id: str) -> FenceRecord:
     """Return the members of a replaced cluster, including the members that this cluster has lost earlier."""
     hosts = _find_hosts(old, cluster_id)
-    had_fencing = all(host.fence for host in hosts)
+    # A host that has only received restored data has no unit yet that could show whether the cluster has fencing.
+    had_fencing = all(host.fence for host in hosts if not has_only_restored_data(host))
     can_fence = had_fencing and old.options.has_fencing and has_successor_id(cluster_id, new.cluster_id)
     records = (merge_records(hosts, cluster_id), succession.record_members(_read_newest_members(hosts)))
     return combine_records(

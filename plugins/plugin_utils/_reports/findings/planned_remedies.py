@@ -13,6 +13,7 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.exposure import list_open_client_urls
 from ..._planner.lost_members import list_server_addresses
+from ..._planner.pending_restore import find_pending_restores
 from .previous_cluster import find_returned_members
 from .releases import diagnose_releases
 
@@ -25,6 +26,7 @@ _MEMBER_REMEDIES = {
     "backup-stopped": ("backup-units", "backups-end"),
     "certificate-expired": ("certificates",),
     "certificate-expiring": ("certificates",),
+    "fencing-stopped": ("server-files", *_START_CODES),
     "package-scripts": ("server-files", *_START_CODES),
     "peer-address-missing": ("certificates",),
     "peer-tls-failed": ("certificates",),
@@ -36,13 +38,14 @@ _REMEDIED_BY_A_MOVE = ("data-in-memory", "data-in-volume", "disk-space-low")
 
 @dataclasses.dataclass(frozen=True)
 class PlannedMember:
-    """A host of the cluster. ``version`` and ``environment`` are from its plan, and are empty for an idle host."""
+    """A host of the cluster. The fields after ``observed`` are from its plan, and are empty for an idle host."""
 
     host: str
     name: str
     observed: ObservedHost | None
     version: str = ""
     environment: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    record: t.Mapping[str, t.Any] | None = None  # an encoded FenceRecord
 
 
 @dataclasses.dataclass(frozen=True)
@@ -59,8 +62,8 @@ class PlannedRemedies:
             return found not in diagnose_releases(found.subject, staying)
         if found.code == "open-to-anyone" and not any(map(self._may_stay_open, self.members)):
             return True
-        if found.code == "previous-cluster-running":
-            return self._stops_all_returned_members()
+        if found.code in ("previous-cluster-running", "restore-pending", "fencing-incomplete"):
+            return self._covers_split_brain_risk(found)
         if found.code in _CLUSTER_REMEDIES:
             return any(change["code"] in _CLUSTER_REMEDIES[found.code] for change in self.changes)
         member = next((member for member in self.members if found.subject in (member.name, member.host)), None)
@@ -81,6 +84,13 @@ class PlannedRemedies:
     def _has_change(self, member: PlannedMember, codes: t.Container[str]) -> bool:
         return any(change["code"] in codes and member.host in change["hosts"] for change in self.changes)
 
+    def _covers_split_brain_risk(self, found: Problem) -> bool:
+        if found.code == "previous-cluster-running":
+            return self._stops_all_returned_members()
+        if found.code == "restore-pending":
+            return self._ends_pending_restores()
+        return any(f" {name} (" in found.reason for name in self._list_repaired_peers())
+
     def _stops_all_returned_members(self) -> bool:
         observed = [member.observed for member in self.members if member.observed]
         stopped = {
@@ -90,6 +100,22 @@ class PlannedRemedies:
             for address in list_server_addresses(member.observed)
         }
         return stopped.issuperset(member.address for member in find_returned_members(observed))
+
+    def _ends_pending_restores(self) -> bool:
+        """Return whether the plan starts or decommissions all hosts that have the data of a pending restore."""
+        observed = {member.host: member.observed for member in self.members if member.observed}
+        pending = {host for restore in find_pending_restores(observed) for host in restore.hosts}
+        codes = (*_START_CODES, *_LEAVING_CODES)
+        return all(self._has_change(member, codes) for member in self.members if member.host in pending)
+
+    def _list_repaired_peers(self) -> t.Iterator[str]:
+        """Yield the names of the members that the plan replaces, removes, certifies or drops from the record."""
+        for change in self.changes:
+            if change["code"] in ("member-add", "member-peer-url", "certificates", *_LEAVING_CODES):
+                yield change["subject"].removeprefix("member ")
+        for member in self.members:
+            if member.observed is not None and member.record is not None:
+                yield from member.observed.fence_record.members.keys() - member.record["members"].keys()
 
     def _may_stay_open(self, member: PlannedMember) -> bool:
         if member.observed is None:

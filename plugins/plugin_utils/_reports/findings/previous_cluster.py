@@ -10,12 +10,44 @@ import dataclasses
 import re
 import typing as t
 
+from ....module_utils._core.duration import time_text
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
 from ....module_utils._core.former_members import LostMember
-from ....module_utils._core.model import ObservedHost, ServerAtLostAddress
+from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 from ..._planner.lost_members import describe_lost, find_lost_members
+from ..._planner.pending_restore import (
+    collect_servers,
+    describe_members,
+    find_pending_ids,
+    find_pending_restores,
+    find_serving_members,
+)
+
+
+def diagnose_pending_restores(
+    cluster: str, observed: t.Mapping[str, ObservedHost], names: t.Mapping[str, str]
+) -> t.Iterator[Problem]:
+    """Yield a finding for each pending restore, which names the previous cluster if that cluster serves.
+
+    :param names: the member name of each host.
+    """
+    for restore in find_pending_restores(observed):
+        members = [names[host] for host in restore.hosts]
+        evidence = (
+            f"the cluster {restore.cluster_id} on {', '.join(members)} was restored at {time_text(restore.time)}, and "
+            "has never had a quorum"
+        )
+        serving = find_serving_members(restore.left_behind, observed.values())
+        if serving:
+            evidence += f". The previous cluster serves on {describe_members(serving)}"
+        found = finding("restore-pending", cluster, evidence)
+        option = format_extra_vars_option("etcd_replace_members", members)
+        keep = (
+            f"To keep the previous cluster, list its members in the inventory, and run quorum.etcd.site with {option}."
+        )
+        yield dataclasses.replace(found, remedy=f"{found.remedy} {keep}")
 
 
 def diagnose_previous_cluster(cluster: str, observed: t.Collection[ObservedHost]) -> t.Iterator[Problem]:
@@ -23,16 +55,15 @@ def diagnose_previous_cluster(cluster: str, observed: t.Collection[ObservedHost]
     returned = find_returned_members(observed)
     if not returned:
         return
-    cluster_ids = ", ".join(sorted(set(returned.values())))
-    evidence = f"{', '.join(map(str, returned))}, with the cluster ID {cluster_ids}. Writes to that cluster are lost"
+    evidence = f"{describe_members(returned)}. Writes to that cluster are lost"
     found = finding("previous-cluster-running", cluster, evidence)
     yield dataclasses.replace(found, remedy=f"{found.remedy} {_describe_rejoin(returned)}")
 
 
 def note_lost_members(observed: t.Collection[ObservedHost]) -> t.Iterator[str]:
     """Yield the notes about the lost members that are not known to have returned."""
-    returned, servers = find_returned_members(observed), _collect_servers(observed)
-    lost = [member for member in find_lost_members(observed) if member not in returned]
+    returned, servers = find_returned_members(observed), collect_servers(observed)
+    lost = [member for member in find_lost_members(_without_pending_restores(observed)) if member not in returned]
     if lost:
         yield describe_lost(lost)
     for server in (servers[member.address] for member in lost if member.address in servers):
@@ -46,18 +77,18 @@ def note_lost_members(observed: t.Collection[ObservedHost]) -> t.Iterator[str]:
 def find_returned_members(observed: t.Collection[ObservedHost]) -> dict[LostMember, str]:
     """Return the cluster ID of each lost member that answers as a member of a previous cluster."""
     former_ids = {former_id for host in observed for former_id in host.fence_record.former_ids}
-    answers = {address: server.cluster_id for address, server in _collect_servers(observed).items()}
+    answers = {address: server.cluster_id for address, server in collect_servers(observed).items()}
     return {
         member: escape_unprintable(answers[member.address])
-        for member in find_lost_members(observed)
+        for member in find_lost_members(_without_pending_restores(observed))
         if answers.get(member.address) in former_ids
     }
 
 
-def _collect_servers(observed: t.Iterable[ObservedHost]) -> dict[str, ServerAtLostAddress]:
-    """Return one answer for each address. A lost member may reject the hosts that it does not know."""
-    servers = [server for host in observed for server in host.internal.servers_at_lost_addresses]
-    return {server.address: server for server in sorted(servers, key=lambda server: server.cluster_id)}
+def _without_pending_restores(observed: t.Collection[ObservedHost]) -> list[ObservedHost]:
+    """Return the hosts whose clusters have served. A pending restore has not left any member behind yet."""
+    pending_ids = find_pending_ids(observed)
+    return [host for host in observed if host.data.cluster_id not in pending_ids]
 
 
 def _describe_rejoin(returned: t.Iterable[LostMember]) -> str:

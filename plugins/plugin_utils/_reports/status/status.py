@@ -39,11 +39,12 @@ from ..findings.backups import BackupEvidence, Repository, assess_repository, di
 from ..findings.backups import Member as BackupMember
 from ..findings.certificates import diagnose_cas, diagnose_expiry
 from ..findings.diagnosis import NotChecked, Results, sort_results
+from ..findings.fencing import diagnose_fencing
 from ..findings.findings import APPLIED, Server, diagnose_cluster
 from ..findings.hosts import diagnose_hosts
 from ..findings.links import FailedConnection, Peer, diagnose_links, explain_isolation, find_failed_connections
 from ..findings.machines import Machines, diagnose_machines
-from ..findings.previous_cluster import diagnose_previous_cluster, note_lost_members
+from ..findings.previous_cluster import diagnose_pending_restores, diagnose_previous_cluster, note_lost_members
 from ..findings.releases import diagnose_releases
 from ..play_roster import RosterVariables
 from .clients import summarize_clients
@@ -382,6 +383,7 @@ def _single_cluster_status(
         own,
     )
     repository, failed = assess_repository(evidence), list_failed_members(evidence)
+    fencing_findings = list(diagnose_fencing(observed, names))
     diagnosis = sort_results(
         [
             *_diagnose_members(name, rows, observed, performance, failures, controller),
@@ -389,6 +391,8 @@ def _single_cluster_status(
             *diagnose_machines(name, rows, peers, observed, controller.machines),
             *diagnose_backups(name, evidence, repository),
             *diagnose_previous_cluster(name, observed.values()),
+            *diagnose_pending_restores(name, observed, names),
+            *fencing_findings,
         ],
         {member.name: controller.accepted.get(member.host, ()) for member in evidence.members},
     )
@@ -418,7 +422,7 @@ def _single_cluster_status(
         has_no_data=bool(observed) and not absent and all(map(is_empty, observed.values())),
         changes=_recent_changes(observed),
         clients=summarize_clients(observed, absent, name_addresses),
-        fencing=(*describe_problems(observed), *note_lost_members(observed.values())),
+        fencing=(*describe_problems(observed), *map(str, fencing_findings), *note_lost_members(observed.values())),
         reboots=tuple(
             f"{host} ({'; '.join(each.system.reboot)})" for host, each in observed.items() if each.system.reboot
         ),

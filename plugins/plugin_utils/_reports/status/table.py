@@ -66,7 +66,8 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
         text.append(f"  accepted: {', '.join(dict.fromkeys(found.code for found in status.accepted_findings))}")
     text += format_table(lines)
     text += [f"  {row.name}: {row.problem}" for row in status.rows if row.problem]
-    text += [f"  {line}" for line in status.fencing]
+    findings = set(map(str, (*status.findings, *status.accepted_findings)))
+    text += [f"  {line}" for line in status.fencing if line not in findings]
     if status.clients:
         text.append(f"  clients: {status.clients}")
     if status.reboots:

@@ -80,7 +80,7 @@ def test_missing_or_outdated_watcher_of_a_running_server_is_started(
     formed: Host, monkeypatch: pytest.MonkeyPatch, *, state: str, unit: str, is_running: bool, needs_repair: bool
 ) -> None:
     repaired: list[str] = []
-    monkeypatch.setattr(fencing_update, "observe_watcher", lambda _service, _run: state)
+    monkeypatch.setattr(fencing_update, "observe_watcher", lambda _service, _unit, _run: state)
     monkeypatch.setattr(fencing_update, "repair_watcher", lambda service, *_arguments: repaired.append(service))
     if not is_running:
         formed.process = None

@@ -97,3 +97,18 @@ def test_a_backup_is_offered_if_it_may_be_newer(position: Position, is_named: bo
     backup = Source("file", "the backup", revision=position.revision, origin=origin)
     compared = compare_with_backup(survivor, backup, scene.observed)
     assert (bool(compared.other_backup), compared.is_backup_newer) == (is_named, is_newer)
+
+
+def test_data_with_exactly_the_named_id_wins_over_its_restore() -> None:
+    scene = stopped_at(50)
+    previous_id = scene.observed["etcd2"].data.cluster_id
+    scene.change(1, "data", cluster_id="abc", former_ids=(previous_id,), restored=900, last_index=99)
+
+    def choose_named(named: str) -> Source:
+        return find_survivor_source(scene.observed, build_history(scene.observed), named, "/passing", 1000.0)
+
+    for named, host, cluster_id in ((previous_id, "etcd2", previous_id), ("abc", "etcd1", "abc"), ("", "etcd1", "abc")):
+        source = choose_named(named)
+        assert (source.host, cluster_id in source.text) == (host, True)
+    del scene.observed["etcd2"], scene.observed["etcd3"]
+    assert choose_named(previous_id).host == "etcd1", "only the restore of that cluster is left"

@@ -95,6 +95,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     mixed,
     with_tls,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.snapshots import failed_restore
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.startup.denying_servers import denying
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, make_desired, peer_url, run
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
@@ -116,6 +117,11 @@ class Case(t.NamedTuple):
     state: t.Callable[[], t.Any]
     ways: dict[str, Follow]
     options: Options = MappingProxyType({})  # type: ignore[assignment]
+
+
+def keep_previous_cluster(scene: Scene) -> dict[str, t.Any]:
+    failed_restore.list_previous_members(scene)
+    return {"operation": "converge"}
 
 
 def again(_scene: Scene) -> None:
@@ -457,6 +463,21 @@ CASES: dict[str, Case] = {
         lambda: Scene().down(1, 2, 3),
         {"`-e etcd_restore=survivors`": again, "`-e etcd_allow_data_loss=true`": again},
         {"operation": RESTORE, "source": SNAPSHOT},
+    ),
+    "data-would-be-lost/left-behind": Case(
+        failed_restore.before_restore,
+        {
+            "put its members into the inventory, and run `quorum.etcd.site`": keep_previous_cluster,
+            "`-e etcd_allow_data_loss=true`": again,
+        },
+        failed_restore.restore_options(failed_restore.before_restore()),
+    ),
+    "data-would-be-lost/pending": Case(
+        failed_restore.after_failed_restore,
+        {
+            "run `quorum.etcd.site` with `-e etcd_replace_members=etcd1`": keep_previous_cluster,
+            "`-e etcd_allow_data_loss=true`": again,
+        },
     ),
     "data-would-be-lost/v2": Case(
         lambda: Scene(version="3.5.35").down(1, 2, 3).change(2, "data", v2_keys=True),

@@ -24,7 +24,7 @@ UNIT = (
     + "ExecStart=/bin/sh -c 'etcd'\n"
 )
 INACTIVE = "ActiveState=inactive\n"
-RUNS = "ActiveState=active\nSubState=running\nMainPID=7\n"
+RUNS = "ActiveState=active\nSubState=running\nMainPID=7\nRestartForceExitStatus=HUP INT TERM\n"
 
 
 @pytest.mark.parametrize(
@@ -41,7 +41,20 @@ def test_the_state_of_the_watcher_follows_from_its_unit(
     monkeypatch: pytest.MonkeyPatch, shown: str, command: str, state: str
 ) -> None:
     monkeypatch.setattr(watcher, "arguments", lambda _pid: command.split())
-    assert observe_watcher("etcd", FakeSystemd(shown=shown)) == state
+    assert observe_watcher("etcd", UNIT, FakeSystemd(shown=shown)) == state
+
+
+def test_a_watcher_that_would_not_return_after_sigterm_is_replaced(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(watcher, "arguments", lambda _pid: ["/usr/bin/python3", "fence", "--watch"])
+    systemd = FakeSystemd(shown="ActiveState=active\nSubState=running\nMainPID=7\n")
+    released_unit = "".join(line for line in UNIT.splitlines(keepends=True) if "RestartForceExitStatus" not in line)
+    assert observe_watcher("etcd", released_unit, systemd) == "running"
+    assert observe_watcher("etcd", UNIT, systemd) == "outdated"
+
+    repair_watcher("etcd", UNIT, "outdated", systemd)
+    stop, start = systemd.calls[-2:]
+    assert stop[-2:] == ["stop", "etcd-fence.service"]
+    assert "--property=RestartForceExitStatus=SIGHUP SIGINT SIGTERM" in start
 
 
 def test_a_missing_watcher_is_started_as_the_unit_does() -> None:
@@ -60,7 +73,7 @@ def test_a_failed_start_of_the_watcher_is_reported() -> None:
         systemd = FakeSystemd(shown=INACTIVE)
         if error:
             systemd.answers["try-restart"] = (1, "", error)
-        repair_watcher("etcd", UNIT, "outdated", systemd)
+        repair_watcher("etcd", "", "outdated", systemd)
 
     tried(
         lambda: restart("no"),

@@ -141,8 +141,6 @@ def test_a_watcher_is_repaired_without_a_restart() -> None:
     scene = after_failover().change(2, "fence", watcher="missing").change(3, "fence", watcher="failing")
     plan = scene.plan(datacenter="ams")
     assert actions(plan) == [{"etcd2": "sync_files"}]
-    assert [hosts_in(warning) for warning in warnings_with(plan, "etcd-fence.service")] == [["etcd3"]]
-    assert "journalctl --unit=etcd-fence" in warned(plan)
     assert re.search(r"etcd2: .*etcd-fence\.service.*quorum\.etcd\.site", status_of(scene))
 
 
@@ -150,9 +148,9 @@ def test_a_problem_of_several_hosts_is_shown_once() -> None:
     scene = after_failover()
     for number in (1, 3):
         scene.change(number, "fence", problems=("it \x1b[2J fails",))
-    for text in (warned(scene.plan(datacenter="ams")), status_of(scene)):
-        assert [hosts_in(line) for line in text.splitlines() if "[2J" in line] == [["etcd1", "etcd3"]]
-        assert "\x1b" not in text
+    text = status_of(scene)
+    assert [hosts_in(line) for line in text.splitlines() if "[2J" in line] == [["etcd1", "etcd3"]]
+    assert "\x1b" not in text
 
 
 def test_a_release_that_fails_after_a_removal_causes_a_warning() -> None:

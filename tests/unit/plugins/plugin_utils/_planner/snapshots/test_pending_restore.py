@@ -1,0 +1,149 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""No run displaces a cluster that serves without consent, and a restore that has failed is reported as pending."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFence, ServerAtLostAddress
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.pending_restore import find_pending_restores
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.planned_remedies import (
+    PlannedMember,
+    PlannedRemedies,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, warnings_with
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.snapshots.failed_restore import (
+    PREVIOUS_ID,
+    RECORD,
+    after_failed_restore,
+    answers,
+    before_restore,
+    list_previous_members,
+    restore_options,
+)
+from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed
+
+Servers = t.Tuple[ServerAtLostAddress, ...]
+RUNS = {
+    "first restore": (before_restore, restore_options),
+    "repeated restore": (after_failed_restore, restore_options),
+    "site": (after_failed_restore, lambda _scene: {}),
+}
+
+
+@pytest.fixture(autouse=True)
+def _find_tokens_quickly(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(lineage, "STEP", COARSE_STEP)
+
+
+@pytest.mark.parametrize("run", RUNS)
+@pytest.mark.parametrize("has_quorum", [True, None], ids=["quorum", "etcd 3.4"])
+def test_members_that_serve_are_named_and_need_consent(run: str, has_quorum: bool | None) -> None:
+    make_scene, make_options = RUNS[run]
+    scene = make_scene(answers(has_quorum=has_quorum))
+    (refusal,) = scene.refused(**make_options(scene)).refusals
+    assert refusal.code == "data-would-be-lost"
+    assert all(text in refusal.reason for text in ("etcd2", "etcd3", PREVIOUS_ID))
+    assert refusal.reason in scene.plan(**make_options(scene), allow_data_loss=True).warnings
+
+
+@pytest.mark.parametrize("run", RUNS)
+@pytest.mark.parametrize(
+    "servers",
+    [(), answers(has_quorum=False), answers("abc"), answers("", rejection="no TLS", has_quorum=False)],
+    ids=["silent", "without a quorum", "unrelated", "unidentified"],
+)
+def test_other_answers_need_no_consent(run: str, servers: Servers) -> None:
+    make_scene, make_options = RUNS[run]
+    scene = make_scene(servers)
+    made = scene.plan(**make_options(scene))
+    assert made.turns
+    assert bool(warnings_with(made, "no TLS")) == any(server.rejection for server in servers)
+
+
+def test_one_host_that_reaches_the_quorum_is_enough() -> None:
+    scene = before_restore((*answers(), *answers(has_quorum=False), *answers("", rejection="no", has_quorum=False)))
+    assert scene.refusal_cases(**restore_options(scene)) == {"data-would-be-lost/left-behind"}
+
+
+def test_a_copy_needs_no_consent() -> None:
+    scene = after_failed_restore()
+    assert scene.plan(**restore_options(scene, COPY, kind="file")).turns
+
+
+def test_a_declared_replacement_is_only_a_consent_for_stopped_hosts_with_fencing() -> None:
+    fence = ObservedFence(RECORD, serving_peers=("etcd2", "etcd3"))
+    scene = after_failed_restore()
+    options = restore_options(scene, REPLACEMENT)
+    assert scene.refusal_cases(**options) == {"data-would-be-lost/pending"}
+    assert warnings_with(scene.change(1, fence=fence).plan(**options), "etcd2, etcd3", "serves")
+    scene.change(1, process=Scene(1).observed["etcd1"].process)
+    assert scene.refusal_cases(**options) == {"data-would-be-lost/pending"}
+
+
+def test_only_a_pending_restore_lets_consent_to_data_loss_stop_a_fenced_cluster_elsewhere() -> None:
+    fence = ObservedFence(RECORD, serving_peers=("etcd2", "etcd3"))
+    pending, former_member = after_failed_restore().change(1, fence=fence), before_restore().change(1, fence=fence)
+    assert pending.plan(**restore_options(pending), allow_data_loss=True).turns
+    options = restore_options(former_member)
+    assert former_member.refusal_cases(**options, allow_data_loss=True) == {"cluster-serves-elsewhere"}
+
+
+def test_a_restore_that_has_served_starts_again_without_consent() -> None:
+    scene = after_failed_restore().change(1, "data", last_term=2)
+    assert scene.plan().kind == "cold-start"
+
+
+def test_one_member_that_has_served_ends_the_pending_state() -> None:
+    scene = Scene().down(1, 2, 3).change_all("data", restored=1000, last_term=1)
+    assert [restore.hosts for restore in find_pending_restores(scene.observed)] == [("etcd1", "etcd2", "etcd3")]
+    assert find_pending_restores(scene.change(3, "data", last_term=2).observed) == []
+    assert find_pending_restores(Scene().down(1).change(1, "data", restored=1000, last_term=1).observed) == []
+
+
+def test_either_cluster_can_be_kept_while_both_are_down() -> None:
+    scene = after_failed_restore(())
+    list_previous_members(scene)
+    scene.observed = {**Scene().down(1, 2, 3).observed, "etcd1": scene.observed["etcd1"]}
+    assert "-e etcd_replace_members=etcd1 " in scene.refused().remedy
+    assert actions(scene.plan(replace=("etcd1",))) == [{"etcd2": "start", "etcd3": "start"}]
+
+
+@pytest.mark.parametrize("has_fencing", [False, True])
+@pytest.mark.parametrize("servers", [(), answers()], ids=["silent", "serving"])
+def test_the_status_reports_a_pending_restore_and_the_previous_cluster(servers: Servers, has_fencing: bool) -> None:
+    scene = after_failed_restore(servers)
+    if has_fencing:
+        scene.change(1, fence=ObservedFence(RECORD, problems=("etcd2 still serves as the older cluster",)))
+    findings = cluster_status("etcd", scene.observed, {}, {"etcd1": "etcd1"}).findings
+    (found,) = [found for found in findings if found.code.startswith(("restore", "previous", "fencing"))]
+    assert found.code == "restore-pending"
+    assert scene.observed["etcd1"].data.cluster_id in found.reason
+    assert (PREVIOUS_ID in found.reason) == bool(servers)
+
+    assert "-e etcd_replace_members=etcd1" in found.remedy
+    list_previous_members(scene)
+    assert actions(scene.plan(replace=("etcd1",)))[0] == {"etcd1": "join"}
+    note_as_followed(found.remedy, found.code)
+    members = [PlannedMember(host, host, observed) for host, observed in scene.observed.items()]
+    assert PlannedRemedies(members, [{"code": "server-start", "hosts": ["etcd1"]}]).covers(found)
+    assert not PlannedRemedies(members).covers(found)
+
+
+@pytest.mark.parametrize("path", ["/var/lib/etcd.aside-restored", "/var/lib/etcd"], ids=["prepared", "placed"])
+def test_a_host_that_has_only_received_the_data_does_not_make_members_unfenced(path: str) -> None:
+    record = dataclasses.replace(RECORD, members={**RECORD.members, "etcd1": Scene().desired[0].peer_urls[0]})
+    scene = after_failed_restore(()).change(1, fence=ObservedFence(record)).more(4)
+    scene.change(4, data=dataclasses.replace(scene.observed["etcd1"].data, path=path, member_id="4"))
+    made = scene.plan(**restore_options(scene), fencing=True)
+    assert warnings_with(made, "etcd2", "fencing stops")

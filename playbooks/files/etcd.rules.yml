@@ -40,6 +40,16 @@ groups:
         annotations:
           summary: The member {{ $labels.instance }} of the etcd cluster {{ $labels.cluster }} is down.
           description: quorum.etcd.status shows what is wrong, and quorum.etcd.site starts the member.
+      - alert: etcdMemberCrashing
+        # The metrics do not tell a crash from a planned restart, so the limit is above what a rollout needs.
+        expr: changes(process_start_time_seconds{job="etcd"}[1h]) > 5
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The member {{ $labels.instance }} of the etcd cluster {{ $labels.cluster }} has restarted {{ $value }} times
+            within an hour.
+          description: Unless these restarts were planned, check journalctl --unit=etcd on its host.
       - alert: etcdNoLeader
         expr: etcd_server_has_leader{job="etcd"} == 0 unless on (cluster, instance) etcd_server_is_learner == 1
         for: 1m
@@ -68,7 +78,7 @@ groups:
         annotations:
           summary: The etcd cluster {{ $labels.cluster }} rejects writes because of the alarm {{ $labels.alarm_type }}.
           description: >-
-            Run quorum.etcd.defragment for NOSPACE. For CORRUPT, replace the member that quorum.etcd.status shows.
+            Run quorum.etcd.defragment for NOSPACE. For CORRUPT, follow the steps that quorum.etcd.status shows.
       - alert: etcdDatabaseQuotaLow
         expr: |
           max by (cluster) (etcd_mvcc_db_total_size_in_bytes{job="etcd"} / etcd_server_quota_backend_bytes{job="etcd"})
@@ -81,8 +91,7 @@ groups:
             The database of the etcd cluster {{ $labels.cluster }} has reached {{ $value | humanizePercentage }} of its
             quota.
           description: >-
-            Writes are rejected at 100 %. quorum.etcd.usage shows what fills the database. Run quorum.etcd.defragment,
-            or raise quota-backend-bytes.
+            Writes are rejected at 100 %. quorum.etcd.status shows the cause and its remedy.
       - alert: etcdDatabaseFragmented
         expr: |
           etcd_mvcc_db_total_size_in_bytes{job="etcd"} > 200 * 1024 * 1024

@@ -1874,6 +1874,7 @@ from ..module_utils._instance.instance import (
     running_servers,
 )
 from ..module_utils._instance.observe import BackupQuery, observe
+from ..module_utils._instance.warning_signs import with_warning_signs
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._machine.process import is_program_running
 from ..module_utils._machine.unresponsive import require_responsive
@@ -1922,6 +1923,13 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     if observed.process is None and len(servers) == 1 and servers[0].keeper is not None:
         service_found = dataclasses.replace(observed.service, keeper=servers[0].keeper)
         observed = dataclasses.replace(observed, service=service_found)
+    observed = with_warning_signs(
+        observed,
+        instance.config_dir,
+        connection,
+        lambda login, url: build_connect_function(instance, login, run, transport=params["transport"])(url),
+        run,
+    )
     if params["check_start"] or params["check_start_files"]:
         from ..module_utils._instance.restartability import observe_obstacles  # imported late: not all runs need it
 

@@ -51,6 +51,7 @@ KINDS = {
     "certificate-expired": Kind(
         "a certificate has expired", "Run quorum.etcd.site, or replace the certificate if it is your own."
     ),
+    "member-data-differs": Kind("a backup has found different data", "Clients may read wrong values."),
     "open-to-anyone": Kind(
         "anyone on the network can read and write all keys",
         "Require client certificates with etcd_tls, beginning with the value optional, or set etcd_auth to true.",
@@ -81,6 +82,9 @@ KINDS = {
         "Repair that member's host, or stop it permanently and name the member in etcd_remove_members (by its address, "
         "if a current member has taken its name).",
     ),
+    "member-crashing": Kind("the server keeps crashing", "Remove the cause that the server's log shows."),
+    "unit-disabled": Kind("the server will not start after a reboot", "Run quorum.etcd.site, which enables the unit."),
+    "database-nearly-full": Kind("the database is nearly full", "At 100 %, etcd rejects writes."),
     "data-in-memory": Kind(
         "its files are in temporary storage",
         "Set etcd_data_dir, and any wal-dir in etcd_settings, to a permanent directory, and run quorum.etcd.site.",
@@ -104,6 +108,10 @@ KINDS = {
         "Repair the storage or its permissions. If an entry is damaged, delete its file below snapshots/ there.",
     ),
     "backup-stopped": Kind("scheduled backups are not running", "Run quorum.etcd.site."),
+    "backup-login-rejected": Kind(
+        "scheduled backups cannot log in",
+        "Set etcd_auth_user and etcd_auth_password to a user with the role root, and run quorum.etcd.site.",
+    ),
     "backup-failed": Kind(
         "the last scheduled backup failed", "Remove the cause, and start that unit again with systemctl."
     ),

@@ -705,6 +705,7 @@ argument_specs:
         choices:
           - backup-damaged
           - backup-failed
+          - backup-login-rejected
           - backup-not-stored
           - backup-overdue
           - backup-stopped
@@ -715,6 +716,7 @@ argument_specs:
           - clock-differs
           - data-in-memory
           - data-in-volume
+          - database-nearly-full
           - discovery-service-down
           - disk-slow
           - disk-space-low
@@ -724,6 +726,8 @@ argument_specs:
           - history-kept
           - host-unreachable
           - leader-unstable
+          - member-crashing
+          - member-data-differs
           - member-lags
           - memory-high
           - nameserver-down
@@ -746,6 +750,7 @@ argument_specs:
           - settings-differ
           - start-blocked
           - tls-setting-ineffective
+          - unit-disabled
           - versions-differ
       etcd_gate_timeout:
         description:

@@ -9,8 +9,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._core.backup_schedule import LOGIN_PASSWORD, LOGIN_USER, variable_difference
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.model import ObservedHost, Space
 from ....module_utils._core.settings.exposure import list_open_client_urls
 from ..._planner.lost_members import list_server_addresses
 from ..._planner.pending_restore import find_pending_restores
@@ -31,6 +32,7 @@ _MEMBER_REMEDIES = {
     "peer-address-missing": ("certificates",),
     "peer-tls-failed": ("certificates",),
     "proxy-down": ("proxy-start", "proxy-remove"),
+    "unit-disabled": ("server-files", *_START_CODES, *_LEAVING_CODES),
 }
 # The plan has its own notes if the new directory is no better.
 _REMEDIED_BY_A_MOVE = ("data-in-memory", "data-in-volume", "disk-space-low")
@@ -64,13 +66,20 @@ class PlannedRemedies:
             return True
         if found.code in ("previous-cluster-running", "restore-pending", "fencing-incomplete"):
             return self._covers_split_brain_risk(found)
+        if found.code == "database-nearly-full":
+            return not any(map(self._stays_nearly_full, self.members))
         if found.code in _CLUSTER_REMEDIES:
             return any(change["code"] in _CLUSTER_REMEDIES[found.code] for change in self.changes)
         member = next((member for member in self.members if found.subject in (member.name, member.host)), None)
-        if member is None:
-            return False
-        if found.code == "host-unreachable":
+        return member is not None and self._covers_member(found, member)
+
+    def _covers_member(self, found: Problem, member: PlannedMember) -> bool:
+        if found.code in ("host-unreachable", "member-data-differs"):
             return self.removes(member.name)
+        if found.code == "member-crashing":  # a restart of a running server only resets the count
+            return self._has_change(member, ("server-start", *_LEAVING_CODES))
+        if found.code == "backup-login-rejected":
+            return self._repairs_backup_login(member)
         if found.code in _REMEDIED_BY_A_MOVE:
             return bool(member.observed and member.observed.data.moves) and self._has_change(member, _START_CODES)
         return self._has_change(member, _MEMBER_REMEDIES.get(found.code, ()))
@@ -122,6 +131,22 @@ class PlannedRemedies:
             return True
         starts = self._has_change(member, _START_CODES)
         return bool(list_open_client_urls(member.environment if starts else member.observed.running))
+
+    def _stays_nearly_full(self, member: PlannedMember) -> bool:
+        space = member.observed.space if member.observed is not None else None
+        if space is not None and self._has_change(member, _START_CODES):
+            space = Space(space.size, int(member.environment.get("ETCD_QUOTA_BACKEND_BYTES") or 0))
+        return space is not None and space.is_nearly_full
+
+    def _repairs_backup_login(self, member: PlannedMember) -> bool:
+        if self._has_change(member, ("backups-end",)) or any(each["code"] == "auth-disable" for each in self.changes):
+            return True
+        observed = member.observed
+        if observed is None or observed.schedule is None or observed.local is None or observed.local.denied:
+            return False
+        login = map(variable_difference, (LOGIN_USER, LOGIN_PASSWORD))
+        has_other_login = not set(login).isdisjoint(observed.schedule.differences or ())
+        return has_other_login and self._has_change(member, ("backup-credentials",))
 
     def _keeps_release(self, member: PlannedMember) -> bool:
         has_planned_version = member.observed is not None and str(member.observed.version) == member.version

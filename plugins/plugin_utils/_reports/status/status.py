@@ -35,10 +35,13 @@ from ..._planner.hosts.split import label_clusters
 from ..._planner.lost_members import describe_problems
 from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from ..findings.access import diagnose_access
+from ..findings.backup_login import diagnose_backup_logins
 from ..findings.backups import BackupEvidence, Repository, assess_repository, diagnose_backups, list_failed_members
 from ..findings.backups import Member as BackupMember
 from ..findings.certificates import diagnose_cas, diagnose_expiry
+from ..findings.database import diagnose_database
 from ..findings.diagnosis import NotChecked, Results, sort_results
+from ..findings.differing_data import diagnose_differing_data
 from ..findings.fencing import diagnose_fencing
 from ..findings.findings import APPLIED, Server, diagnose_cluster
 from ..findings.hosts import diagnose_hosts
@@ -46,6 +49,7 @@ from ..findings.links import FailedConnection, Peer, diagnose_links, explain_iso
 from ..findings.machines import Machines, diagnose_machines
 from ..findings.previous_cluster import diagnose_pending_restores, diagnose_previous_cluster, note_lost_members
 from ..findings.releases import diagnose_releases
+from ..findings.services import diagnose_services
 from ..play_roster import RosterVariables
 from .clients import summarize_clients
 from .rows import Row, is_empty, observed_row, unobserved_row, why_unobservable
@@ -60,6 +64,7 @@ class Backup:
     :ivar time: when the snapshot was taken, in seconds since the epoch.
     :ivar proven: the snapshot is verified.
     :ivar count: the number of the cluster's snapshots on all hosts.
+    :ivar differs: the snapshot is not verified because the comparison has found a member with other data.
     """
 
     host: str
@@ -68,6 +73,7 @@ class Backup:
     revision: int
     proven: bool
     count: int
+    differs: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -170,17 +176,19 @@ def _find_own_backups(observed: t.Mapping[str, ObservedHost], names: t.Iterable[
     return select_backups(history, chosen[0], list_host_backups(observed))
 
 
-def _newest_backup(own: OwnBackups, now: float) -> Backup | None:
+def _newest_backup(own: OwnBackups, observed: t.Mapping[str, ObservedHost]) -> Backup | None:
     """Summarize the newest of the cluster's snapshots on all hosts, or return ``None`` if there is no snapshot.
 
     "Newest" refers to the cluster's state, so the revision counts before the time.
     """
-    found = own.newest_snapshot(now)
+    found = own.newest_snapshot(max((each.clock for each in observed.values()), default=0.0) or math.inf)
     if found is None:
         return None
     host, newest = found
     count = sum(backup.count for _host, backup in own.backups)
-    return Backup(host, newest.path, newest.time, newest.revision, newest.proven, count)
+    difference = observed[host].internal.data_difference
+    differs = difference is not None and difference.time == newest.time
+    return Backup(host, newest.path, newest.time, newest.revision, newest.proven, count, differs)
 
 
 def _recent_changes(observed: t.Mapping[str, ObservedHost]) -> tuple[ClusterChange, ...]:
@@ -209,10 +217,8 @@ def _database_spaces(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[tuple
     Members whose process was not observed are skipped, because the quota comes from the process's environment.
     """
     for host in observed.values():
-        if host.local is not None and host.local.status is not None and host.process is not None:
-            quota = int(host.process.environment.get("ETCD_QUOTA_BACKEND_BYTES") or 0)
-            status = host.local.status
-            yield Space(status.db_size, quota), status.db_size - status.db_size_in_use
+        if host.local is not None and host.local.status is not None and host.space is not None:
+            yield host.space, host.space.size - host.local.status.db_size_in_use
 
 
 def cluster_status(
@@ -390,6 +396,7 @@ def _single_cluster_status(
             *_note_unobserved_members(rows, checked_elsewhere),
             *diagnose_machines(name, rows, peers, observed, controller.machines),
             *diagnose_backups(name, evidence, repository),
+            *diagnose_differing_data(name, peers),
             *diagnose_previous_cluster(name, observed.values()),
             *diagnose_pending_restores(name, observed, names),
             *fencing_findings,
@@ -402,7 +409,7 @@ def _single_cluster_status(
         quorum=True if roster.member_list.is_current else _quorum_without_member_list(roster),
         rows=tuple(rows),
         alarms=tuple(sorted({alarm.kind for alarm in view.alarms})),
-        backup=_newest_backup(own, max((each.clock for each in observed.values()), default=0.0) or math.inf),
+        backup=_newest_backup(own, observed),
         other_backups=sum(pair[1].count for pair in list_host_backups(observed) if pair not in own.backups),
         backup_failed=tuple(member.host for member in failed),
         backup_units=tuple(f"{member.observed.service.name}-backup" for member in failed),
@@ -479,6 +486,11 @@ def _diagnose_members(
     yield from diagnose_access(cluster, hosts, is_discovery_service=controller.is_discovery_service)
     yield from diagnose_releases(cluster, (host for _name, host in hosts))
     yield from diagnose_expiry(hosts)
+    member_names = {row.name for row in rows if row.is_member}
+    members = [(name, host) for name, host in hosts if name in member_names]
+    yield from diagnose_services(members)
+    yield from diagnose_database(cluster, members)
+    yield from diagnose_backup_logins(members)
     if controller.cas is not None:
         yield from diagnose_cas(cluster, hosts, controller.cas)
 

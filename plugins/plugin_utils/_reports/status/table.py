@@ -20,9 +20,11 @@ from .status import ClusterChange, ClusterStatus
 
 _REMEDIES = {
     "NOSPACE": "run quorum.etcd.defragment, or raise quota-backend-bytes in etcd_settings and run quorum.etcd.site",
-    "CORRUPT": "replace the member (etcd_replace_members), then disarm the alarm",
+    "CORRUPT": (
+        "stop the member that has the alarm, and move its data directory aside. Then run quorum.etcd.site with "
+        "-e etcd_replace_members=NAME, and `etcdctl alarm disarm` if the alarm is still active"
+    ),
 }
-_QUOTA_WARNING_PERCENT = 80  # percent of the quota
 
 
 def format_status(status: ClusterStatus, now: float = 0.0) -> str:
@@ -170,7 +172,8 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
     unseen = [row.host for row in status.rows if row.host and "unobserved" in row.role]
     others += f"; not known on {', '.join(unseen)}" if unseen else ""
     if backup is not None:
-        proof = "verified" if backup.proven else "not compared with the members"
+        doubt = "a member had other data" if backup.differs else "not compared with the members"
+        proof = "verified" if backup.proven else doubt
         count = f"{backup.count} kept{others}"
         yield f"  backup: {_ago(backup.time, now)} on {backup.host}, revision {backup.revision:,}, {proof}; {count}"
     elif status.backups_unknown:
@@ -210,7 +213,7 @@ def _space_text(status: ClusterStatus) -> t.Iterator[str]:
     """Yield a line about the fullest database if it uses at least 80 % of its quota or is worth defragmenting."""
     space = status.fullest
     is_loose = space is not None and is_worth_defragmenting(space.size, status.free)
-    if space is not None and (space.percent >= _QUOTA_WARNING_PERCENT or is_loose):
+    if space is not None and (space.is_nearly_full or is_loose):
         free = format_size(status.free)
         yield f"  space: {space.percent} % of {format_size(space.limit)} used, defragmenting frees {free}"
 

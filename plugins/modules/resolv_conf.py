@@ -95,6 +95,28 @@ options:
       - Without this option, the module only knows the names of the etcd servers on this host.
     type: dict
     version_added: 1.3.0
+notes:
+  - If C(/etc/resolv.conf) is a link to a file of systemd-resolved, resolvconf, connman or netconfig, the module
+    replaces the link with a regular file, which these tools do not modify. A file that a container engine has mounted
+    is overwritten in place.
+  - For NetworkManager, the module sets C(dns=none) in C(/etc/NetworkManager/conf.d/90-quorum-resolv-conf.conf). For
+    Debian's dhclient, it adds a hook in C(/etc/dhcp/dhclient-enter-hooks.d). It only warns about dhcpcd, udhcpc,
+    openresolv and cloud-init, and about a regular file of connman or netconfig.
+  - With O(domains), the module restarts systemd-resolved, and removes its change if the host cannot resolve
+    O(verify_names) afterwards. The routes also work with the entry C(resolve) in C(/etc/nsswitch.conf), and for domains
+    that end in C(.local).
+  - systemd-resolved has only one list of global nameservers, and keeps using a nameserver that answers, even if that
+    nameserver lacks the records. With O(domains), the module therefore replaces the nameservers of C(resolved.conf),
+    with a warning. If no network interface has a nameserver, the host then resolves names only while one of
+    O(nameservers) runs. The module refuses the change if C(resolved.conf) routes zones to its own nameservers, with
+    C(DNS=) and C(Domains=~ZONE).
+  - The default of O(resolver_options) suits Go's resolver, which etcd uses. With V(rotate), a fallback nameserver would
+    sometimes be asked first, and its denial of a member's name is final. With V(no-reload), a running member notices
+    new nameservers only after a restart. V(trust-ad) is only safe for a nameserver on the same host. With
+    V(single-request) or V(single-request-reopen), Go waits twice for a silent nameserver.
+  - The module sets V(attempts:5) if it lowers the timeout, or adds a timeout to a file without V(attempts), because
+    slow answers for other domains need time. It keeps all other options, such as V(ndots), V(use-vc) and V(edns0). A
+    running container keeps the options that it has started with.
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:

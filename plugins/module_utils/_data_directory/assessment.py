@@ -6,6 +6,10 @@
 
 The state of a member is a database plus the WAL entries after the database's raft index. A WAL that reaches back to
 the first start of the cluster needs no database. Raft snapshots contain no keys, so a recovery does not need them.
+
+etcd's own start is no test of the data. If the WAL ends before the last write in the database, etcd logs no error, and
+skips new writes until its WAL has caught up. It also mistakes a zeroed sector or a wrong record length for an
+unfinished write, and cuts off the rest of the WAL.
 """
 
 from __future__ import annotations

@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import re
 import typing as t
@@ -70,6 +71,14 @@ GUIDES = {
 # A variable with more choices shows only its type, if a guide lists the values.
 _MAX_CHOICES = 20
 
+# The values of the variables that accept both booleans and strings, and therefore have no choices.
+_RAW_VALUES = {"etcd_tls": ("true", "false", "optional")}
+
+# How a description begins to state a default that depends on the cluster, and how it adds further cases. The first
+# pattern takes precedence, because an empty value can mean something other than the default.
+_DEFAULT_INTRODUCTIONS = ("By default, |The default is ", "If (?:it|the variable) is (?:empty|not set), ")
+_FURTHER_DEFAULT = re.compile(r"A new (?:cluster|member) uses |Otherwise, |(?:For|With) .*, the default is ")
+
 # Ansible's markup for options, values, code, files, modules and plugins: O(name), P(name#role)
 _MARKUP = re.compile(r"\b[CMOPV]\(([^)#]*)(?:#\w+)?\)")
 
@@ -84,26 +93,40 @@ def to_markdown(text: str) -> str:
     return _MARKUP.sub(r"`\1`", text)
 
 
-def _meaning(name: str, option: dict[str, t.Any]) -> str:
-    """Summarize a description: its first sentence, and the sentences that explain a value or a computed default."""
+def _split_sentences(option: dict[str, t.Any]) -> list[str]:
     written = option["description"]
-    text = written if isinstance(written, str) else " ".join(written)
-    first, *others = re.split(r"(?<=\.) (?=[A-Z])", text)
+    return re.split(r"(?<=\.) (?=[A-Z])", written if isinstance(written, str) else " ".join(written))
+
+
+def _meaning(name: str, option: dict[str, t.Any]) -> str:
+    """Summarize a description: its first sentence, and the sentences that explain a value."""
+    first, *others = _split_sentences(option)
     if name in GUIDES:
         return to_markdown(first) + f" See [the values]({GUIDES[name]})."
-    beginnings = ("V(",) if "default" in option else ("V(", "By default")
-    return to_markdown(" ".join([first, *(other for other in others if other.startswith(beginnings))]))
+    return to_markdown(" ".join([first, *(other for other in others if other.startswith("V("))]))
+
+
+def _default(option: dict[str, t.Any]) -> str:
+    """Return a variable's default, or else what its description says about a variable that is not set."""
+    default = option.get("default", "")
+    if default != "":
+        return f"`{default if isinstance(default, str) else json.dumps(default)}`"
+    sentences = _split_sentences(option)
+    for pattern, (position, sentence) in itertools.product(_DEFAULT_INTRODUCTIONS, enumerate(sentences)):
+        if introduction := re.match(pattern, sentence):
+            rest = sentence[introduction.end() :]
+            further_cases = itertools.takewhile(_FURTHER_DEFAULT.match, sentences[position + 1 :])
+            return to_markdown(" ".join([rest[0].upper() + rest[1:], *further_cases]))
+    return ""
 
 
 def _row(name: str, option: dict[str, t.Any]) -> str:
     kind = f"{option['type']} of {option['elements']}" if "elements" in option else option["type"]
-    choices = ", ".join(f"`{choice}`" for choice in option.get("choices", []) if choice != "")
-    if name in GUIDES and len(option.get("choices", [])) > _MAX_CHOICES:
+    values = _RAW_VALUES[name] if kind == "raw" else option.get("choices", [])
+    choices = ", ".join(f"`{choice}`" for choice in values if choice != "")
+    if name in GUIDES and len(values) > _MAX_CHOICES:
         choices = ""
-    default = option.get("default", "")
-    if not isinstance(default, str):
-        default = json.dumps(default)
-    cells = (f"`{name}`", choices or kind, f"`{default}`" if default else "", _meaning(name, option))
+    cells = (f"`{name}`", choices or kind, _default(option), _meaning(name, option))
     return f"| {' | '.join(cell.replace('|', chr(92) + '|') for cell in cells)} |"
 
 

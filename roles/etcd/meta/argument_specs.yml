@@ -759,7 +759,7 @@ argument_specs:
         type: int
         default: 60
       etcd_start_timeout:
-        description: How long a started member may take to become healthy, in seconds.
+        description: How long to wait for a started member that is not healthy and makes no progress, in seconds.
         type: int
         default: 120
       etcd_shutdown_wait:
@@ -922,7 +922,7 @@ argument_specs:
     short_description: Reboot the machines of etcd clusters
     description:
       - Does a rolling reboot of the machines that need a reboot, or of the hosts in O(etcd_reboot), one machine per
-        cluster at a time. A member is only stopped when all other members are healthy, and the next machine waits until
+        cluster at a time. A member is only stopped when all other voters are healthy, and the next machine waits until
         that member is healthy again.
     author:
       - the quorum.etcd authors

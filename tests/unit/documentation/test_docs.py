@@ -197,6 +197,24 @@ def test_the_page_of_variables_matches_the_roles() -> None:
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
+@pytest.mark.parametrize(
+    ("variable", "expected"),
+    [
+        ("etcd_fencing", "`etcd_datacenter`"),
+        ("etcd_version", "newest release"),
+        ("etcd_address", "default route"),
+        ("etcd_tls", "A new cluster uses TLS"),
+        ("etcd_auth", "stays"),
+        ("etcd_backup_fetch_dir", "`.etcd/backups/CLUSTER`"),
+    ],
+)
+def test_the_page_of_variables_has_the_effective_default(variable: str, expected: str) -> None:
+    page = (ROOT / "docs" / "reference" / "variables.md").read_text()
+    (default,) = re.findall(rf"(?m)^\| `{variable}` \|[^|]*\|([^|]*)\|", page)
+    assert expected in default
+
+
+@pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
 def test_the_page_of_playbooks_matches_the_role() -> None:
     from ansible_collections.quorum.etcd.tests.tools.playbooks_page import PAGE, page
 

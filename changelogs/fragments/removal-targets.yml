@@ -9,5 +9,7 @@ bugfixes:
     cluster.
   - site playbook - keep a left-behind member in the record when the removal of a member with the same name is repeated.
     Once its name was reused, only its address drops the left-behind member.
+  - site and restore playbooks - do not repeat the run's ``etcd_remove_members`` and ``etcd_replace_members`` in notes
+    and findings. On a later day, such a command could remove a member that had taken one of these names.
   - site and status playbooks - find the member of an unreachable host if another member has the same name, as during a
     rename.

@@ -22,10 +22,8 @@ from ...module_utils._core.errors import InvalidInput, QuorumError
 from ...module_utils._machine import config_file_exchange
 from ...module_utils._machine.bugs import describe_bug
 from ...module_utils._machine.files import read_text
-from .._planner.member_options import read_given_names
 from .compat import CORE, forget_missing_interpreter
 from .host_tool_builder import build_archive, tool_checksum
-from .hosts import OBSERVED
 from .injected_facts import is_in_own_role, refuse_injected_facts
 from .login_options import check_login_options
 from .output import show, show_detail
@@ -112,8 +110,7 @@ class Action(ActionBase):
             return result
         if is_in_own_role(variables):
             roles = [variables["ansible_role_name"], *variables.get("ansible_parent_role_names", ())]
-            given = read_given_names([(variables.get(OBSERVED) or {}).get("spec")])
-            result = shorten_failure(module, reword_for_role(module, result, roles, given))
+            result = shorten_failure(module, reword_for_role(module, result, roles))
         return _explain_syntax_error(result)
 
     def _execute(self, module: str, options: Result, variables: Result) -> Result:

@@ -13,8 +13,6 @@ from __future__ import annotations
 import re
 import typing as t
 
-from .._planner.member_options import MemberNames, add_names
-
 Phrases = t.Mapping[str, str]
 
 _CONNECTION = {
@@ -98,13 +96,10 @@ PHRASES_BY_MODULE: t.Mapping[str, Phrases] = {
 }
 
 
-def reword_for_role(
-    module: str, failure: t.Mapping[str, t.Any], roles: t.Container[str], given: MemberNames | None = None
-) -> dict[str, t.Any]:
+def reword_for_role(module: str, failure: t.Mapping[str, t.Any], roles: t.Container[str]) -> dict[str, t.Any]:
     """Return a module's failed result with variables instead of options in its message, remedy and refusals.
 
     :param roles: the task's role, and the roles that have included that role.
-    :param given: the members that the user has named, which a host does not know.
     """
     phrases = {**COMMON_PHRASES, **PHRASES_BY_MODULE.get(module, {})}
     # A path or a longer name, such as /etc/ssl/client_key.pem, stays unchanged.
@@ -113,7 +108,7 @@ def reword_for_role(
     has_proxy_variables = "quorum.etcd.proxy" in roles and "quorum.etcd.etcd" not in roles
 
     def reword(text: str) -> str:
-        reworded = add_names(pattern.sub(lambda found: phrases[found[0]], text), given or {})
+        reworded = pattern.sub(lambda found: phrases[found[0]], text)
         return reworded.replace("etcd_release_", "proxy_release_") if has_proxy_variables else reworded
 
     result = {**failure, **{key: reword(str(failure[key])) for key in ("msg", "remedy") if key in failure}}

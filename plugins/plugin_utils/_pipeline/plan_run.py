@@ -20,10 +20,9 @@ from .._ansible.short_failures import refer_to_first_host
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.errors import make_fatal_error
 from .._desired.releases.etcd_releases import DEFAULT_VERSION
-from .._planner.member_options import add_names, add_names_to_problems, read_given_names
 from .._planner.plan import CONVERGE, DESTROY, Plan, RemovalTargets
 from .._planner.planned_changes import encode_changes, list_warnings, merge_hosts
-from .._planner.refusals import PlanRefused, refusal_headline
+from .._planner.refusals import refusal_headline
 from .._planner.text import plan_text
 from .changes.installations import list_client_installations
 from .changes.planned_work import PlanRecord
@@ -98,8 +97,7 @@ def plan_run(
             records[name] = encode(planned.record)
             client_urls.update(planned.client_urls)
             endpoints.update(planned.endpoints)
-            given = read_given_names(member.spec for member in clusters[name])
-            texts += filter(None, [add_names(planned.text, given)])
+            texts += filter(None, [planned.text])
             changes += encode_changes(name, planned.changes)
             warnings += [*releases[name].warnings, *planned.warnings, *list_warnings(name, planned.changes)]
     return {
@@ -226,9 +224,6 @@ def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exceptio
     :param again: whether the run has planned the cluster before. This only affects the headline.
     """
     first, *others = (member.known.host for member in members)
-    if isinstance(error, PlanRefused):
-        given = read_given_names(member.spec for member in members)
-        error = PlanRefused(error.message, add_names_to_problems(error.refusals, given))
     part = to_failed_result(error)
     if not isinstance(error, QuorumError):
         part["msg"] = f"{refusal_headline(cluster, again=again)}: {part['msg']}"

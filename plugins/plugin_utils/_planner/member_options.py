@@ -2,92 +2,48 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Complete the options ``-e etcd_remove_members`` and ``-e etcd_replace_members`` in printed advice.
+"""Build the options ``-e etcd_remove_members`` and ``-e etcd_replace_members`` for the remedies of a run.
 
-Ansible uses only the last option for a variable, so an incomplete option undoes what the user has asked for. These
-functions work on text, because hosts also write such options, and know neither the run's variables nor other advice.
+Ansible uses only the last option for a variable. The user follows the remedy of a refusal or a failure at once, so its
+option must keep the names that the run was given. A note or a finding is for a later day, when these names may belong
+to other members, so its option has only its own names.
 """
 
 from __future__ import annotations
 
-import dataclasses
 import re
-import shlex
 import typing as t
 
-import yaml
-
-from ...module_utils._core.errors import Problem
 from ...module_utils._core.text import format_extra_vars_option
 
-MemberNames = t.Mapping[str, t.Sequence[str]]  # by variable
-
-_SPEC_FIELDS = {"etcd_remove_members": "remove", "etcd_replace_members": "replace"}
-_VARIABLES = "|".join(_SPEC_FIELDS)
+_REMOVE, _REPLACE = "etcd_remove_members", "etcd_replace_members"
 # The two forms that ``format_extra_vars_option`` writes. Punctuation after the plain form belongs to the sentence.
-_OPTION = re.compile(
-    rf"-e (?P<variable>{_VARIABLES})=(?P<names>[\w@%+:./,-]+)(?<![.,:])"
-    rf"""|-e (?P<quoted>'\{{(?P<quoted_variable>{_VARIABLES}): \[(?:[^'\n]|'"'"')*\]\}}')"""
-)
-# The subject of these refusals is a given name that the user has to correct.
-_WRONG_NAME_CODES = ("host-instead-of-member", "name-ambiguous")
-# These refusals choose among the given names themselves: an option keeps one cluster, or is for another inventory.
-_OWN_CHOICE_CODES = ("cluster-of-others", "clusters-mixed")
+_OPTION_PATTERNS = {
+    variable: re.compile(rf"-e {variable}=[\w@%+:./,-]+(?<![.,:])|-e '\{{{variable}: \[.*?\]\}}'")
+    for variable in (_REMOVE, _REPLACE)
+}
 
 
-def read_given_names(specs: t.Iterable[t.Mapping[str, t.Any] | None]) -> MemberNames:
-    """Return the names that the run was given, from the hosts' specs, which may be missing, incomplete or invalid."""
-    given: dict[str, list[str]] = {variable: [] for variable in _SPEC_FIELDS}
-    for spec in filter(None, specs):
-        for variable, field in _SPEC_FIELDS.items():
-            if isinstance(spec.get(field), (list, tuple)):
-                given[variable] += map(str, spec[field])
-    return given
+def format_remove_option(given: t.Iterable[str], added: t.Iterable[str]) -> str:
+    """Return the option that repeats a run with more names in etcd_remove_members."""
+    return format_extra_vars_option(_REMOVE, list(dict.fromkeys([*given, *added])))
 
 
-def read_names(texts: t.Iterable[str]) -> MemberNames:
-    """Return the names in all options of the texts."""
-    found: dict[str, list[str]] = {}
-    for text in texts:
-        for variable, names in map(_parse_option, _OPTION.finditer(text)):
-            found.setdefault(variable, []).extend(names)
-    return found
+def format_replace_option(given: t.Iterable[str], added: t.Iterable[str]) -> str:
+    """Return the option that repeats a run with more names in etcd_replace_members."""
+    return format_extra_vars_option(_REPLACE, list(dict.fromkeys([*given, *added])))
 
 
-def add_names(text: str, added: MemberNames) -> str:
-    """Return the text with these names in each option for their variable."""
-
-    def complete(option: re.Match[str]) -> str:
-        variable, names = _parse_option(option)
-        if not names or set(names).issuperset(added.get(variable, ())):
-            return option[0]
-        return format_extra_vars_option(variable, list(dict.fromkeys([*added[variable], *names])))
-
-    return _OPTION.sub(complete, text)
-
-
-def add_names_to_problems(problems: t.Sequence[Problem], given: MemberNames) -> tuple[Problem, ...]:
-    """Return refusals or findings whose remedies keep the given names, except for the names that are refused."""
-    wrong = {problem.subject for problem in problems if problem.code in _WRONG_NAME_CODES}
-    kept = {variable: [name for name in names if name not in wrong] for variable, names in given.items()}
-    return tuple(
-        problem
-        if problem.code in _OWN_CHOICE_CODES
-        else dataclasses.replace(problem, remedy=add_names(problem.remedy, kept))
-        for problem in problems
-    )
-
-
-def advise_on_combining(advice: t.Iterable[str]) -> t.Iterator[str]:
+def advise_on_combining(advice: t.Sequence[str]) -> t.Iterator[str]:
     """Yield how to follow several pieces of advice whose options would override each other.
 
-    The names are not merged, because only the user knows which of these members are gone.
+    The names are not merged, because only the user knows which of these members are gone. This function searches the
+    printed text, because hosts also give advice.
     """
-    parsed = [list(map(_parse_option, _OPTION.finditer(text))) for text in advice]
-    for variable in _SPEC_FIELDS:
-        values_by_text = [{frozenset(names) for own, names in options if own == variable} for options in parsed]
-        # Several values in one piece of advice are alternatives, which must not be combined.
-        if len({value for values in values_by_text if len(values) == 1 for value in values}) > 1:
+    for variable, pattern in _OPTION_PATTERNS.items():
+        options_by_text = [set(pattern.findall(text)) for text in advice]
+        # Several options in one piece of advice are alternatives, which must not be combined.
+        if len({option for options in options_by_text if len(options) == 1 for option in options}) > 1:
             yield (
                 f"Ansible uses only the last option for {variable}. To name several members, list them in one option, "
                 "separated by commas."
@@ -97,16 +53,3 @@ def advise_on_combining(advice: t.Iterable[str]) -> t.Iterator[str]:
 def with_advice_on_combining(text: str) -> str:
     """Append the result of ``advise_on_combining`` to a text that has one line for each piece of advice."""
     return "\n".join([text, *advise_on_combining(text.splitlines())])
-
-
-def _parse_option(option: re.Match[str]) -> tuple[str, list[str]]:
-    """Return the variable and the names of an option. A malformed option, which a host may send, has no names."""
-    if option["variable"]:
-        return option["variable"], option["names"].split(",")
-    variable = option["quoted_variable"]
-    try:
-        # This loader builds only strings, lists and dictionaries, and ignores the tag !unsafe.
-        names = yaml.BaseLoader(shlex.split(option["quoted"])[0]).get_single_data()[variable]
-    except (yaml.YAMLError, RecursionError, TypeError, ValueError):
-        return variable, []
-    return variable, list(map(str, names))

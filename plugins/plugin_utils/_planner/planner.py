@@ -21,7 +21,6 @@ from ...module_utils._core.model import Desired, Member, ObservedHost
 from .changes.connections import check_links, with_peer_checks
 from .changes.downgrade import plan_downgrade_cancellation
 from .changes.fence_record import check_lost_members_stay_fenced, with_merged_fence_record
-from .changes.joins import merge_member_options
 from .changes.member_changes import find_member_changes
 from .changes.membership_checks import check_foreign_cluster, check_learner_limit, mark_joins_if_unknown_members
 from .changes.order import order_changes
@@ -199,7 +198,7 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member], proxies: 
 
     # Find out what each member needs, and whether that is safe.
     changes, found = find_member_changes(view, listed, skip=refused_hosts)
-    messages += merge_member_options(view, found)
+    messages += found
     joining = {step.host for step in changes.joins}
     staying = [desired for desired in view.desired if desired.host in listed and desired.host not in joining]
     version_paths, found = check_version_changes(view, staying, has_quorum=True)

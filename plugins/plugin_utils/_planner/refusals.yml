@@ -304,7 +304,7 @@ Variables:
       Several members have the name that you gave in `etcd_remove_members`.
     without-host:
       reason: "{count} members have the name {subject} (etcd_remove_members): {details}"
-      remedy: "To remove the member that has no host in the inventory, use its ID: -e etcd_remove_members={member_id}."
+      remedy: "To remove the member that has no host in the inventory, use its ID: {option}."
     on-hosts:
       reason: "{count} members have the name {subject} (etcd_remove_members): {details}"
       remedy: Run once without etcd_remove_members, which gives each member its own etcd_name.
@@ -886,8 +886,7 @@ Members that join, move or leave:
       unreachable or not part of the run.
     reason: "no member can be added: the cluster already has {count} of at most {places} learner(s): {details}"
     remedy: >-
-      Make its host available, so that the learner can be promoted, or remove it by its ID: -e
-      etcd_remove_members={member_id}.
+      Make its host available, so that the learner can be promoted, or remove it by its ID: {option}.
 
   learner-limit-unknown:
     page: |
@@ -1267,8 +1266,8 @@ TLS:
         the peer certificate of {subject} would lack the new address {address}, because the other members do not trust
         the new CA yet
       remedy: >-
-        Run again with the previous address, and change the address afterwards. If the previous address is gone, add -e
-        etcd_remove_members={name}, and let the host join again in the following run.
+        Run again with the previous address, and change the address afterwards. If the previous address is gone, add
+        {option}, and let the host join again in the following run.
 
   authority-retired:
     page: |

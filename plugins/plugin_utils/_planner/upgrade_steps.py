@@ -24,11 +24,11 @@ from ...module_utils._core.model import (
     Status,
     Versions,
 )
-from ...module_utils._core.text import format_extra_vars_option
 from ...module_utils._core.version import Version
 from .._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from .hosts.matching import read_roster
 from .hosts.removal_targets import with_removal_targets
+from .member_options import format_remove_option
 from .plan import BACKUP, AbsentHost, Plan, PlanOptions, RemovalTargets, Turn
 from .planner import plan
 from .refusals import PlanRefused, make_refusal, refusal_headline
@@ -133,7 +133,7 @@ def _check_missing_members(view: ClusterView) -> t.Iterator[Problem]:
             reason = "its machine is about to reboot"
         else:
             continue
-        option = format_extra_vars_option("etcd_remove_members", [entry.member.label])
+        option = format_remove_option(view.options.remove, [entry.member.label])
         yield make_refusal("member-not-upgraded", entry.member.label, reason=reason, option=option)
 
 

@@ -42,9 +42,11 @@ def read_roster_variables(hosts: t.Sequence[PlayHost]) -> RosterVariables:
         for host in hosts
         if host.spec
     }
-    return RosterVariables(addresses, _list_names(hosts, "remove"), _list_names(hosts, "replace"))
+    specs = [host.spec for host in hosts]
+    return RosterVariables(addresses, list_names(specs, "remove"), list_names(specs, "replace"))
 
 
-def _list_names(hosts: t.Iterable[PlayHost], field: str) -> tuple[str, ...]:
-    values = [host.spec.get(field) for host in hosts if host.spec]
+def list_names(specs: t.Iterable[t.Mapping[str, t.Any] | None], field: str) -> tuple[str, ...]:
+    """Return the names in a field of the hosts' specs, which may be missing, incomplete or invalid."""
+    values = [spec.get(field) for spec in specs if spec]
     return tuple(str(name) for names in values if isinstance(names, (list, tuple)) for name in names)

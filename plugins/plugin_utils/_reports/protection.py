@@ -12,7 +12,6 @@ import typing as t
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.finding import PERFORMANCE_CODES
 from .._ansible.hosts import PlayHost
-from .._planner.member_options import add_names_to_problems, read_given_names
 from .findings.planned_remedies import PlannedRemedies
 from .status.collect import CaAccess, build_status, group_selected_clusters
 from .status.status import ClusterStatus
@@ -40,8 +39,7 @@ def assess_clusters(hosts: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any
         except Exception as error:  # noqa: BLE001 - a report must not keep a run from repairing the cluster
             reports.append(Protection(name, not_checked=(f"all findings, because of an error: {error!r}",)))
         else:
-            given = read_given_names(member.spec for member in members)
-            findings = add_names_to_problems(list_protection_findings(status), given)
+            findings = tuple(list_protection_findings(status))
             reports.append(Protection(name, findings, status.not_checked))
     return reports
 

@@ -21,6 +21,7 @@ from ..._desired.settings import settings
 from ..._desired.spec_fields import cluster_values
 from ..._desired.tls import TlsChange, is_managed, server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
+from ..._planner.member_options import format_remove_option
 from ..._planner.refusals import Refusals
 from . import certificates
 from .client_ca import ClientCaChange, compare_client_cas
@@ -230,7 +231,8 @@ def _refuse_uncertified_addresses(
     for spec in (spec for spec in specs if spec.name not in spec.remove):
         address = certificate_name(spec.address)
         if address in needed.missing_names.get((spec.host, "peer"), ()):
-            refusals.add("address-not-certified/peer", spec.host, address=address, name=spec.name)
+            option = format_remove_option(spec.remove, [spec.name])
+            refusals.add("address-not-certified/peer", spec.host, address=address, option=option)
         elif address in needed.missing_names.get((spec.host, "server"), ()):
             uncertified_servers[spec.host] = address
     # A user who follows each remedy stops all of these members at once.

@@ -18,12 +18,12 @@ from ..lost_members import (
     find_lost_in_record,
     find_members_at_recorded_addresses,
     find_taken_addresses,
-    forget_option,
     list_desired_addresses,
     list_server_addresses,
     merge_records,
     prune_record,
 )
+from ..member_options import format_remove_option
 from ..messages import Message, PlanWarning
 from ..refusals import make_refusal
 from ..view import ClusterView
@@ -82,7 +82,7 @@ def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None
     known_to_lost = merge_records(view.observed.values(), view.cluster_id)
     witnesses = find_members_at_recorded_addresses(known_to_lost, members)
     if witnesses and not find_members_at_recorded_addresses(known_to_lost, staying):
-        option = forget_option([*view.options.remove, *labels])
+        option = format_remove_option(view.options.remove, labels)
         yield make_refusal("lost-members-unfenced", ", ".join(labels), witnesses=", ".join(witnesses), option=option)
     if any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired):
         yield PlanWarning(

@@ -16,20 +16,17 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.identity import Identity
 from ....module_utils._core.lineage import History, Trace
 from ....module_utils._core.model import Desired, Member, ObservedData
-from ....module_utils._core.text import format_extra_vars_option
 from ..draft import make_step
 from ..hosts.data_directory import describe_missing_data, move_aside_hint
 from ..hosts.matching import read_roster, replace_option
 from ..hosts.roster import Relation
-from ..member_options import add_names, read_names
-from ..messages import Message, PlanNote, select_refusals
+from ..member_options import format_remove_option
+from ..messages import Message, PlanNote
 from ..plan import Step, classify_host
 from ..refusals import make_refusal
 from ..upgrades.version_checks import forgets_promotions
 from ..view import ClusterView
-from .lost_data import LostMembers, explain_why_not_replaced
-
-_UNUSABLE_DATA_CODES = ("data-of-another-member", "member-data-damaged", "member-data-lost", "member-was-removed")
+from .lost_data import LostMembers, explain_why_not_replaced, refuse_lost_data
 
 
 def make_join_step(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Step | None:
@@ -75,18 +72,34 @@ def note_needless_replacement(view: ClusterView, desired: Desired, member: Membe
         )
 
 
-def merge_member_options(view: ClusterView, messages: t.Sequence[Message]) -> list[Message]:
-    """Give the refusals about hosts with unusable data the same option, which names all of these hosts.
+def refuse_unusable_data(
+    view: ClusterView, hosts: t.Sequence[Desired], listed: t.Mapping[str, Member], lost: LostMembers
+) -> dict[str, Problem]:
+    """Return the refusals, by host, of hosts that lack the data of a listed member and may not join.
 
-    A member that may be alive or have newer data keeps its own option, because it needs a separate decision.
+    The refusals share one option that names all of these hosts. A member that may be alive or have newer data gets its
+    own option, because it needs a separate decision.
+
+    :param listed: the listed members, by host.
+    :param lost: the reasons, by host, against an automatic replacement, which the refusals quote.
     """
-    refusals = [refusal for refusal in select_refusals(messages) if refusal.code in _UNUSABLE_DATA_CODES]
-    merged = [refusal for refusal in refusals if _is_known_to_be_dead(view, refusal.subject)]
-    names = read_names(refusal.remedy for refusal in merged)
-    rewritten: dict[Message, Message] = {
-        refusal: dataclasses.replace(refusal, remedy=add_names(refusal.remedy, names)) for refusal in merged
-    }
-    return [rewritten.get(message, message) for message in messages]
+    dead = [desired for desired in hosts if _is_known_to_be_dead(view, desired.host)]
+    refusals = {}
+    for desired in hosts:
+        member, together = listed.get(desired.host), dead if desired in dead else [desired]
+        option = replace_option(view, *together)
+        if member is not None and not view.observed[desired.host].data.initialised:
+            refusals[desired.host] = refuse_lost_data(view, desired, member, lost, option)
+            continue
+        removed = [each.name for each in together if each.host not in listed and _has_removed_data(view, each.host)]
+        cleanup = format_remove_option(view.options.remove, removed)
+        refusals[desired.host] = _refuse_foreign_data(view, desired, member, lost, option=option, cleanup=cleanup)
+    return refusals
+
+
+def _has_removed_data(view: ClusterView, host: str) -> bool:
+    """Return whether a host has the data of a member that was removed from this cluster."""
+    return view.observed[host].data.initialised and read_roster(view).get_entry(host).relation is Relation.REMOVED
 
 
 def _is_known_to_be_dead(view: ClusterView, host: str) -> bool:
@@ -96,18 +109,21 @@ def _is_known_to_be_dead(view: ClusterView, host: str) -> bool:
     return not may_run and not _is_of_newer_cluster(view, observed.data)
 
 
-def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Problem:
+def _refuse_foreign_data(
+    view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers, *, option: str, cleanup: str
+) -> Problem:
     """Return the refusal for a host whose data or configuration does not belong to a listed member on that host.
 
     :param member: the member that is listed for the host, or ``None``.
-    :param lost: the reasons, by host, against an automatic replacement, which the refusal quotes.
+    :param option: the ``-e`` option that replaces the member.
+    :param cleanup: the ``-e`` option that decommissions the host of a removed member.
     """
     data = view.observed[desired.host].data
     if _is_of_newer_cluster(view, data):
         code = "data-of-another-member/newer"
     elif not data.initialised:
         code = "member-was-removed"
-    elif read_roster(view).get_entry(desired.host).relation is Relation.REMOVED:
+    elif _has_removed_data(view, desired.host):
         code = "data-of-another-member/replaced" if member else "data-of-another-member/removed"
     else:
         code = "data-of-another-member/listed" if member else "data-of-another-member/unlisted"
@@ -120,10 +136,10 @@ def refuse_foreign_data(view: ClusterView, desired: Desired, member: Member | No
         name=desired.name,
         listed=member.id if member else "",
         obstacles=explain_why_not_replaced(desired, lost),
-        option=replace_option(view, desired),
-        cleanup=format_extra_vars_option("etcd_remove_members", [*view.options.remove, desired.name]),
         or_proxy=", or runs a proxy if the cluster has reached its etcd_discovery_size" if view.options.size else "",
         urls=", ".join(member.peer_urls) if member else "",
+        option=option,
+        cleanup=cleanup,
     )
 
 

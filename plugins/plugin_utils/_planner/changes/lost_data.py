@@ -11,7 +11,7 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedData
 from ..hosts.data_directory import describe_doubtful_data, describe_loss
-from ..hosts.matching import read_roster, replace_option
+from ..hosts.matching import read_roster
 from ..plan import classify_host
 from ..refusals import make_refusal
 from ..view import ClusterView
@@ -42,10 +42,11 @@ def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMem
     return lost
 
 
-def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> Problem:
+def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: LostMembers, option: str) -> Problem:
     """Return the refusal for a listed member that has lost its data and may not be replaced.
 
     :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
+    :param option: the ``-e`` option that replaces the member.
     """
     return make_refusal(
         "member-data-lost/member",
@@ -53,7 +54,7 @@ def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: 
         loss=describe_loss(desired, view.observed[desired.host]),
         member=member.id,
         obstacles=explain_why_not_replaced(desired, lost),
-        option=replace_option(view, desired),
+        option=option,
     )
 
 

@@ -12,18 +12,19 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.unit import parse_managed_unit
+from ....module_utils._core.text import format_extra_vars_option
 from ....module_utils._core.version import MIN_VERSION_FOR_PROMOTION
 from ..draft import make_first_start_step, make_step, warn_of_incomplete_data
 from ..hosts.adoption import find_adoption_obstacles, list_stranded_containers
 from ..hosts.data_directory import check_data_move
-from ..hosts.matching import replace_option
+from ..hosts.matching import find_name_to_replace
 from ..messages import Message, PlanWarning
 from ..plan import Step, classify_host, find_file_changes
 from ..refusals import make_refusal
 from ..upgrades.version_checks import find_cluster_version, forgets_promotions
 from ..view import ClusterView
-from .joins import make_join_step, note_needless_replacement, refuse_foreign_data
-from .lost_data import LostMembers, find_lost_data, refuse_lost_data
+from .joins import make_join_step, note_needless_replacement, refuse_unusable_data
+from .lost_data import find_lost_data
 from .pending_changes import PendingChanges
 
 
@@ -38,21 +39,22 @@ def find_member_changes(
     :param skip: the hosts that are refused already, which are left out.
     """
     lost = find_lost_data(view, listed)
-    changes = PendingChanges()
+    hosts = [desired for desired in view.desired if desired.host not in skip]
+    joins = {desired.host: make_join_step(view, desired, listed.get(desired.host), lost) for desired in hosts}
+    staying = [desired for desired in hosts if joins[desired.host] is None]
+    unusable = [desired for desired in staying if not _can_run_member(view, desired, listed.get(desired.host))]
+    data_refusals = refuse_unusable_data(view, unusable, listed, lost)
+    changes = PendingChanges(joins=tuple(filter(None, joins.values())))
     messages: list[Message] = []
-    for desired in view.desired:
-        if desired.host in skip:
+    for desired in staying:
+        if desired.host in data_refusals:
+            messages.append(data_refusals[desired.host])
             continue
-        member = listed.get(desired.host)
-        join = make_join_step(view, desired, member, lost)
-        if join is not None:
-            changes += PendingChanges(joins=(join,))
-        elif member is None:
-            messages.append(refuse_foreign_data(view, desired, member, lost))
-        elif not member.started and not view.observed[desired.host].data.initialised:
+        member = listed[desired.host]
+        if not view.observed[desired.host].data.initialised:
             changes += PendingChanges(unstarted=((desired, member),))
         else:
-            refusals = _check_member(view, desired, member, lost)
+            refusals = _check_member(view, desired, member)
             messages += note_needless_replacement(view, desired, member)
             messages += refusals or _warn_of_member(view, desired, member)
             step = None if refusals else _make_member_step(view, desired, member)
@@ -91,16 +93,17 @@ def _make_pending_change(view: ClusterView, desired: Desired, member: Member, st
     return PendingChanges()
 
 
-def _check_member(view: ClusterView, desired: Desired, member: Member, lost: LostMembers) -> list[Problem]:
-    """Return the refusals for a listed member.
+def _can_run_member(view: ClusterView, desired: Desired, member: Member | None) -> bool:
+    """Return whether a host has the data of its listed member, or that member has never started."""
+    data = view.observed[desired.host].data
+    if member is None:
+        return False
+    return data.member_id == member.id if data.initialised else not member.started
 
-    :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
-    """
+
+def _check_member(view: ClusterView, desired: Desired, member: Member) -> list[Problem]:
+    """Return the refusals for a listed member that has its data."""
     observed = view.observed[desired.host]
-    if not observed.data.initialised:
-        return [refuse_lost_data(view, desired, member, lost)]
-    if observed.data.member_id != member.id:
-        return [refuse_foreign_data(view, desired, member, lost)]
     refusals = check_data_move(desired, observed)
     stranded = list_stranded_containers(observed)
     if stranded:
@@ -127,7 +130,7 @@ def _warn_of_member(view: ClusterView, desired: Desired, member: Member) -> t.It
         yield PlanWarning(
             f"{desired.name} stays a learner, since a member runs a version before {MIN_VERSION_FOR_PROMOTION} that "
             "would forget its promotion: upgrade all members, or add it again as a voter: "
-            f"{replace_option(view, desired)}"
+            f"{format_extra_vars_option('etcd_replace_members', [find_name_to_replace(view, desired)])}"
         )
     is_started = observed.process is None or _needs_promotion(view, desired, member)
     if observed.process is None and observed.service.away:

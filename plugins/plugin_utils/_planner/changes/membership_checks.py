@@ -14,6 +14,7 @@ from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.certificate_names import TLS
 from ....module_utils._core.text import format_extra_vars_option
 from ..hosts.matching import read_roster
+from ..member_options import format_remove_option, format_replace_option
 from ..messages import Message, PlanWarning
 from ..plan import classify_host
 from ..refusals import make_refusal
@@ -60,7 +61,7 @@ def check_learner_limit(
             count=len(learners),
             places=limit,
             details=details,
-            member_id=learners[0].id,
+            option=format_remove_option(view.options.remove, [learners[0].id]),
         )
 
 
@@ -90,9 +91,7 @@ def check_foreign_cluster(
             here=", ".join(managed),
             others=", ".join(f"{member.label} ({', '.join(member.peer_urls)})" for member in others),
             leave=format_extra_vars_option("etcd_remove_members", [listed[host].label for host in managed]),
-            join=format_extra_vars_option(
-                "etcd_replace_members", [*view.options.replace, *(new.name for new in joining)]
-            ),
+            join=format_replace_option(view.options.replace, [new.name for new in joining]),
         )
 
 

@@ -13,6 +13,7 @@ from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.text import format_extra_vars_option
 from ..hosts.matching import find_removed_members, read_roster
 from ..hosts.removal_targets import describe_targets
+from ..member_options import format_remove_option
 from ..messages import Message, PlanWarning
 from ..plan import Step, classify_host
 from ..refusals import make_refusal
@@ -139,7 +140,8 @@ def _check_ambiguous_names(view: ClusterView, listed: t.Mapping[str, Member]) ->
             for member in owners
         )
         code = "name-ambiguous/without-host" if hostless else "name-ambiguous/on-hosts"
-        yield make_refusal(code, name, count=len(owners), details=details, member_id=hostless[0] if hostless else "")
+        option = format_remove_option([value for value in named if value != name], hostless[:1])
+        yield make_refusal(code, name, count=len(owners), details=details, option=option)
 
 
 def _check_kept_members(

@@ -11,7 +11,7 @@ import typing as t
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member
-from ....module_utils._core.text import format_extra_vars_option
+from ..member_options import format_replace_option
 from ..plan import find_current_name
 from ..refusals import make_refusal
 from ..view import ClusterView
@@ -95,18 +95,18 @@ def find_current_names(view: ClusterView, members: t.Sequence[Member]) -> dict[s
     }
 
 
-def replace_option(view: ClusterView, desired: Desired) -> str:
-    """Return the ``-e etcd_replace_members=...`` option that replaces this host's member.
+def replace_option(view: ClusterView, *hosts: Desired) -> str:
+    """Return the option with which a refused run replaces the members of these hosts."""
+    return format_replace_option(view.options.replace, [find_name_to_replace(view, desired) for desired in hosts])
 
-    The option keeps the names that the user has already given, because otherwise the remedies of two refusals would
-    lead to each other.
-    """
+
+def find_name_to_replace(view: ClusterView, desired: Desired) -> str:
+    """Return the name that refers to a host in etcd_replace_members, although the host may be about to be renamed."""
     members = listed_members(view.observed.values())
     current = find_current_names(view, members)
     others = [name for host, name in current.items() if host != desired.host]
     is_taken = desired.name in [*(member.name for member in members), *others]
-    names = dict.fromkeys([*view.options.replace, current[desired.host] if is_taken else desired.name])
-    return format_extra_vars_option("etcd_replace_members", list(names))
+    return current[desired.host] if is_taken else desired.name
 
 
 def _list_hosts(view: ClusterView) -> list[InventoryHost]:

@@ -12,12 +12,12 @@ import typing as t
 from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedHost
-from ....module_utils._core.text import format_extra_vars_option
 from ..draft import Draft, make_first_start_step, make_step, warn_of_incomplete_data
 from ..hosts.cluster_identity import choose_cluster, cluster_id_on, ignore_other_clusters
 from ..hosts.damaged_data import describe_damage, is_damaged, refuse_too_few_members
 from ..hosts.data_directory import check_data_move, describe_loss
 from ..hosts.matching import check_copies, match_members
+from ..member_options import format_remove_option
 from ..messages import Message, PlanWarning, make_refusal_error, raise_if_refused, warn_of_absent_hosts
 from ..plan import Step, Turn, classify_host
 from ..refusals import make_refusal
@@ -224,7 +224,7 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
     """
     outside = [member for member in find_members_outside_inventory(view) if member.name and not member.is_learner]
     if outside:
-        option = format_extra_vars_option("etcd_remove_members", [member.label for member in outside])
+        option = format_remove_option(view.options.remove, [member.label for member in outside])
         members = _describe_members(outside)
         yield make_refusal("quorum-lost/not-in-inventory", view.options.cluster, members=members, option=option)
     for desired in view.desired:

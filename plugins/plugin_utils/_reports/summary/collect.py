@@ -18,9 +18,9 @@ from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STO
 from ..._pipeline.site_hosts import DISCOVERY_GROUP
 from ..._pipeline.turn.reports import PLANS, has_found_replacement, read_reports
 from ..._planner.hosts.roster import Roster
-from ..._planner.member_options import add_names, read_given_names
 from ..._planner.plan import CONVERGE, FAILOVER
 from ..drained import describe_drain
+from ..play_roster import list_names
 from .failures import find_failed_result, read_failure
 from .judge import ClusterState, Failure, Progress, judge_progress, update_state
 from .observed_state import classify_members, read_latest_roster
@@ -54,15 +54,15 @@ def collect_summaries(
         own_failures = tuple(failures[host] for host in own if host in failures)
         roster = read_latest_roster(name, own, inventory)
         summary = _summarize(operation, name, own, roster, own_failures, batch, check_mode=check_mode)
-        given = read_given_names(_result(host_variables, OBSERVED).get("spec") for host_variables in own.values())
-        summary = dataclasses.replace(summary, reports=tuple(add_names(report, given) for report in summary.reports))
         if operation == FAILOVER:  # the lost data center is expected to be unreachable
             expected = [host for host in own if _result(own[host], OBSERVED).get("unreachable")]
             summary = dataclasses.replace(
                 summary, failures=tuple(each for each in own_failures if each.host not in expected)
             )
         elif operation == CONVERGE:
-            summary = _with_drained_members(advise_on_unreachable_hosts(summary, roster, given), roster)
+            specs = [_result(host_variables, OBSERVED).get("spec") for host_variables in own.values()]
+            summary = advise_on_unreachable_hosts(summary, roster, list_names(specs, "remove"))
+            summary = _with_drained_members(summary, roster)
         summaries.append(dataclasses.replace(summary, command=_make_command(own, variables)))
     return [*summaries, *_summarize_lost_discovery_service(operation, variables, check_mode=check_mode)]
 

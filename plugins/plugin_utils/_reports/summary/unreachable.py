@@ -7,16 +7,19 @@
 from __future__ import annotations
 
 import dataclasses
+import typing as t
 
-from ....module_utils._core.text import format_extra_vars_option
 from ..._planner.hosts.roster import Roster
-from ..._planner.member_options import MemberNames, add_names
+from ..._planner.member_options import format_remove_option
 from .judge import Failure
 from .text import Summary
 
 
-def advise_on_unreachable_hosts(summary: Summary, roster: Roster, given: MemberNames) -> Summary:
-    """Offer the replacement of each unreachable host, and count a host whose member was removed as no failure."""
+def advise_on_unreachable_hosts(summary: Summary, roster: Roster, given: t.Sequence[str]) -> Summary:
+    """Offer the replacement of each unreachable host, and count a host whose member was removed as no failure.
+
+    :param given: the values of etcd_remove_members.
+    """
     absent = [entry for entry in roster.entries if entry.absence and roster.member_list.named_members]
     names = {entry.host: entry.member.name if entry.member else "" for entry in absent}
     removed = list_removed_hosts(summary)
@@ -37,10 +40,10 @@ def list_removed_hosts(summary: Summary) -> set[str]:
     return {work.removes for work in summary.progress.done if work.removes}
 
 
-def _offer_replacement(failure: Failure, member: str, given: MemberNames) -> Failure:
-    option = f" with {format_extra_vars_option('etcd_remove_members', [member])}" if member else ""
+def _offer_replacement(failure: Failure, member: str, given: t.Sequence[str]) -> Failure:
+    option = f" with {format_remove_option(given, [member])}" if member else ""
     remedy = (
         f"Make {failure.host} reachable for Ansible, and run again. If the machine is lost, replace it with a new host "
         f"in the inventory, and run quorum.etcd.site{option}."
     )
-    return dataclasses.replace(failure, remedies=(add_names(remedy, given),))
+    return dataclasses.replace(failure, remedies=(remedy,))

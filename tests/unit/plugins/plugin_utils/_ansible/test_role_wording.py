@@ -59,15 +59,6 @@ def test_paths_and_variables_stay_unchanged(text: str) -> None:
     assert reword_for_role("member", {"msg": text}, [ETCD]) == {"msg": text}
 
 
-def test_the_remedy_of_a_host_keeps_the_given_names() -> None:
-    variables = {"ansible_role_name": ETCD, "__etcd_observed": {"spec": {"replace": ["etcd2"]}}}
-    remedy = "Add -e etcd_replace_members=etcd1."
-    plugin = make_plugin({}, variables, Connection())
-    with mock.patch.object(plugin, "_execute_module", return_value={"failed": True, "msg": remedy, "remedy": remedy}):
-        result = plugin.call("release", {"version": "3.6.18"}, variables)
-    assert result["msg"] == result["remedy"] == "Add -e etcd_replace_members=etcd2,etcd1."
-
-
 def test_all_named_variables_exist() -> None:
     names = {name for _phrase, text in PHRASES for name in re.findall(r"\b(?:etcd|dnsmasq)_\w+", text)}
     names |= {name.replace("etcd_", "proxy_") for name in names if name.startswith("etcd_release_")}

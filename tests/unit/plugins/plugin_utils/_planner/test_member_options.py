@@ -2,22 +2,19 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that printed options keep the names that the run was given, and do not override each other."""
+"""Test that the options in refusals keep the names that the run was given, and do not override each other."""
 
 from __future__ import annotations
 
 import dataclasses
+import re
 import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, encode
 from ansible_collections.quorum.etcd.plugins.module_utils._core.text import format_extra_vars_option
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.member_options import (
-    add_names,
-    advise_on_combining,
-    read_names,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.member_options import advise_on_combining
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import HostVars, act, described, variables
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.host_states import (
     parted,
@@ -26,6 +23,14 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.ho
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import OLD, UNSTARTED, Scene
 
 REMOVE, REPLACE = "etcd_remove_members", "etcd_replace_members"
+
+
+def read_names(texts: t.Iterable[str]) -> dict[str, list[str]]:
+    """Return the names in all options of the texts, by variable."""
+    found: dict[str, list[str]] = {}
+    for variable, names in re.findall(r"-e (etcd_\w+_members)=(\w+(?:,\w+)*)", " ".join(texts)):
+        found.setdefault(variable, []).extend(names.split(","))
+    return found
 
 
 def run_plan(scene: Scene, **spec: t.Any) -> dict[str, t.Any]:
@@ -58,9 +63,9 @@ def test_an_ambiguous_name_is_not_kept() -> None:
     assert read_names([refused["remedy"]]) == {REMOVE: ["ff", "ee"]}
 
 
-def test_notes_keep_the_given_names_but_do_not_merge_members_that_may_be_alive() -> None:
+def test_a_note_has_neither_the_given_names_nor_other_members_that_may_be_alive() -> None:
     text = run_plan(Scene().members(*Scene().listed, OLD, UNSTARTED), remove=["gone"])["msg"]
-    assert read_names([text]) == {REMOVE: ["gone", "old", "gone", "ff"]}
+    assert read_names([text]) == {REMOVE: ["old", "ff"]}
     (advice,) = advise_on_combining(text.splitlines())
     assert advice in text
 
@@ -72,6 +77,21 @@ def test_returned_hosts_share_one_option() -> None:
         scene.change(number, "data", state="initialised", member_id=f"ab{number}")
     assert list_replaced_names(scene) == [["etcd4", "etcd5"]] * 2
     assert scene.plan(replace=("etcd4", "etcd5")).turns
+
+
+def test_the_options_for_returned_hosts_keep_the_given_names() -> None:
+    scene = Scene(5).down(4, 5).unlist(4).unlist(5).more(6)
+    for refusal in scene.refused(remove=("gone",), replace=("etcd6",)).refusals:
+        assert read_names([refusal.remedy]) == {
+            REMOVE: ["gone", "etcd4", "etcd5"],
+            REPLACE: ["etcd6", "etcd4", "etcd5"],
+        }
+
+
+def test_the_advice_on_a_left_behind_member_lacks_the_member_that_the_run_removes() -> None:
+    record = FenceRecord({"gone": "http://10.9.0.1:2380"}, ("9",))
+    text = run_plan(Scene().change_all("internal", record_without_fencing=record), remove=["etcd3"])["msg"]
+    assert read_names([text]) == {REMOVE: ["gone"]}
 
 
 def test_newer_data_keeps_its_own_option() -> None:
@@ -95,11 +115,7 @@ def test_a_choice_between_clusters_drops_only_the_names_in_the_kept_cluster() ->
 
 @pytest.mark.parametrize("name", ["a.example", "192.0.2.1:2380", "[2001:db8::1]:2380", "it's", "{{ a }}", "007"])
 @pytest.mark.parametrize("ending", [".", ", and", ": then", ""])
-def test_unusual_names_and_punctuation_are_preserved(name: str, ending: str) -> None:
-    before, after = (format_extra_vars_option(REMOVE, names) + ending for names in ([name], ["a b", name]))
-    assert add_names(before, {REMOVE: ["a b"], REPLACE: ["other"]}) == after
-
-
-def test_a_malformed_option_stays_unchanged() -> None:
-    text = """-e '{etcd_remove_members: ["a]}'"""
-    assert add_names(text, {REMOVE: ["b"]}) == text
+def test_only_different_options_need_combining(name: str, ending: str) -> None:
+    option, other = (format_extra_vars_option(REMOVE, [each]) for each in (name, "other"))
+    assert not list(advise_on_combining([option + ending, option]))
+    assert len(list(advise_on_combining([option + ending, other]))) == 1

@@ -77,8 +77,8 @@ def test_the_status_fails_for_bad_health_or_protection(third: ObservedHost | Non
 
 
 @pytest.mark.long
-def test_a_finding_keeps_the_given_names() -> None:
+def test_a_finding_lacks_the_given_names() -> None:
     play = Play(1, etcd_replace_members="etcd2")
     play.answers["etcd1"]["server"]["obstacles"] = [{**OBSTACLE, "remedy": "Add -e etcd_replace_members=etcd1."}]
     planned = play.observe_all(installs_client=True).run_once(plan)[0]
-    assert "etcd_replace_members=etcd2,etcd1." in planned["msg"]
+    assert "etcd_replace_members=etcd1." in planned["msg"]

@@ -55,5 +55,5 @@ def access_error(path: str) -> InvalidInput:
     return InvalidInput(
         f"Permission denied for {obstacle}, which belongs to the user {owner}.",
         remedy="If a colleague owns that path, let them run `chmod -R g+rwX` on it, and read about teams in "
-        "docs/guides/production.md. If a run with sudo has created the path, change its owner with `chown -R`.",
+        "docs/guides/teams.md. If a run with sudo has created the path, change its owner with `chown -R`.",
     )

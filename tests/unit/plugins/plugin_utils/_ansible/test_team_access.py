@@ -110,5 +110,5 @@ def test_a_private_directory_stays_private_until_its_owner_shares_it(project: Pa
         lambda: run_site(project, BOB),
         share,
         change_owner,
-        mentions=["chmod -R g+rwX", "docs/guides/production.md", "chown -R"],
+        mentions=["chmod -R g+rwX", "docs/guides/teams.md", "chown -R"],
     )

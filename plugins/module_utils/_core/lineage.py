@@ -230,6 +230,7 @@ class History:
             chosen = self._choose_by_hints(self._match(wanted))
         if wanted.seeks_original:
             chosen = {original for each in chosen for original in self._choose_original(each)}
+            chosen |= self._find_possible_recoveries(chosen)
         elif wanted.ids and len(chosen) == 1:
             chosen |= self._find_lost_predecessors(*chosen)
         return sorted(chosen)
@@ -248,6 +249,20 @@ class History:
         is_declared = bool(self.originals(cluster_id, only_declared=True))
         is_copy = is_declared or not self._has_outlived_all(cluster_id, originals)
         return originals if is_copy else {*originals, cluster_id}
+
+    def _find_possible_recoveries(self, originals: set[str]) -> set[str]:
+        """Return the undeclared restores of these clusters that may be in use, although their originals make backups.
+
+        Lost machines that return after a recovery make backups again, so the recovered cluster looks like a copy. That
+        doubt ends when the original has outlived the restored cluster.
+        """
+        return {
+            each
+            for each in self.current_clusters()
+            if not self.originals(each, only_declared=True)
+            for original in originals & self.originals(each)
+            if not self._has_outlived_all(original, [each])
+        }
 
     def _choose_by_data(self, cluster_id: str) -> set[str]:
         """Return the hosts' cluster or what has replaced it, and both if the hosts' cluster has come back recently."""

@@ -19,6 +19,7 @@ import typing as t
 from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.branches import COPY
 from ...module_utils._core.duration import time_text
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
 from ...module_utils._core.settings.exposure import list_open_client_urls
@@ -364,6 +365,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     planned = _make_cluster_plan(
         cluster, text, hosts, changes, table, proxies=cluster_plan.proxies, ca_advice=ca_advice
     )
+    planned = planned._replace(record=dataclasses.replace(planned.record, lacks_consent=cluster_plan.lacks_consent))
     if "tls-setting-ineffective" in accepted:
         return planned
     return planned._replace(warnings=warn_of_ineffective_tls_settings(cluster))
@@ -505,6 +507,7 @@ def _make_cluster_plan(
         ca_failure_advice=ca_advice.rotation_after_failure,
         replaces_cluster=is_known_replacement(hosts),
         restored_peer_urls=list_restored_peer_urls(hosts),
+        restores_copy=cluster.source.restore.declared == COPY,
         targets=cluster.targets,
     )
     client_urls = {plan.desired.host: list(plan.desired.client_urls) for plan in hosts}

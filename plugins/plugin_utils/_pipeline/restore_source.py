@@ -156,7 +156,7 @@ def _find_backup_source(
     if not source.kind:
         return source
     source = _with_cluster(source, history.summarize(chosen[0]), wanted, history)
-    note = f" ({_describe_other_backups(others, search.now, 'latest@ID')})" if others else ""
+    note = f" ({_describe_other_backups(others, search.now, 'latest@ID')})" if others and not named else ""
     return dataclasses.replace(source, text=source.text + note)
 
 

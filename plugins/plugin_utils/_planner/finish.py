@@ -17,7 +17,7 @@ from .checks.addresses import address_warnings
 from .checks.start_checks import check_start
 from .checks.storage import warn_of_unfit_storage
 from .draft import Draft
-from .messages import Message, PlanNote, PlanWarning, raise_if_refused
+from .messages import Message, MissingConsent, PlanNote, PlanWarning, raise_if_refused
 from .plan import CONVERGE, Plan, Step, Turn, classify_host
 from .upgrades.versions import VersionPath
 from .view import ClusterView
@@ -61,6 +61,7 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
         cluster_id=view.cluster_id,
         names=dict(view.kept_names),
         fence_record=draft.fence_record,
+        lacks_consent=any(isinstance(message, MissingConsent) for message in messages),
         targets=view.targets,
     )
 

@@ -32,6 +32,11 @@ class PlanWarning:
     text: str
 
 
+@dataclasses.dataclass(frozen=True)
+class MissingConsent(PlanWarning):
+    """A warning in a dry run about what the real run refuses without etcd_allow_data_loss."""
+
+
 Message = t.Union[PlanNote, PlanWarning, Problem]
 
 

@@ -355,6 +355,7 @@ class Plan:
     :ivar names: the current names, by host, of the members whose rename is postponed to a later run.
     :ivar later: forecasts of the plans for the next steps of an upgrade.
     :ivar fence_record: the members' record of previous members, if the plan updates the record.
+    :ivar lacks_consent: whether the plan is a dry run, which needs etcd_allow_data_loss to be carried out.
     :ivar targets: what etcd_remove_members refers to, for the run's later plans.
     """
 
@@ -368,6 +369,7 @@ class Plan:
     names: dict[str, str] = dataclasses.field(default_factory=dict)
     later: tuple[Plan, ...] = ()
     fence_record: FenceRecord | None = None
+    lacks_consent: bool = False
     targets: RemovalTargets = RemovalTargets()
 
 

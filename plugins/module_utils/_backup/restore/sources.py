@@ -147,7 +147,8 @@ def _build_from_repository(request: RestoreRequest, programs: Binaries, file: st
         text += f". A newer backup may have been skipped, because {repository.unread}"
     others = repository.list_other_clusters()
     if others:
-        text += f". The repository also has backups of {clusters_text(others, time.time())}. {repository.remedy}"
+        text += f". The repository also has backups of {clusters_text(others, time.time())}"
+        text += "" if repository.is_named else f". {repository.remedy}"
     return {"snapshot": dataclasses.asdict(snapshot), "progress": text}
 
 

@@ -137,6 +137,11 @@ class OwnBackups(Restic):
         """The remedy that tells the user how to choose one of several clusters."""
         return f"Choose a cluster by its ID: {self._option}"
 
+    @property
+    def is_named(self) -> bool:
+        """Whether the user has chosen the cluster by its ID."""
+        return self._wanted.is_named
+
     def find_own_cluster(self) -> Trace:
         """Return the cluster whose backups are used, with its past.
 

@@ -57,6 +57,8 @@ class PlanRecord:
     :ivar replaces_cluster: whether the run is a restore or a failover that replaces a cluster. The summary adds
         what the hosts have found in the snapshot.
     :ivar restored_peer_urls: the peer URLs of the members that start with restored data.
+    :ivar restores_copy: whether the user has declared the restored cluster a copy.
+    :ivar lacks_consent: whether the plan is a dry run, which needs etcd_allow_data_loss to be carried out.
     :ivar targets: what etcd_remove_members refers to, for the next plan.
     """
 
@@ -72,6 +74,8 @@ class PlanRecord:
     ca_failure_advice: str = ""
     replaces_cluster: bool = False
     restored_peer_urls: tuple[str, ...] = ()
+    restores_copy: bool = False
+    lacks_consent: bool = False
     targets: RemovalTargets = dataclasses.field(default_factory=RemovalTargets)
 
     @property
@@ -146,6 +150,7 @@ def continue_records(earlier: t.Mapping[str, t.Any], latest: t.Mapping[str, t.An
                 earlier=before.work_before_next_plan,
                 replaces_cluster=before.replaces_cluster,
                 restored_peer_urls=before.restored_peer_urls,
+                restores_copy=before.restores_copy,
             )
         )
     return records

@@ -58,7 +58,13 @@ def list_reports(step: Step, result: Result, outcome: str, cluster: str) -> list
 def _describe_previous_members(options: PrepareOptions, result: Result) -> t.Iterator[str]:
     """Describe the previous members that the plan has known, or that the host has found in the snapshot."""
     lost = {member.address: member for member in (*_decode_members(result, "lost_members"), *options.left_behind)}
-    if lost:
+    if lost and not (options.succession.relation or options.left_behind):
+        yield (
+            f"{', '.join(map(str, sorted(lost.values())))}, the members in the backup. The status watches them, because "
+            "a restored member has a previous member's address. After a real loss, disable etcd on these machines or "
+            "erase their data before they return. After a drill, leave them alone"
+        )
+    elif lost:
         yield describe_left_behind(sorted(lost.values()))
     others = ", ".join(str(member) for member in _decode_members(result, "other_members") if member.address not in lost)
     if others and options.succession.relation == COPY:
@@ -66,7 +72,8 @@ def _describe_previous_members(options: PrepareOptions, result: Result) -> t.Ite
     elif others:
         yield (
             f"{others}, the members in the backup. This restore may be a drill, so the status does not watch them. "
-            "After a real loss, disable etcd on these machines or erase their data before they return"
+            "After a real loss, disable etcd on these machines or erase their data before they return. A restore "
+            "with -e etcd_restore_as=replacement would watch them"
         )
 
 

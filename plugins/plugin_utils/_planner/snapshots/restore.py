@@ -26,7 +26,7 @@ from ..hosts.decommissioned import as_decommissioned
 from ..hosts.matching import read_roster
 from ..hosts.participants import select_proxies
 from ..hosts.removal_targets import describe_targets_of_new_cluster
-from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
+from ..messages import Message, MissingConsent, PlanNote, PlanWarning, raise_if_refused
 from ..pending_restore import (
     find_pending_restores,
     find_serving_members,
@@ -58,6 +58,10 @@ _MIN_REVISION_BUMP = 1_000_000_000
 CLIENT_ADVICE = (
     "Writes after the restored revision are lost, and watchers must read their keys again. Restart the applications "
     "that cannot do that or that cache keys, such as Kubernetes. With etcd 3.4, restart all clients."
+)
+_MAY_BE_DRILL = (
+    "this restore may be a drill or a recovery. For a recovery, add -e etcd_restore_as=replacement, so that the status "
+    "watches the previous members. For a drill, add -e etcd_restore_as=copy"
 )
 
 
@@ -99,6 +103,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     left_behind = tuple(find_left_behind(view, succession))
     messages += [PlanWarning(f"the restore leaves out {describe_left_behind(left_behind)}")] if left_behind else []
     messages += warn_of_unidentified_servers(view, left_behind)
+    messages += [PlanWarning(_MAY_BE_DRILL)] if _may_be_drill(view, succession) else []
     turns = [
         *_make_prepare_turns(new, restore, token, _compute_revision_bump(view), succession, left_behind),
         _make_restart_turn(view, ids),
@@ -281,6 +286,12 @@ def _find_preceding_id(view: ClusterView) -> str:
     return max(candidates, key=lambda known_id: int(known_id, 16))
 
 
+def _may_be_drill(view: ClusterView, succession: Succession) -> bool:
+    """Return whether neither the user nor the data on the hosts says if the restore replaces the backup's cluster."""
+    is_on_other_hosts = not succession.overwrites_cluster or bool(view.options.source.foreign)
+    return succession.reads_snapshot and not succession.relation and is_on_other_hosts
+
+
 def _check_original_is_kept(view: ClusterView) -> t.Iterator[Message]:
     """Refuse a copy on its original's hosts, and an undeclared restore of a cluster that serves on other hosts."""
     source = view.options.source
@@ -338,7 +349,7 @@ def _check_data_loss(view: ClusterView) -> t.Iterator[Message]:
         yield refuse_needless_recovery(view)
     for risk in _find_data_loss_risks(view):
         if view.options.check_mode and not view.options.allow_data_loss:
-            yield PlanWarning(f"{risk.reason}. This is only a dry run. {risk.remedy}")
+            yield MissingConsent(f"{risk.reason}. This is only a dry run. {risk.remedy}")
         elif view.options.allow_data_loss:
             yield PlanWarning(risk.reason)
         else:

@@ -29,6 +29,11 @@ _NAMES_A_RUN = re.compile(r"\bagain\b|quorum\.etcd\.")
 _STATE_ORDER = (*MEMBER_STATES, REMOVED_EARLIER, IN_OTHER_CLUSTER)
 _SERVICE = {True: "serves clients", False: "does NOT serve clients", None: "it is unknown whether the cluster serves"}
 _RUN_NAMES = {CONVERGE: "the run", DEFRAGMENT: "the defragmentation", DESTROY: "the removal", "unadopt": "the return"}
+_PENDING_RESTORE = (
+    "The restore has not taken effect, but hosts may already have the restored data. With fencing, only a run can "
+    "complete the restore. Without fencing, it completes when most of these hosts start etcd, for example at boot. If "
+    "the previous cluster returns first, quorum.etcd.status says how to keep that cluster."
+)
 _AFTER_FAILOVER = "Point the applications at the members in this data center."
 
 
@@ -85,6 +90,7 @@ def format_summary(summary: Summary) -> str:
         *_paragraphs("last state", [_describe_state(summary, has_changed=is_complete)]),
         *_label("members", [line.strip() for line in summary.record.members if is_complete and not failures]),
         *_paragraphs("cause", _list_causes(failures), _MAX_CAUSE_LINES),
+        *_paragraphs("pending", [_PENDING_RESTORE] if _leaves_restore_pending(summary) else []),
         *_paragraphs("left out", left_out),
         *_paragraphs("clients", _advise_applications(summary)),
         *_paragraphs("CA files", [summary.record.ca_files_advice]),
@@ -177,10 +183,20 @@ def _list_remedies(failures: t.Sequence[Failure]) -> list[str]:
     return [*remedies[:-1], f"{remedies[-1]} Then run the same command again."]
 
 
+def _leaves_restore_pending(summary: Summary) -> bool:
+    """Return whether a restore has failed in the turn that replaces the data, before any member was healthy."""
+    if summary.record.kind != RESTORE or summary.check_mode or summary.record.restores_copy:
+        return False
+    progress = summary.progress
+    stages = {work.stage for work in (*progress.not_done, *progress.unknown) if work.effect == HEALTHY}
+    has_begun = any(failure.stage in (*stages, None) and not failure.follows for failure in summary.failures)
+    return bool(stages) and has_begun and not any(work.effect == HEALTHY for work in progress.done)
+
+
 def _advise_applications(summary: Summary) -> list[str]:
     """Return what applications must do, once any member has started with restored data."""
     has_restored = summary.record.kind == RESTORE and any(work.effect == HEALTHY for work in summary.progress.done)
-    if not has_restored or summary.check_mode:
+    if not has_restored or summary.check_mode or summary.record.restores_copy:
         return []
     return [f"{_AFTER_FAILOVER} {CLIENT_ADVICE}" if summary.operation == FAILOVER else CLIENT_ADVICE]
 
@@ -202,7 +218,7 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
         findings = f"Follow the remedies of the findings above: {', '.join(summary.finding_codes)}."
         return "next", findings if summary.finding_codes else f"nothing. To see the details: {status}"
     if summary.check_mode and (summary.progress.done or summary.dns_work):
-        consent = ", and with -e etcd_allow_data_loss=true" if _replaces_served_data(summary) else ""
+        consent = ", and with -e etcd_allow_data_loss=true" if summary.record.lacks_consent else ""
         return "next", f"To make these changes, run the same command without --check{consent}."
     if summary.operation == "stop":
         return "to start", summary.command.replace("{}", "site")
@@ -211,11 +227,6 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
     if summary.operation == "unadopt":
         return "next", "Manage the servers with their previous tool."
     return "to check", status
-
-
-def _replaces_served_data(summary: Summary) -> bool:
-    is_serving = summary.state is not None and bool(summary.state.serves)
-    return is_serving and summary.operation == summary.record.kind == RESTORE
 
 
 def _is_left_stopped(summary: Summary) -> bool:

@@ -35,11 +35,22 @@ def test_a_named_cluster_is_chosen_although_it_was_replaced() -> None:
 
 @pytest.mark.parametrize(
     ("kind", "child_until", "chosen"),
-    [(UNKNOWN, 1200, ["a1"]), (UNKNOWN, 180 * DAY_SECONDS, ["a1", "b2"]), (COPY, 180 * DAY_SECONDS, ["a1"])],
-    ids=["an undeclared drill", "a move long ago", "a declared copy"],
+    [(UNKNOWN, 1200, ["a1", "b2"]), (UNKNOWN, 180 * DAY_SECONDS, ["a1", "b2"]), (COPY, 180 * DAY_SECONDS, ["a1"])],
+    ids=["a recent move or drill", "a move long ago", "a declared copy"],
 )
 def test_a_drill_asks_if_a_presumed_copy_has_outlived_its_original(
     kind: str, child_until: float, chosen: list[str]
 ) -> None:
     wanted = WantedCluster(members=("etcd1",), seeks_original=True)
     assert history(kind, parent_until=600, child_until=child_until).choose(wanted) == chosen
+
+
+@pytest.mark.parametrize(
+    ("kind", "lead_hours", "chosen"), [(UNKNOWN, 11, ["a1", "b2"]), (UNKNOWN, 12, ["a1"]), (COPY, 1, ["a1"])]
+)
+@pytest.mark.parametrize("recorded_ids", [(), ("a1",), ("b2",)])
+def test_a_drill_asks_until_the_backups_of_a_returned_parent_lead_by_12_hours(
+    kind: str, lead_hours: int, chosen: list[str], recorded_ids: tuple[str, ...]
+) -> None:
+    wanted = WantedCluster(recorded_ids, members=("etcd1",), is_recorded=True, seeks_original=True)
+    assert history(kind, parent_until=600 + lead_hours * 3600, child_until=600).choose(wanted) == chosen

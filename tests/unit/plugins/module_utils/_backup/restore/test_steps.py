@@ -420,6 +420,8 @@ def test_a_restore_from_a_repository_names_the_backups_that_it_has_not_chosen(
     ArchivedMember(tmp_path / "reset").upload_snapshot(5000)
     ArchivedMember(tmp_path / "namesake", cluster_id="e7").upload_snapshot(300)
     request = dataclasses.replace(from_repository, identity=WantedCluster(("c1",)), moment=moment)
+    assert "@ID" not in provide_snapshot(request, RUN)["progress"], "the user has already chosen"
+    request = dataclasses.replace(request, identity=WantedCluster(("c1",), members=("n1",)))
     text = provide_snapshot(request, RUN)["progress"]
     assert re.search(f"e7.*-e etcd_restore=restic@{'TIME@' if moment else ''}ID", text)
     assert ("restic restore" in text) == (moment is None)

@@ -147,3 +147,10 @@ def test_a_host_that_has_only_received_the_data_does_not_make_members_unfenced(p
     scene.change(4, data=dataclasses.replace(scene.observed["etcd1"].data, path=path, member_id="4"))
     made = scene.plan(**restore_options(scene), fencing=True)
     assert warnings_with(made, "etcd2", "fencing stops")
+
+
+@pytest.mark.parametrize("allow_data_loss", [False, True])
+def test_a_dry_run_records_whether_the_real_run_needs_consent(allow_data_loss: bool) -> None:
+    scene = before_restore()
+    made = scene.plan(**restore_options(scene), check_mode=True, allow_data_loss=allow_data_loss)
+    assert made.lacks_consent is not allow_data_loss

@@ -238,3 +238,21 @@ def test_the_summary_repeats_that_the_data_rejects_the_login(rejects_login: bool
     result = {"revision": 1, "rejects_login": rejects_login}
     reports = list_reports(step, result, describe_outcome("etcd", step, result), "etcd")
     assert any("LOGIN" in report for report in reports) == rejects_login
+
+
+@pytest.mark.parametrize(
+    ("is_blank", "declared", "is_named"),
+    [(True, "", True), (True, COPY, False), (True, REPLACEMENT, False), (False, "", False)],
+)
+def test_the_plan_of_a_possible_drill_names_the_option(is_blank: bool, declared: str, is_named: bool) -> None:
+    made = restore(Scene(formed=False) if is_blank else with_one_survivor(), kind="file", declared=declared)
+    assert ("-e etcd_restore_as=replacement" in warned(made)) is is_named
+
+
+@pytest.mark.parametrize("declared", ["", REPLACEMENT])
+def test_only_a_declared_replacement_takes_the_members_in_the_backup_for_gone(declared: str) -> None:
+    made = restore(Scene(formed=False), kind="file", declared=declared)
+    step = next(step for step in steps_of(made) if step.action == "prepare")
+    result = {"lost_members": [{"name": "etcd4", "address": LOST_ADDRESS, "peer_address": LOST_ADDRESS}]}
+    (report,) = list_reports(step, result, "", "etcd")
+    assert ("drill" in report) is not bool(declared)

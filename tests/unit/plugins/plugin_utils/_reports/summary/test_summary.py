@@ -514,10 +514,30 @@ def test_a_failover_is_complete_without_an_unreachable_dns_host() -> None:
     assert ("has succeeded" in text, "ns1" in text) == (True, True)
 
 
-@pytest.mark.parametrize(("down", "needs_consent"), [((), True), ((1, 2, 3), False)])
-def test_the_dry_run_of_a_restore_names_the_consent(down: tuple[int, ...], needs_consent: bool) -> None:
-    summaries = Run(*RESTARTS, scene=Scene().down(*down), kind="restore").summarize("restore", check_mode=True)
-    assert ("etcd_allow_data_loss" in format_summaries(summaries)) is needs_consent
+@pytest.mark.parametrize("needs_consent", [False, True])
+def test_the_dry_run_of_a_restore_names_the_consent(needs_consent: bool) -> None:
+    run = Run(*RESTARTS, scene=Scene().down(1, 2, 3), kind="restore", lacks_consent=needs_consent)
+    assert ("etcd_allow_data_loss" in format_summaries(run.summarize("restore", check_mode=True))) is needs_consent
+
+
+@pytest.mark.parametrize("is_copy", [False, True])
+def test_the_applications_need_no_attention_after_a_drill(is_copy: bool) -> None:
+    assert ("clients:" in Run(*RESTARTS, kind="restore", restores_copy=is_copy).text("restore")) is not is_copy
+
+
+@pytest.mark.parametrize(
+    ("failed_turns", "is_pending"),
+    [((1, 1, 1), True), ((0, 0, 0), False), ((1, None, None), False), ((2, 2, 2), False)],
+    ids=["no member has started", "no data is replaced", "a quorum has started", "the verification has failed"],
+)
+def test_a_failed_restore_says_whether_it_is_pending(failed_turns: tuple[int | None, ...], is_pending: bool) -> None:
+    turns = (("prepare {}", ""), ("start {}", HEALTHY), ("verify {}", ""))
+    work = [Work(phrase, host, turn, effect) for turn, (phrase, effect) in enumerate(turns) for host in HOSTS]
+    run = Run(*work, scene=Scene().down(1, 2, 3), kind="restore")
+    for host, turn in zip(HOSTS, failed_turns):
+        if turn is not None:
+            run.register(TURN_RESULT, {"failed": True, "msg": "It has failed.", "turn": turn}, host)
+    assert ("pending:" in run.text("restore")) is is_pending
 
 
 @pytest.mark.parametrize(

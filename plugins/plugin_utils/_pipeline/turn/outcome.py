@@ -59,10 +59,11 @@ def _describe_previous_members(options: PrepareOptions, result: Result) -> t.Ite
     """Describe the previous members that the plan has known, or that the host has found in the snapshot."""
     lost = {member.address: member for member in (*_decode_members(result, "lost_members"), *options.left_behind)}
     if lost and not (options.succession.relation or options.left_behind):
+        members = ", ".join(map(str, sorted(lost.values())))
         yield (
-            f"{', '.join(map(str, sorted(lost.values())))}, the members in the backup. The status watches them, because "
-            "a restored member has a previous member's address. After a real loss, disable etcd on these machines or "
-            "erase their data before they return. After a drill, leave them alone"
+            f"{members}, the members in the backup. The status watches them, because a restored member has a previous "
+            "member's address. After a real loss, disable etcd on these machines or erase their data before they "
+            "return. After a drill, leave them alone"
         )
     elif lost:
         yield describe_left_behind(sorted(lost.values()))

@@ -16,7 +16,9 @@ options:
     description:
       - The client URLs of one or more members of the cluster, as a list or separated by commas.
       - As with C(etcdctl), V(HOST:PORT) is also accepted. Such an endpoint uses TLS if O(ca_path) or O(client_cert) is
-        set.
+        set, or if the environment variable E(ETCDCTL_INSECURE_TRANSPORT) is V(false).
+      - Some modules also connect to the URLs that the members advertise. If the endpoints use HTTPS, the login is never
+        sent to an HTTP URL on the network, unless one of the endpoints is such a URL too.
       - If not set, the comma-separated list in the environment variable E(ETCDCTL_ENDPOINTS) is used.
     type: list
     elements: str
@@ -42,7 +44,8 @@ options:
   validate_certs:
     description:
       - Whether to validate the servers' certificates.
-      - Unlike C(etcdctl), the module ignores the variable C(ETCDCTL_INSECURE_SKIP_TLS_VERIFY).
+      - Unlike C(etcdctl), the module ignores the variable C(ETCDCTL_INSECURE_SKIP_TLS_VERIFY), and V(false) does not
+        turn on TLS for an endpoint without a scheme.
     type: bool
     default: true
   cluster_id:

@@ -59,6 +59,23 @@ class SlowRelay(Relay):
                 target.sendall(change(data))
 
 
+class Eavesdropper(SlowRelay):
+    """A proxy for a member that appends everything that clients send to ``heard``."""
+
+    def __init__(self, url: str, heard: bytearray) -> None:
+        self._heard = heard
+        super().__init__(url)
+
+    def _carry(self, client: socket.socket) -> None:
+        member = socket.create_connection(("127.0.0.1", self._target))
+        threading.Thread(target=self._pass, args=(client, member, self._record), daemon=True).start()
+        self._pass(member, client, bytes)
+
+    def _record(self, data: bytes) -> bytes:
+        self._heard += data
+        return data
+
+
 class Side(Relay):
     """An HTTP proxy for a group of servers that can reach each other even while the link is cut.
 

@@ -68,7 +68,8 @@ def _examine(endpoint: str, endpoints: t.Sequence[str], connect: Connect) -> Sou
 
     def identify(url: str) -> str:
         try:
-            return identify_member(url, connect)
+            # etcdctl would log in at any URL that it is given.
+            return "" if connect(url).withholds_login else identify_member(url, connect)
         except (ClientError, InvalidInput):
             return ""
 

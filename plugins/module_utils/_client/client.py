@@ -27,8 +27,10 @@ from .auto import AutoTransport, grpc_transport
 from .gateway import AUTHENTICATION_OFF, NO_USER, WRONG_PASSWORD, GatewayTransport, not_etcd_error, parse_json_object
 from .gateway_failures import GATEWAY_OFF
 from .key_range import KeyRange
+from .login_security import may_send_login
 from .options import normalize_endpoint
 from .transport import Connection, Transport, TransportFactory
+from .withheld_login import WithheldLoginTransport
 
 TRANSPORTS: dict[str, TransportFactory] = {
     "auto": AutoTransport,
@@ -102,6 +104,11 @@ class Client:
         self._transport = transport
         self._cluster_id = cluster_id
         self.endpoint = transport.endpoint
+
+    @property
+    def withholds_login(self) -> bool:
+        """Whether the client does not log in, because its endpoint is less secure than the task allows."""
+        return isinstance(self._transport, WithheldLoginTransport)
 
     def close(self) -> None:
         """Close the connection; a later call opens a new one."""
@@ -515,6 +522,8 @@ def connect(endpoint: str, connection: Connection, *, transport: str | Transport
     """
     url = normalize_endpoint(endpoint, uses_tls=bool(connection.ca_path or connection.client_cert))
     create_transport = TRANSPORTS[transport] if isinstance(transport, str) else transport
+    if connection.user and not may_send_login(url, connection.task_urls):
+        return Client(WithheldLoginTransport(url, connection, create_transport), connection.cluster_id)
     return Client(create_transport(url, connection), connection.cluster_id)
 
 

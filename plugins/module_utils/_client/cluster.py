@@ -236,8 +236,7 @@ class ClusterClient:
         for member in listed:
             urls = [url.rstrip("/") for url in member.client_urls]
             if urls and member.id not in answered and not queried.intersection(urls):
-                with contextlib.suppress(InvalidInput):
-                    others.append(self.client(urls[0]))
+                others += list(create_member_clients(urls, self.client).values())[:1]
         # Members may advertise the same URL, and a client is not thread-safe.
         observed += check_endpoints(dict.fromkeys(others), timeout=timeout)
         if not linearizable:
@@ -260,6 +259,15 @@ class ClusterClient:
                 with contextlib.suppress(ClientError):
                     return client.members(linearizable=False, timeout=timeout)
         return None
+
+
+def create_member_clients(urls: t.Iterable[str], client_of: t.Callable[[str], Client]) -> dict[str, Client]:
+    """Return a client for each usable URL of one member. URLs that get no login are only a last resort."""
+    clients = {}
+    for url in urls:
+        with contextlib.suppress(InvalidInput):
+            clients[url] = client_of(url)
+    return {url: client for url, client in clients.items() if not client.withholds_login} or clients
 
 
 def require_endpoints(endpoints: t.Collection[str]) -> None:

@@ -10,6 +10,9 @@ import typing as t
 
 from .._core.address import without_credentials
 
+DEFAULT_ENDPOINT = "http://127.0.0.1:2379"
+_GO_FALSE = ("0", "f", "F", "false", "False", "FALSE")
+
 
 def normalize_endpoint(endpoint: str, *, uses_tls: bool) -> str:
     """Return an endpoint as a URL without a trailing slash. Like etcdctl, this accepts ``HOST:PORT``."""
@@ -20,12 +23,14 @@ def normalize_endpoint(endpoint: str, *, uses_tls: bool) -> str:
     return scheme.lower() + separator + rest.rstrip("/")
 
 
-def endpoints_from_params(params: t.Mapping[str, t.Any]) -> list[str]:
+def endpoints_from_params(params: t.Mapping[str, t.Any], environment: t.Mapping[str, str]) -> list[str]:
     """Return the distinct URLs in the option ``endpoints``, without validating them: not every task connects."""
     endpoints = _split_endpoints(",".join(str(entry) for entry in params["endpoints"] or () if entry))
     if params.get("protocol") == "public":
         return endpoints  # a discovery service on the internet must not get http:// by default
-    uses_tls = bool(params["ca_path"] or params["client_cert"])
+    uses_tls = (
+        bool(params["ca_path"] or params["client_cert"]) or environment.get("ETCDCTL_INSECURE_TRANSPORT") in _GO_FALSE
+    )
     return list(dict.fromkeys(normalize_endpoint(endpoint, uses_tls=uses_tls) for endpoint in endpoints))
 
 
@@ -40,9 +45,16 @@ def _split_endpoints(text: str) -> list[str]:
 
 
 def login_from_environment(environment: t.Mapping[str, str]) -> dict[str, str]:
-    """Return the options ``user`` and ``password``, as far as ``ETCDCTL_USER`` and ``ETCDCTL_PASSWORD`` set them."""
-    user, colon, password = environment.get("ETCDCTL_USER", "").partition(":")
+    """Return the options ``user`` and ``password``, as far as ``ETCDCTL_USER`` and ``ETCDCTL_PASSWORD`` set them.
+
+    As with etcdctl, a colon in ``ETCDCTL_USER`` starts the password only if ``ETCDCTL_PASSWORD`` is unset or empty.
+    """
+    user, password = environment.get("ETCDCTL_USER", ""), environment.get("ETCDCTL_PASSWORD")
+    name, colon, inline_password = user.partition(":")
+    # A password that is in both variables must not become a part of the name, which is not kept secret.
+    if colon and password in (None, "", inline_password):
+        user, password = name, inline_password
     login = {"user": user} if user else {}
-    if colon or "ETCDCTL_PASSWORD" in environment:
-        login["password"] = environment.get("ETCDCTL_PASSWORD", password)
+    if password is not None:
+        login["password"] = password
     return login

@@ -33,6 +33,7 @@ class Connection:
     * ``server_name``: the name or address that the server's certificate must have. By default, the endpoint's host.
     * ``reads_before_login``: whether to skip the login if a read shows that authentication is off. etcd's standard
       alerts count such a login as a failure of the server, but not a read that lacks a user.
+    * ``task_urls``: the URLs that the task names. A less secure URL gets no login, see ``login_security``.
     """
 
     ca_path: str | None = None
@@ -46,6 +47,7 @@ class Connection:
     new_password: str | None = dataclasses.field(default=None, repr=False)
     server_name: str = ""
     reads_before_login: bool = False
+    task_urls: t.Sequence[str] = ()
 
 
 class Transport(t.Protocol):

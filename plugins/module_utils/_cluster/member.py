@@ -265,6 +265,7 @@ class _Reconciler:
         if step.server_id:
             return next(row for row in now.rows if row.id == step.server_id)
         voters = _healthy_voters(now)
+        voters = [row for row in voters if not self._cluster.client(row.endpoint).withholds_login] or voters
         voters = [row for row in voters if row.id != step.member_id] or voters
         leader = now.leader.id if now.leader is not None else ""
         voters.sort(key=lambda row: row.id != leader)

@@ -14,6 +14,7 @@ import urllib.error
 import urllib.parse
 
 from .._client.gateway import error_class, parse_json_object
+from .._client.login_security import may_send_login
 from .._client.transport import Connection
 from .._core.address import check_token, check_url
 from .._core.errors import (
@@ -65,6 +66,8 @@ class UrlHttp:
     def _ask(self, method: str, url: str, form: t.Mapping[str, str] | None) -> tuple[int, str]:
         """Send a request, and return the status and up to 1 MiB of the body, even for an error status."""
         connection = self._connection
+        if not may_send_login(url, connection.task_urls):  # a public service chooses the URLs of its tokens
+            connection = dataclasses.replace(connection, user=None, password=None)
         try:
             answer = self._open(
                 url,

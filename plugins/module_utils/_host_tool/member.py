@@ -16,6 +16,7 @@ from .._backup.snapshot.binaries import read_variables
 
 # The client imports this only when it needs gRPC, and by then a run may have replaced the tool.
 from .._client import grpc  # noqa: F401  # pylint: disable=unused-import
+from .._client.options import login_from_environment
 from .._client.transport import Connection, local_url
 from .._core.errors import InvalidInput, QuorumError
 from .._deployment.host_tool.installer import DEFAULT_DIRECTORY
@@ -84,19 +85,19 @@ def send_heartbeat(config_dir: str) -> None:
 def read_connection(config_dir: str, environment: t.Mapping[str, str]) -> Connection:
     """Build the connection's login and TLS files from the ``ETCDCTL_*`` variables in ``environment``.
 
-    If ``ETCDCTL_USER`` is not set, use the login of the scheduled backups from ``backup.env`` in ``config_dir``.
+    If ``ETCDCTL_USER`` is unset or empty, use the login of the scheduled backups from ``backup.env`` in ``config_dir``.
 
     :raises InvalidInput: a user is set, but no password.
     """
-    login = environment
-    if "ETCDCTL_USER" not in environment:
-        login = {**environment, **read_variables(os.path.join(config_dir, "backup.env"))}
-    user, colon, inline_password = login.get("ETCDCTL_USER", "").partition(":")
-    password = login.get("ETCDCTL_PASSWORD", inline_password if colon else None)
+    variables = environment
+    if not environment.get("ETCDCTL_USER"):
+        variables = {**environment, **read_variables(os.path.join(config_dir, "backup.env"))}
+    login = login_from_environment(variables)
+    user, password = login.get("user"), login.get("password")
     if user and password is None:
         raise InvalidInput(f"The user {user} has no password.", remedy="Set ETCDCTL_PASSWORD.")
     return Connection(
-        user=user or None,
+        user=user,
         password=password,
         ca_path=environment.get("ETCDCTL_CACERT") or None,
         client_cert=environment.get("ETCDCTL_CERT") or None,

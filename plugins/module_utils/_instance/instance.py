@@ -12,7 +12,8 @@ import typing as t
 
 from .._client.client import Client
 from .._client.client import connect as connect_to
-from .._client.transport import Connection
+from .._client.login_security import may_send_login
+from .._client.transport import Connection, local_url
 from .._core.choices import CONTAINER_ENGINES
 from .._core.errors import DataError, InvalidInput, ServiceError
 from .._core.model import ObservedProcess, RunCommand, Supervisor, dataclass_from_mapping
@@ -198,18 +199,26 @@ def build_connect_function(
     *,
     transport: str = "auto",
     desired: DesiredServer | None = None,
+    peers: t.Sequence[str] | None = None,
 ) -> t.Callable[[str], Client]:
     """Return a function that connects to an endpoint of this instance's cluster.
 
     If ``connection`` has no CA or no client certificate, the function uses the server's own files, which are usually
     valid for clients too. If the server has no usable files, the files of the ``desired`` server are used, because
     other members may already have switched to their new certificates.
+
+    :param peers: the client URLs that the task names for the other members. A caller that follows the member list must
+        pass them, because they and the member's own URLs decide whether a login may use HTTP.
     """
+    connection = dataclasses.replace(connection, task_urls=())  # tasks for an instance ignore the option endpoints
 
     def connect(endpoint: str) -> Client:
         """Return a client for an endpoint."""
         if endpoint.startswith("http:"):
-            return connect_to(endpoint, connection, transport=transport)
+            task_urls = (
+                () if peers is None or not connection.user else _list_task_urls(endpoint, instance, run, desired, peers)
+            )
+            return connect_to(endpoint, dataclasses.replace(connection, task_urls=task_urls), transport=transport)
         present, planned = _read_current_server(instance, run), [desired] if desired is not None else []
         verified = connection
         if present and connection.validate_certs:
@@ -224,6 +233,21 @@ def build_connect_function(
             return connect_to(endpoint, _with_credentials(verified, instance, planned), transport=transport)
 
     return connect
+
+
+def _list_task_urls(
+    endpoint: str, instance: Instance, run: RunCommand, desired: DesiredServer | None, peers: t.Sequence[str]
+) -> tuple[str, ...]:
+    """Return the URLs that limit the login at an endpoint. The login at the instance's own server is not limited."""
+    planned = [desired.environment] if desired is not None else []
+    current = [server.environment for server in _read_current_server(instance, run)]
+    # Without peers, only the member's current URLs tell what the other members may still serve.
+    environments = planned if peers else [*planned, *current]
+    urls = (*peers, *(url for environment in environments for url in ServerSettings(environment).client_urls))
+    if may_send_login(endpoint, urls):
+        return urls
+    own_urls = map(local_url, filter(None, [*planned, *current, _process_settings(instance, run)]))
+    return () if endpoint in own_urls else urls
 
 
 def _read_current_server(instance: Instance, run: RunCommand) -> list[DesiredServer]:

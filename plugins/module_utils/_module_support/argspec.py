@@ -12,10 +12,9 @@ import os
 import typing as t
 
 from ansible.module_utils import basic
-from ansible.module_utils.common.parameters import env_fallback
 from ansible.module_utils.errors import AnsibleFallbackNotFound
 
-from .._client.options import endpoints_from_params, login_from_environment
+from .._client.options import DEFAULT_ENDPOINT, endpoints_from_params, login_from_environment
 from .._client.transport import Connection
 from .._core.errors import InvalidInput, QuorumError, with_outage_remedy
 from .._core.model import dataclass_from_mapping
@@ -55,7 +54,7 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     # Ansible activates the host's locale, but a full disk or a denied access is recognized by its English message.
     locale.setlocale(locale.LC_MESSAGES, "C")
     if "endpoints" in spec["argument_spec"]:
-        module.params["endpoints"] = endpoints_from_params(module.params)
+        module.params["endpoints"] = endpoints_from_params(module.params, os.environ)
     try:
         result = {"changed": False, **act(module)}
     except QuorumError as error:
@@ -92,12 +91,12 @@ def connection_spec() -> ArgumentSpec:
         "endpoints": {
             "type": "list",
             "elements": "str",
-            "default": ["http://127.0.0.1:2379"],
-            "fallback": (env_fallback, ["ETCDCTL_ENDPOINTS"]),
+            "default": [DEFAULT_ENDPOINT],
+            "fallback": (_variable_fallback, ["ETCDCTL_ENDPOINTS"]),
         },
-        "ca_path": {"type": "path", "fallback": (env_fallback, ["ETCDCTL_CACERT"])},
-        "client_cert": {"type": "path", "fallback": (env_fallback, ["ETCDCTL_CERT"])},
-        "client_key": {"type": "path", "no_log": False, "fallback": (env_fallback, ["ETCDCTL_KEY"])},
+        "ca_path": {"type": "path", "fallback": (_variable_fallback, ["ETCDCTL_CACERT"])},
+        "client_cert": {"type": "path", "fallback": (_variable_fallback, ["ETCDCTL_CERT"])},
+        "client_key": {"type": "path", "no_log": False, "fallback": (_variable_fallback, ["ETCDCTL_KEY"])},
         "validate_certs": {"type": "bool", "default": True},
         "user": {"type": "str", "aliases": ["login_user"], "fallback": (_login_fallback, ["user"])},
         "password": {
@@ -134,7 +133,14 @@ def connection_from_params(params: t.Mapping[str, t.Any]) -> Connection:
     check_timeout(params["timeout"])
     files = {name: resolve_moved_pki_path(params[name]) for name in ("ca_path", "client_cert", "client_key")}
     cluster_id = parse_id(params["cluster_id"], "cluster") if params["cluster_id"] else ""
-    return dataclass_from_mapping(Connection, params, **files, user=params["user"] or None, cluster_id=cluster_id)
+    return dataclass_from_mapping(
+        Connection,
+        params,
+        **files,
+        user=params["user"] or None,
+        cluster_id=cluster_id,
+        task_urls=tuple(params["endpoints"] or ()),
+    )
 
 
 def resolve_moved_pki_path(path: str | None) -> str | None:
@@ -205,6 +211,13 @@ def backups_spec() -> ArgumentSpec:
         "config_dir": {"type": "path"},
     }
     return ArgumentSpec(own)
+
+
+def _variable_fallback(name: str) -> str:
+    """Return the value of an environment variable. As with etcdctl, an empty variable counts as unset."""
+    if not os.environ.get(name):
+        raise AnsibleFallbackNotFound
+    return os.environ[name]
 
 
 def _login_fallback(option: str) -> str:

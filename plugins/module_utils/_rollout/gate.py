@@ -13,6 +13,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .._client.cluster import create_member_clients
 from .._client.gateway import NAME_UNRESOLVED
 from .._client.transport import local_url
 from .._cluster.health import MemberHealth, choose_successor, combine_endpoints, member_health
@@ -314,7 +315,7 @@ class Gate:
             members = next((endpoint.members for endpoint in observed if endpoint.members is not None), ())
         owners = {
             link: member.id for member in members if member.id != member_id and not member.is_learner
-            for link in member.client_urls
+            for link in create_member_clients(member.client_urls, self.servers.client)
         }  # fmt: skip
         queried = {endpoint.endpoint for endpoint in observed}
         # Members may advertise URLs that only work on their own machine, so the request's URLs are tried too.

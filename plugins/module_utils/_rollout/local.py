@@ -75,7 +75,9 @@ def build_context(
         files=build_files(instance, run, owner=owner, dry=check_mode),
         owner=owner,
         run=run,
-        connect=build_connect_function(instance, connection, run, transport=options["transport"], desired=desired),
+        connect=build_connect_function(
+            instance, connection, run, transport=options["transport"], desired=desired, peers=options.get("peers") or ()
+        ),
         check_endpoints=lambda clients, timeout: check_endpoints(clients, timeout=timeout),
         observe=process_observer(service),
         data=lambda path, wal_path: datadir.observe(path, wal_path=wal_path, last_index=reads_last_index),

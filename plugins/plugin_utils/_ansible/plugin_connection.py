@@ -16,8 +16,9 @@ from ansible.utils.display import Display
 from ...module_utils._client.auto import AutoTransport
 from ...module_utils._client.client import Client
 from ...module_utils._client.keys import open_clients
-from ...module_utils._client.options import endpoints_from_params, login_from_environment
+from ...module_utils._client.options import DEFAULT_ENDPOINT, endpoints_from_params, login_from_environment
 from ...module_utils._client.transport import TransportFactory
+from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._module_support.argspec import connection_from_params
 from .grpc_process import GrpcProcessTransport
 
@@ -43,12 +44,25 @@ def open_plugin_clients(options: t.Mapping[str, t.Any]) -> t.ContextManager[list
     :raises InvalidInput: a connection option is not valid.
     """
     given_login = {name: str(options[name]) for name in ("user", "password") if options[name] is not None}
-    params = {**options, "password": "", **login_from_environment(os.environ), **given_login}
+    params = {**_without_empty_variables(options), "password": "", **login_from_environment(os.environ), **given_login}
+    params["endpoints"] = endpoints_from_params(params, os.environ)
     transport = params["transport"]
     # Ansible's main process reads the inventory, and evaluates the lookups in some keywords, such as a play's name.
     if multiprocessing.parent_process() is None:
         transport = _TRANSPORTS_BEFORE_FORK[transport]
-    return open_clients(endpoints_from_params(params), connection_from_params(params), transport)
+    return open_clients(params["endpoints"], connection_from_params(params), transport)
+
+
+def _without_empty_variables(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Reset the options that Ansible has read from an empty ``ETCDCTL_*`` variable, which etcdctl would ignore."""
+    cleaned = dict(options)
+    if os.environ.get("ETCDCTL_ENDPOINTS") == "" and options["endpoints"] == [""]:
+        cleaned["endpoints"] = [DEFAULT_ENDPOINT]
+    for name, variable in FILE_VARIABLES.items():
+        # Ansible converts an empty path to the working directory.
+        if os.environ.get(variable) == "" and options[name] == os.getcwd():
+            cleaned[name] = None
+    return cleaned
 
 
 def warn_about_unknown_options(plugin: str, given: t.Iterable[str], known: t.Iterable[str]) -> None:

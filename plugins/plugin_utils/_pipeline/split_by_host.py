@@ -10,6 +10,7 @@ import dataclasses
 import posixpath
 import typing as t
 
+from ...module_utils._client.login_security import choose_member_urls
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.address import parse_url, unreachable_reason, url_host
 from ...module_utils._core.model import Desired, Member, ObservedHost, ValidationError, encode
@@ -549,7 +550,7 @@ def list_other_voters_client_urls(
         url
         for member in members.listed
         if not member.is_learner and member.name not in leaving and member.id not in leaving
-        for url in member.client_urls
+        for url in choose_member_urls(member.client_urls, [*desired.client_urls, *desired_urls])
     ]
     usable = [url for url in listed if not unreachable_reason(url_host(url), alone=alone)]
     return [url for url in dict.fromkeys([*desired_urls, *usable]) if url not in desired.client_urls]

@@ -8,9 +8,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._client.login_security import choose_member_urls
 from ...module_utils._core.address import unreachable_reason, url_host
 from ...module_utils._core.model import ObservedHost
+from ...module_utils._core.settings.server_settings import ServerSettings
 from .._ansible.hosts import PlayHost
+from .._desired.tls import server_environment
 from .._desired.variables import observed_cluster_id
 from .._planner.plan import CONVERGE, FAILOVER
 from .gather_clusters import read_spec
@@ -46,7 +49,8 @@ def choose_users_fallback(members: t.Sequence[PlayHost], run: Run, rounds: int) 
     if manager in serving:
         return {manager: {"endpoints": [], "with_passwords": True}}
     alone = len({spec.machine for spec in specs}) <= 1
-    urls = [url for state in serving.values() for url in _advertised_client_urls(state)]
+    own_urls = ServerSettings(server_environment(own[manager])).client_urls if manager in own else ()
+    urls = [url for state in serving.values() for url in choose_member_urls(_advertised_client_urls(state), own_urls)]
     endpoints = [url for url in urls if not unreachable_reason(url_host(url), alone=alone)]
     if manager in own and endpoints:
         return {manager: {"endpoints": endpoints, "with_passwords": True}}

@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.tests.integration.module_process import Mod
 from ansible_collections.quorum.etcd.tests.integration.support import FRUGAL_GO_RUNTIME, Cluster, free_port, release
 
 PASSWORD = "Secret:1x"
+USER_WITH_COLON = "team:ops"
 
 
 class TaskFailed(Exception):
@@ -34,8 +35,9 @@ class Site:
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
-        self.etcdctl("user", "add", "root", f"--new-user-password={PASSWORD}")
-        self.etcdctl("user", "grant-role", "root", "root")
+        for user in ("root", USER_WITH_COLON):
+            self.etcdctl("user", "add", user, f"--new-user-password={PASSWORD}")
+            self.etcdctl("user", "grant-role", user, "root")
         self.etcdctl("auth", "enable")
         self.etcdctl("put", "/color", "blue")
         self.etcdctl("put", "/saved", "original")

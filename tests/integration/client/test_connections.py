@@ -24,11 +24,13 @@ from ansible_collections.quorum.etcd.tests.integration.authority import Authorit
 from ansible_collections.quorum.etcd.tests.integration.client.connection_cases import (
     PASSWORD,
     TASKS,
+    USER_WITH_COLON,
     Cell,
     Site,
     TaskFailed,
 )
-from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port, release
+from ansible_collections.quorum.etcd.tests.integration.link import Eavesdropper
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_6, ETCD_3_7
 
 pytestmark = pytest.mark.modules
@@ -51,6 +53,7 @@ class Lab:
         self.authority = Authority(directory, "ca")
         self.other_authority = Authority(directory, "other")
         self._certificate, self._key = self.authority.issue("server")
+        self.clear_text = bytearray()  # what clients have sent to the HTTP URLs that members advertise
 
     @functools.cached_property
     def usual(self) -> Site:
@@ -63,6 +66,11 @@ class Lab:
     @functools.cached_property
     def hidden(self) -> Site:
         return self._start_site("hidden", ETCD_ADVERTISE_CLIENT_URLS=f"https://127.0.0.1:{free_port()}")
+
+    @functools.cached_property
+    def with_http(self) -> Site:
+        """Members that also advertise HTTP. The third member advertises nothing else."""
+        return self._start_site("with-http", self._advertise_http)
 
     @functools.cached_property
     def balancer(self) -> str:
@@ -82,13 +90,24 @@ class Lab:
         )
         return f"http://{address}"
 
-    def _start_site(self, name: str, **settings: str) -> Site:
+    def _advertise_http(self, server: Server) -> None:
+        plain_url = f"http://127.0.0.1:{free_port()}"
+        relay = self._stack.enter_context(contextlib.closing(Eavesdropper(plain_url, self.clear_text)))
+        advertised = [relay.url] if server.name == "n3" else [relay.url, server.client_url]
+        server.environment["ETCD_LISTEN_CLIENT_URLS"] += f",{plain_url}"
+        server.environment["ETCD_ADVERTISE_CLIENT_URLS"] = ",".join(advertised)
+
+    def _start_site(
+        self, name: str, prepare: t.Callable[[Server], None] = lambda _server: None, **settings: str
+    ) -> Site:
         cluster = Cluster(self._directory / name, ETCD_3_6, connection=Connection(ca_path=self.authority.path))
         self._stack.callback(cluster.close)
         settings.update(ETCD_CERT_FILE=self._certificate, ETCD_KEY_FILE=self._key)
         settings.update(ETCD_STRICT_RECONFIG_CHECK="false")  # otherwise, a new cluster rejects learners for 5 s
         settings.update(ETCD_HEARTBEAT_INTERVAL="400", ETCD_ELECTION_TIMEOUT="2000")  # saves CPU time while idle
-        return Site(cluster.bootstrap(3, scheme="https", healthy=True, **settings))
+        for member in ("n1", "n2", "n3"):
+            prepare(cluster.add_server(member, scheme="https"))
+        return Site(cluster.bootstrap(0, healthy=True, **settings))
 
     def _start_intermediary(self, kind: str, port: int, *flags: str) -> str:
         endpoints = ",".join(self.usual.cluster.endpoints)
@@ -157,6 +176,27 @@ def environment(lab: Lab) -> Route:
     return Route(lab.usual, {"timeout": 30}, variables)
 
 
+def empty_variables(lab: Lab) -> Route:
+    route = environment(lab)
+    empty = dict.fromkeys(("ETCDCTL_CERT", "ETCDCTL_KEY", "ETCDCTL_PASSWORD"), "")
+    return dataclasses.replace(route, environment={**route.environment, **empty})
+
+
+def secure_transport(lab: Lab) -> Route:
+    """The name of the user has a colon, and only a variable asks for TLS."""
+    variables = {
+        "ETCDCTL_ENDPOINTS": ",".join(addresses(lab.usual)),
+        "ETCDCTL_INSECURE_TRANSPORT": "false",
+        "ETCDCTL_USER": USER_WITH_COLON,
+        "ETCDCTL_PASSWORD": PASSWORD,
+    }
+    return Route(lab.usual, {"timeout": 30, "validate_certs": False}, variables)
+
+
+def advertised_http_urls(lab: Lab) -> Route:
+    return route_to(lab.with_http, endpoints=lab.with_http.cluster.endpoints[1:])
+
+
 def dead_endpoint(lab: Lab) -> Route:
     """``complete`` and the verification of a restore are statements about every endpoint."""
     dead = f"https://127.0.0.1:{free_port()}"
@@ -199,6 +239,9 @@ def wrong_cluster(lab: Lab) -> Route:
 ROUTES = (
     spellings,
     environment,
+    empty_variables,
+    secure_transport,
+    advertised_http_urls,
     dead_endpoint,
     tcp_balancer,
     grpc_proxy,
@@ -220,6 +263,13 @@ def test_the_table_has_every_plugin_that_documents_endpoints() -> None:
     assert documented == {*TASKS, *EXEMPT_PLUGINS}
 
 
+def assert_no_login_in_clear_text(lab: Lab) -> None:
+    heard = bytes(lab.clear_text)
+    lab.clear_text.clear()
+    # Only etcdctl uses HTTP/2, whose headers are compressed, and it never connects without the login.
+    assert [secret for secret in (PASSWORD.encode(), b"Authorization", b"HTTP/2") if secret in heard] == []
+
+
 @pytest.mark.parametrize("plugin", TASKS)
 @pytest.mark.parametrize("make_route", ROUTES)
 def test_a_plugin_gives_the_right_result_or_names_the_cause(
@@ -230,6 +280,7 @@ def test_a_plugin_gives_the_right_result_or_names_the_cause(
         monkeypatch.setenv(name, value)
     if plugin not in route.failing:
         TASKS[plugin](Cell(route.site, route.options, tmp_path, wait_seconds=60))
+        assert_no_login_in_clear_text(lab)
         return
     with pytest.raises(TaskFailed, match=route.cause) as failure:
         TASKS[plugin](Cell(route.site, route.options, tmp_path, wait_seconds=0))
@@ -244,6 +295,32 @@ def test_a_quorum_is_proven_without_seeing_all_members(
     route = make_route(lab)
     result = Cell(route.site, route.options, tmp_path, 0).run("cluster_info", wait_for="quorum")
     assert (result["healthy"], result["complete"]) == (True, False)
+
+
+def test_a_member_with_only_http_gets_no_login_unless_the_task_names_http(lab: Lab, tmp_path: Path) -> None:
+    site = lab.with_http
+    cell = Cell(site, route_to(site, endpoints=site.cluster.endpoints[1]).options, tmp_path, wait_seconds=60)
+    Cell(site, route_to(site).options, tmp_path, 0).run("leader", to="n3")
+    for plugin in modules("cluster_info", "member", "snapshot", "defragment"):
+        TASKS[plugin](cell)
+    with pytest.raises(TaskFailed, match="not sent in clear text"):
+        cell.run("leader", to="n2", wait_timeout=0)
+    assert_no_login_in_clear_text(lab)
+
+    plain_url = site.cluster.servers["n3"].environment["ETCD_ADVERTISE_CLIENT_URLS"]
+    assert cell.run("leader", to="n2", endpoints=[site.cluster.endpoints[1], plain_url])["changed"]
+    assert PASSWORD.encode() in lab.clear_text
+    lab.clear_text.clear()
+
+
+def test_etcdctl_of_an_instance_does_not_follow_http_urls(lab: Lab, tmp_path: Path) -> None:
+    site = lab.with_http
+    (tmp_path / "release").symlink_to(release(ETCD_3_6))
+    variables = f"ETCDCTL_ENDPOINTS={site.cluster.endpoints[0]}\nETCDCTL_CACERT={lab.authority.path}\n"
+    (tmp_path / "etcdctl.env").write_text(variables)
+    cell = Cell(site, {"login_user": "root", "login_password": PASSWORD}, tmp_path, 0)
+    assert cell.run("snapshot", path=str(tmp_path / "backups"), config_dir=str(tmp_path))["snapshot"]["proven"]
+    assert_no_login_in_clear_text(lab)
 
 
 def test_a_proven_quorum_does_not_allow_the_removal_of_a_voter(lab: Lab, tmp_path: Path) -> None:

@@ -22,6 +22,7 @@ import tempfile
 import time
 import typing as t
 
+from ..._client.login_security import may_send_login
 from ..._core.duration import DAY_SECONDS
 from ..._core.errors import Refused
 from ..._core.formats.server_log import parse_line
@@ -116,6 +117,11 @@ class Binaries:
         """Return the path of the binary with this name."""
         return os.path.join(self.directory, name)
 
+    def may_connect_to(self, url: str) -> bool:
+        """Return whether etcdctl has no login, or may send its login to a URL that a member advertises."""
+        endpoints = self.connection.get("ETCDCTL_ENDPOINTS", "").split(",")
+        return not self.connection.get("ETCDCTL_USER") or may_send_login(url, endpoints)
+
     def run_etcdctl(self, *words: str, endpoint: str = "") -> t.Any:
         """Run ``etcdctl`` with these arguments, and return its parsed JSON output.
 
@@ -124,8 +130,7 @@ class Binaries:
         :raises SnapshotError: etcdctl printed no JSON, cannot be run, or makes no progress.
         """
         code, out, problem = self._run("etcdctl", _COMMAND_TIMEOUT_OPTION, "-w", "json", *words, endpoint=endpoint)
-        asks_own_member = not endpoint and "--cluster" not in words
-        if code and asks_own_member:
+        if code and not endpoint:
             self._raise_tls_failure(problem)
             self._raise_login_failure(problem)
         try:

@@ -152,14 +152,14 @@ class Cluster:
         if self._programs.member_urls:
             url = self._programs.member_urls.get(format(int(member["ID"]), "x"))
             return [url] if url else []
-        return list(member.get("clientURLs", ()))
+        urls = [url for url in member.get("clientURLs", ()) if self._programs.may_connect_to(url)]
+        return urls or ([self._programs.endpoint] if int(member["ID"]) == self._own else [])
 
     def _ask_members(self, command: str, *options: str) -> t.Any:
         """Run a subcommand of ``etcdctl endpoint`` for all members, and return its parsed output."""
-        if self._programs.member_urls:
-            urls = ",".join(self._programs.member_urls.values())
-            return self._programs.run_etcdctl("endpoint", command, *options, endpoint=urls)
-        return self._programs.run_etcdctl("endpoint", command, "--cluster", *options)
+        # With --cluster, etcdctl would log in at every URL that a member advertises.
+        urls = dict.fromkeys(url for member in self._members for url in self._client_urls(member))
+        return self._programs.run_etcdctl("endpoint", command, *options, endpoint=",".join(urls))
 
     def hashes(self, revision: int) -> dict[str, Hash]:
         """Return the HashKV at a revision of every member that answers in time, by endpoint."""

@@ -15,8 +15,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._client.login_security import choose_member_urls
 from ....module_utils._cluster.quorum import evaluate_quorum_gate, listed_members
 from ....module_utils._core.model import Member, ObservedHost
+from ....module_utils._core.settings.server_settings import ServerSettings
 from ..broken_links import BrokenLink, find_broken_links, list_cut_off_peers
 from ..hosts.cluster_identity import refuse_several_clusters
 from ..hosts.member_list import ListSource, MemberList
@@ -357,6 +359,7 @@ def _make_reboot_step(
     clusters = {group for group in place.groups if group.is_cluster}
     own = [other for other in places if clusters.intersection(other.groups)]  # a learner lists no members
     others = [member for member in _list_members(own) if member.id != place.observed.data.member_id]
+    own_urls = ServerSettings(place.observed.running).client_urls
     broken = find_broken_links(other.observed for other in own)
     cut_off = list_cut_off_peers(broken, place.observed.data.member_id)
     # Of the two ends of a broken link, the member with more broken links is the likelier cause.
@@ -367,7 +370,7 @@ def _make_reboot_step(
         together=tuple(other.host for other in machine.acting),
         after=tuple(other.host for each in before for other in each.places),
         boot_id=place.observed.system.boot_id,
-        peers=tuple(url for member in others for url in member.client_urls),
+        peers=tuple(url for member in others for url in choose_member_urls(member.client_urls, own_urls)),
         transfer_to=tuple(member.name for member in others if member.id not in later),
         stays=bool(machine.by_hand),
         excused_peers=tuple(sorted(peer for peer in excess if peer in later and excess[peer] >= 0)),

@@ -68,4 +68,6 @@ def test_a_certificate_error_in_the_log_of_etcdctl_is_reported(monkeypatch: pyte
     monkeypatch.setattr(Binaries, "_run", lambda *_words, **_options: (1, "null", log))
     with pytest.raises(SnapshotError, match="unknown authority"):
         Binaries("/nowhere").run_etcdctl("endpoint", "status")
-    assert Binaries("/nowhere").run_etcdctl("endpoint", "hashkv", "--cluster") is None, "the snapshot is still kept"
+    assert Binaries("/nowhere").run_etcdctl("endpoint", "hashkv", endpoint="u1,u2") is None, (
+        "the snapshot is still kept"
+    )

@@ -8,7 +8,10 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._client.options import endpoints_from_params
+from ansible_collections.quorum.etcd.plugins.module_utils._client.options import (
+    endpoints_from_params,
+    login_from_environment,
+)
 
 
 @pytest.mark.parametrize(
@@ -25,4 +28,37 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.options import
     ],
 )
 def test_endpoints_are_normalized(entries: list[str], options: dict[str, t.Any], expected: list[str]) -> None:
-    assert endpoints_from_params({"endpoints": entries, "ca_path": None, "client_cert": None, **options}) == expected
+    assert (
+        endpoints_from_params({"endpoints": entries, "ca_path": None, "client_cert": None, **options}, {}) == expected
+    )
+
+
+@pytest.mark.parametrize(
+    ("environment", "scheme"),
+    [
+        ({"ETCDCTL_INSECURE_TRANSPORT": "false"}, "https"),
+        ({"ETCDCTL_INSECURE_TRANSPORT": "0"}, "https"),
+        ({"ETCDCTL_INSECURE_TRANSPORT": "true"}, "http"),
+        ({"ETCDCTL_INSECURE_TRANSPORT": ""}, "http"),
+        ({"ETCDCTL_INSECURE_SKIP_TLS_VERIFY": "true"}, "http"),
+    ],
+)
+def test_only_a_secure_transport_selects_tls_without_certificates(environment: dict[str, str], scheme: str) -> None:
+    params = {"endpoints": ["a:1", "http://b:2"], "ca_path": None, "client_cert": None, "validate_certs": False}
+    assert endpoints_from_params(params, environment) == [f"{scheme}://a:1", "http://b:2"]
+
+
+@pytest.mark.parametrize(
+    ("user", "password", "expected"),
+    [
+        ("root:a:b", None, {"user": "root", "password": "a:b"}),
+        ("root:secret", "", {"user": "root", "password": "secret"}),
+        ("root:secret", "secret", {"user": "root", "password": "secret"}),
+        ("team:ops", "secret", {"user": "team:ops", "password": "secret"}),
+        ("root", None, {"user": "root"}),
+        ("", "secret", {"password": "secret"}),
+    ],
+)
+def test_the_login_is_read_as_by_etcdctl(user: str, password: str | None, expected: dict[str, str]) -> None:
+    environment = {"ETCDCTL_USER": user, **({} if password is None else {"ETCDCTL_PASSWORD": password})}
+    assert login_from_environment(environment) == expected

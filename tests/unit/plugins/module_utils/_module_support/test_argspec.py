@@ -103,8 +103,15 @@ def test_the_default_connection_is_to_localhost(validated: t.Callable[..., t.Any
     params = validated({}).validated_parameters
     assert params["endpoints"] == ["http://127.0.0.1:2379"]
     assert params["transport"] == "auto"
-    assert connection_from_params(params) == Connection()
+    assert connection_from_params(params) == Connection(task_urls=("http://127.0.0.1:2379",))
     assert connection_from_params({**params, "cluster_id": "00C1"}).cluster_id == "c1"
+
+
+def test_empty_variables_count_as_unset(validated: t.Callable[..., t.Any]) -> None:
+    names = ("ETCDCTL_ENDPOINTS", "ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY")
+    result = validated(dict.fromkeys(names, ""))
+    assert not result.error_messages
+    assert connection_from_params(result.validated_parameters) == Connection(task_urls=("http://127.0.0.1:2379",))
 
 
 def test_certificates_are_found_where_the_role_has_moved_them(
@@ -135,7 +142,9 @@ def test_the_connection_can_come_from_etcdctl_variables(validated: t.Callable[..
     }
     params = validated(environment).validated_parameters
     assert params["endpoints"] == ["http://a:2379", "b:2379"]
-    assert connection_from_params(params) == Connection("/ca.crt", "/c.crt", "/c.key", True, "root", "secret", 5.0)
+    assert connection_from_params(params) == Connection(
+        "/ca.crt", "/c.crt", "/c.key", True, "root", "secret", task_urls=("http://a:2379", "b:2379")
+    )
     params = validated(environment, user="other", password="p", endpoints=["http://c:2379"]).validated_parameters
     assert (params["user"], params["password"], params["endpoints"]) == ("other", "p", ["http://c:2379"])
 
@@ -145,7 +154,8 @@ def test_the_connection_can_come_from_etcdctl_variables(validated: t.Callable[..
     [
         ({"ETCDCTL_USER": "root:secret"}, "root", "secret"),
         ({"ETCDCTL_USER": "root:se:cret"}, "root", "se:cret"),
-        ({"ETCDCTL_USER": "root:secret", "ETCDCTL_PASSWORD": "other"}, "root", "other"),
+        ({"ETCDCTL_USER": "root:secret", "ETCDCTL_PASSWORD": ""}, "root", "secret"),
+        ({"ETCDCTL_USER": "team:ops", "ETCDCTL_PASSWORD": "other"}, "team:ops", "other"),
         ({"ETCDCTL_USER": "root:"}, "root", ""),
         ({"ETCDCTL_USER": ""}, None, None),
     ],

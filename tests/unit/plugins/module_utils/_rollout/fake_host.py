@@ -337,6 +337,8 @@ class FakeKeepers(SupervisorControl):
 
 
 class Client:
+    withholds_login = False
+
     def __init__(self, host: Host, url: str) -> None:
         self.host = host
         if url.startswith("unix:"):

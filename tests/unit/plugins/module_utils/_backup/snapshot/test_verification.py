@@ -208,7 +208,7 @@ class OneMemberIsDown(FakePrograms):
     def run_etcdctl(self, *words: str, **options: str) -> t.Any:
         if words[1] != "hashkv":
             return super().run_etcdctl(*words)
-        if "--cluster" in words:
+        if "," in options["endpoint"]:
             raise SnapshotError("context deadline exceeded")
         return {"": [{"Endpoint": "own", "HashKV": {"hash": 5}}], "u2": None}[options["endpoint"]]
 

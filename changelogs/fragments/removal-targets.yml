@@ -11,5 +11,6 @@ bugfixes:
     Once its name was reused, only its address drops the left-behind member.
   - site and restore playbooks - do not repeat the run's ``etcd_remove_members`` and ``etcd_replace_members`` in notes
     and findings. On a later day, such a command could remove a member that had taken one of these names.
+  - site playbook - publish no SRV record for a host that only has a copy of another member's data.
   - site and status playbooks - find the member of an unreachable host if another member has the same name, as during a
     rename.

@@ -728,6 +728,12 @@ class ObservedHost:
         return next((disk for disk in self.disks if disk.path == posixpath.normpath(directory)), None)
 
     @property
+    def member_id(self) -> str:
+        """The member ID in the host's data, or else the ID that its server reports, or else an empty string."""
+        status = self.local.status if self.local is not None else None
+        return self.data.member_id or (status.member_id if status is not None else "")
+
+    @property
     def fence_record(self) -> FenceRecord:
         """The member's record of previous members, whether or not the member has fencing."""
         return self.fence.record if self.fence else self.internal.record_without_fencing or FenceRecord()

@@ -20,7 +20,7 @@ from ..._ansible.hosts import OBSERVED
 from ..._ansible.injected_facts import read_trusted_variables
 from ..._desired.host_addresses import dns_name, host_address, nameserver_address, previous_dns_name
 from ..._desired.parse import to_list
-from .usage import InventoryHost, describe_clusters
+from .usage import DnsClient, describe_clusters
 
 # The registered result of resolv_conf_info in the playbook site.
 _RESOLVER = "__site_resolver"
@@ -59,12 +59,12 @@ def describe_usage(variables: Variables, state: str, *, dns_hosts: t.Sequence[st
     )
 
 
-def read_members(variables: Variables) -> list[InventoryHost]:
+def read_members(variables: Variables) -> list[DnsClient]:
     """Describe the hosts of the group ``etcd``."""
     return [_read_host(name, variables["hostvars"], is_member=True) for name in variables["groups"].get("etcd", ())]
 
 
-def _find_derived_record(host: InventoryHost, variables: Variables) -> DerivedRecord | None:
+def _find_derived_record(host: DnsClient, variables: Variables) -> DerivedRecord | None:
     """Describe a member's record, unless the inventory determines its name and its addresses."""
     with contextlib.suppress(AnsibleError):  # the filter dns_domains reports variables that need missing facts
         if str(variables.get("etcd_bootstrap")) != "dns":
@@ -82,7 +82,7 @@ def _verifies_ports(variables: Variables) -> bool:
     return value in (None, "") or bool(boolean(value, strict=False))
 
 
-def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> InventoryHost:
+def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> DnsClient:
     """Describe a host by its observation and spec, or by its inventory variables if the run has not observed it.
 
     :param is_member: whether the host is in the group ``etcd``. A discovery service may have the name of a cluster.
@@ -90,7 +90,7 @@ def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> InventoryHost:
     registered = read_trusted_variables(hostvars, name)
     result = registered.get(OBSERVED) or {}
     if not is_member and not result.get("server"):
-        return InventoryHost(name)
+        return DnsClient(name)
     spec, variables = result.get("spec") or {}, hostvars[name]
     cluster = spec.get("cluster") or evaluate_variable(variables, "etcd_cluster_name") or "etcd"
     port = str(spec.get("peer_port") or evaluate_variable(variables, "etcd_peer_port"))
@@ -102,11 +102,11 @@ def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> InventoryHost:
     observed = decode(ObservedHost, result["server"]) if result.get("server") else None
     sources = [address.own or address.connection, *listed, *([observed.system.default_address] if observed else [])]
     nameservers = (registered.get(_RESOLVER) or {}).get("effective_nameservers")
-    return InventoryHost(
+    return DnsClient(
         name=str(name),
         cluster=f"{'etcd' if is_member else 'other'}/{cluster}",
         addresses=tuple(filter(parse_ip, (address.connection, *listed))),
-        peer_port=int(port) if port.isdecimal() else InventoryHost.peer_port,
+        peer_port=int(port) if port.isdecimal() else DnsClient.peer_port,
         observed=observed,
         nameservers=None if nameservers is None else tuple(map(str, nameservers)),
         query_sources=tuple(dict.fromkeys(filter(is_record_address, sources))) if _asks_dns_hosts(variables) else (),
@@ -131,7 +131,7 @@ def _asks_dns_hosts(variables: Variables) -> bool:
 
 
 def _find_other_nameservers(
-    variables: Variables, dns_hosts: t.Sequence[str] | None, members: t.Sequence[InventoryHost]
+    variables: Variables, dns_hosts: t.Sequence[str] | None, members: t.Sequence[DnsClient]
 ) -> tuple[str, ...]:
     """Return the addresses of the hosts that may go on serving the records after this host has stopped."""
     hostvars = variables["hostvars"]

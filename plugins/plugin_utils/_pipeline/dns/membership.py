@@ -14,9 +14,11 @@ import typing as t
 
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.model import Member, ObservedHost
-from ....module_utils._dns.names.usage import Membership, format_peer, names_in_urls, peers_in_urls
+from ....module_utils._dns.names.usage import Membership, format_peer, names_in_urls, normalize_name, peers_in_urls
 from ..._planner.hosts.matching import find_named_members
-from .usage import InventoryHost, find_agreed_labels, group_by_cluster, read_member_id, select_current_observations
+from ..._planner.hosts.member_list import ListSource, MemberList, find_member_list
+from ..._planner.hosts.roster import InventoryHost, RosterEntry, build_roster
+from .usage import DnsClient, find_agreed_labels, group_by_cluster, select_current_observations
 
 
 @dataclasses.dataclass(frozen=True)
@@ -28,7 +30,7 @@ class DesiredNames:
 
 
 def compare_membership(
-    hosts: t.Iterable[InventoryHost], names: t.Mapping[str, DesiredNames], joining_hosts: t.Container[str] = ()
+    hosts: t.Iterable[DnsClient], names: t.Mapping[str, DesiredNames], joining_hosts: t.Container[str] = ()
 ) -> Membership:
     """Return where the member lists of the clusters that bootstrap by DNS differ from the inventory.
 
@@ -43,29 +45,32 @@ def compare_membership(
     )
 
 
-def list_departed_hosts(hosts: t.Iterable[InventoryHost], names: t.Mapping[str, DesiredNames]) -> list[str]:
+def list_departed_hosts(hosts: t.Iterable[DnsClient], names: t.Mapping[str, DesiredNames]) -> list[str]:
     """Return the hosts that ``etcd_remove_members`` names, and that are proven to have no member any more."""
     return [host for cluster in _list_clusters(hosts, names) for host in cluster.list_departed_hosts()]
 
 
-def _list_clusters(hosts: t.Iterable[InventoryHost], names: t.Mapping[str, DesiredNames]) -> list[_Cluster]:
+def _list_clusters(hosts: t.Iterable[DnsClient], names: t.Mapping[str, DesiredNames]) -> list[_Cluster]:
     """Return the clusters that bootstrap by DNS."""
     return [_Cluster(own, names) for own in group_by_cluster(hosts) if all(host.name in names for host in own)]
 
 
 class _Cluster:
-    """The inventory's hosts of one cluster, and the newest member list that these hosts have."""
+    """The roster of one cluster, as it concerns the SRV records.
 
-    def __init__(self, hosts: t.Sequence[InventoryHost], names: t.Mapping[str, DesiredNames]) -> None:
+    An SRV target that the member list has is always that member's target, whichever host the inventory gives it to.
+    """
+
+    def __init__(self, hosts: t.Sequence[DnsClient], names: t.Mapping[str, DesiredNames]) -> None:
         self._hosts = hosts
         self._names = names
         self._observed = select_current_observations(hosts)
-        self._member_ids = {host: read_member_id(observed) for host, observed in self._observed.items()}
-        agreed = listed_members(self._observed.values(), with_quorum=True)
-        self._has_quorum = bool(agreed)
-        self._members = agreed or _read_newest_member_list(self._observed.values())
-        named = find_named_members(self._members, find_agreed_labels(hosts, lambda host: (*host.remove, *host.replace)))
-        self._staying = [member for member in self._members if member not in named]
+        self._list = _choose_member_list(self._observed.values())
+        roster = build_roster([_to_inventory_host(host, names[host.name]) for host in hosts], self._list)
+        self._members_by_host = {entry.host: entry.member for entry in roster.entries if _may_run_member(entry)}
+        labels = find_agreed_labels(hosts, lambda host: (*host.remove, *host.replace))
+        named = find_named_members(self._list.members, labels)
+        self._staying = [member for member in self._list.members if member not in named]
 
     def list_unlisted_peers(self, joining_hosts: t.Container[str]) -> list[str]:
         """Return the SRV targets of the hosts that are proven to have no member."""
@@ -86,11 +91,13 @@ class _Cluster:
     def list_extra_members(self) -> list[Member]:
         """Return the staying members that have no host in the inventory, and are not known to be down."""
         silent_ids = {peer for each in self._observed.values() if each.local for peer in each.local.silent_peers}
+        desired_peers = set(map(self._format_peer, self._hosts))
         return [
             member
             for member in self._staying
-            if member.started and member.id not in silent_ids and self._has_quorum
-            if not any(self._is_host_of(host, member) for host in self._hosts)
+            if member.started and member.id not in silent_ids and self._list.is_current
+            if member not in self._members_by_host.values()
+            and desired_peers.isdisjoint(peers_in_urls(member.peer_urls))
         ]
 
     def list_unconfirmed_members(self) -> list[Member]:
@@ -98,41 +105,51 @@ class _Cluster:
 
         Without a quorum, even a host that has a member's data may have missed its own replacement.
         """
-        confirmed_ids = set(self._member_ids.values()) if self._has_quorum else set()
+        confirmed_ids = {observed.member_id for observed in self._observed.values() if self._list.is_current}
         return [member for member in self._staying if member.id not in confirmed_ids]
 
-    def _has_no_member(self, host: InventoryHost) -> bool:
+    def _has_no_member(self, host: DnsClient) -> bool:
         """Return whether the member list proves that a host has no member."""
-        return self._can_judge(host) and not any(self._is_host_of(host, member) for member in self._members)
+        listed_peers = peers_in_urls(url for member in self._list.members for url in member.peer_urls)
+        is_listed = host.name in self._members_by_host or self._format_peer(host) in listed_peers
+        return self._can_judge(host) and not is_listed
 
-    def _can_judge(self, host: InventoryHost) -> bool:
+    def _can_judge(self, host: DnsClient) -> bool:
         """Return whether the member list is recent enough to prove that a host has no member.
 
         Without a quorum, a host without data may need its SRV record to complete a bootstrap.
         """
         has_log = host.observed is not None and not host.observed.unused and _read_log_index(host.observed) > 0
-        return self._has_quorum or (bool(self._members) and has_log)
+        return self._list.is_current or (bool(self._list.members) and has_log)
 
-    def _is_host_of(self, host: InventoryHost, member: Member) -> bool:
-        """Return whether a host's records stand for a member, which may be about to get other URLs."""
-        if self._format_peer(host) in peers_in_urls(member.peer_urls):
-            return True
-        if host.observed is None:
-            return self._names[host.name].member == member.name
-        return self._member_ids.get(host.name) == member.id
-
-    def _format_peer(self, host: InventoryHost) -> str:
+    def _format_peer(self, host: DnsClient) -> str:
         """Return the desired SRV target of a host."""
         return format_peer(self._names[host.name].dns, host.peer_port)
 
 
-def _read_newest_member_list(observations: t.Iterable[ObservedHost]) -> tuple[Member, ...]:
-    """Return the members according to the host with the longest log, or nothing if that host does not show them."""
-    newest = max(observations, key=_read_log_index, default=None)
-    if newest is None:
-        return ()
-    stored = tuple(Member(member_id, "", urls) for member_id, urls in newest.data.peer_urls.items())
-    return listed_members([newest]) or stored
+def _to_inventory_host(host: DnsClient, names: DesiredNames) -> InventoryHost:
+    return InventoryHost(
+        host.name, names.member, host.observed, peer_address=(normalize_name(names.dns), host.peer_port)
+    )
+
+
+def _may_run_member(entry: RosterEntry) -> bool:
+    """Return whether a host has its member's data, or is absent. A new machine only inherits a member in the plan."""
+    if entry.member is None or not entry.host:
+        return False
+    return entry.observed is None or entry.observed.member_id == entry.member.id
+
+
+def _choose_member_list(observations: t.Collection[ObservedHost]) -> MemberList:
+    """Return the members of all quorums, or else the members according to the host with the longest log.
+
+    The roster's own choice could withdraw the SRV records of a member: it lets the first of several clusters decide,
+    and prefers a running server to a stopped server with a later member list.
+    """
+    agreed = listed_members(observations, with_quorum=True)
+    if agreed:
+        return MemberList(agreed, ListSource.QUORUM)
+    return find_member_list(sorted(observations, key=_read_log_index, reverse=True)[:1])
 
 
 def _read_log_index(observed: ObservedHost) -> int:

@@ -17,7 +17,7 @@ from ....module_utils._core.address import parse_ip
 from ....module_utils._dns.names.usage import Membership, RetainedName, RunIntent
 from .membership import DesiredNames, compare_membership, list_departed_hosts
 from .shared_names import choose_shared_names, list_desired_addresses
-from .usage import InventoryHost, describe_clusters, find_leaving_names
+from .usage import DnsClient, describe_clusters, find_leaving_names
 
 # The stages before the play for the clusters.
 RECORDS, RESOLVERS, READY = "records", "resolvers", "ready"
@@ -74,7 +74,7 @@ class DnsView:
     """
 
     participants: tuple[Participant, ...]
-    members: tuple[InventoryHost, ...] = ()
+    members: tuple[DnsClient, ...] = ()
     dns_hosts: tuple[str, ...] = ()
     nameservers: tuple[str, ...] = ()
     domains: tuple[t.Any, ...] = ()

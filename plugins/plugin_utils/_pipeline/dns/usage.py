@@ -19,7 +19,7 @@ from ..cluster_history import build_history, find_current_id
 
 
 @dataclasses.dataclass(frozen=True)
-class InventoryHost:
+class DnsClient:
     """A host of the inventory, with the latest observation that the run has of it.
 
     :param addresses: the IP addresses that the inventory gives the host.
@@ -42,12 +42,12 @@ class InventoryHost:
     replace: tuple[str, ...] = ()
 
 
-def describe_clusters(hosts: t.Iterable[InventoryHost]) -> tuple[ClusterUsage, ...]:
+def describe_clusters(hosts: t.Iterable[DnsClient]) -> tuple[ClusterUsage, ...]:
     """Return the names that each cluster uses, and whether its members may use further names."""
     return tuple(map(_describe_cluster, group_by_cluster(hosts)))
 
 
-def find_leaving_names(hosts: t.Iterable[InventoryHost]) -> set[str]:
+def find_leaving_names(hosts: t.Iterable[DnsClient]) -> set[str]:
     """Return the names that only a replaced cluster uses, or members that are down and in ``etcd_remove_members``.
 
     A running member counts for the quorum until it is removed, so its peers must go on resolving its name.
@@ -67,15 +67,13 @@ def find_leaving_names(hosts: t.Iterable[InventoryHost]) -> set[str]:
     return leaving - staying
 
 
-def find_agreed_labels(
-    hosts: t.Iterable[InventoryHost], labels_of: t.Callable[[InventoryHost], t.Iterable[str]]
-) -> set[str]:
+def find_agreed_labels(hosts: t.Iterable[DnsClient], labels_of: t.Callable[[DnsClient], t.Iterable[str]]) -> set[str]:
     """Return the names and IDs that all observed hosts give, because one host cannot consent for the others."""
     labels = [set(labels_of(host)) for host in hosts if host.observed is not None]
     return set.intersection(*labels) if labels else set()
 
 
-def select_current_observations(hosts: t.Iterable[InventoryHost]) -> dict[str, ObservedHost]:
+def select_current_observations(hosts: t.Iterable[DnsClient]) -> dict[str, ObservedHost]:
     """Return the observations of a cluster by host, without the hosts that have missed a restore."""
     observed = {host.name: host.observed for host in hosts if host.observed is not None and not host.observed.unused}
     cluster_ids = {each.data.cluster_id for each in observed.values()} - {""}
@@ -86,21 +84,21 @@ def select_current_observations(hosts: t.Iterable[InventoryHost]) -> dict[str, O
     return {host: each for host, each in observed.items() if each.data.cluster_id not in replaced_ids}
 
 
-def group_by_cluster(hosts: t.Iterable[InventoryHost]) -> list[list[InventoryHost]]:
+def group_by_cluster(hosts: t.Iterable[DnsClient]) -> list[list[DnsClient]]:
     """Return the hosts of each cluster."""
-    clusters: dict[str, list[InventoryHost]] = {}
+    clusters: dict[str, list[DnsClient]] = {}
     for host in hosts:
         clusters.setdefault(host.cluster, []).append(host)
     return list(clusters.values())
 
 
-def _describe_cluster(hosts: t.Sequence[InventoryHost]) -> ClusterUsage:
+def _describe_cluster(hosts: t.Sequence[DnsClient]) -> ClusterUsage:
     """Return the usage of the cluster that consists of these hosts."""
     urls = [url for host in hosts if host.observed is not None for url in _known_urls(host.observed)]
     return ClusterUsage(tuple(map(_describe_host, hosts)), tuple(sorted(names_in_urls(urls))), _is_complete(hosts))
 
 
-def _describe_host(host: InventoryHost) -> ClusterHost:
+def _describe_host(host: DnsClient) -> ClusterHost:
     """Return a host with its observed addresses, and with the nameservers of its container."""
     described = ClusterHost(
         host.name,
@@ -136,7 +134,7 @@ def _known_urls(observed: ObservedHost) -> list[str]:
     return urls
 
 
-def _is_complete(hosts: t.Sequence[InventoryHost]) -> bool:
+def _is_complete(hosts: t.Sequence[DnsClient]) -> bool:
     """Return whether the run knows the member list as each member has it.
 
     The current member list is not enough. A member that was down while its peers got new URLs still needs their
@@ -145,17 +143,11 @@ def _is_complete(hosts: t.Sequence[InventoryHost]) -> bool:
     observations = [host.observed for host in hosts if host.observed is not None]
     members = listed_members(observations, with_quorum=True)
     if members:
-        seen = {read_member_id(observed) for observed in observations if _shows_member_list(observed)}
+        seen = {observed.member_id for observed in observations if _shows_member_list(observed)}
         return all(member.id in seen for member in members)
     return len(observations) == len(hosts) and all(
         _shows_member_list(observed) or not _may_have_member(observed) for observed in observations
     )
-
-
-def read_member_id(observed: ObservedHost) -> str:
-    """Return the ID of a host's member, or an empty string if it is unknown."""
-    status = observed.local.status if observed.local is not None else None
-    return status.member_id if status is not None else observed.data.member_id
 
 
 def _has_leader(observed: ObservedHost) -> bool:

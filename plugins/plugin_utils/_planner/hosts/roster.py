@@ -58,11 +58,8 @@ class InventoryHost:
 
     @property
     def member_id(self) -> str:
-        """The member ID in the host's data, or else the ID that its server reports, or else an empty string."""
-        if self.observed is None:
-            return ""
-        status = self.observed.local.status if self.observed.local is not None else None
-        return self.observed.data.member_id or (status.member_id if status is not None else "")
+        """The ID of the host's member, or an empty string if the ID is unknown."""
+        return self.observed.member_id if self.observed is not None else ""
 
     @property
     def is_healthy(self) -> bool:

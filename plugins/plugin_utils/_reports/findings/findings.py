@@ -139,9 +139,8 @@ class Server(t.NamedTuple):
 
     @property
     def id(self) -> str:
-        """The member ID that the server reports, or else the member ID in its data."""
-        status = self.host.local.status if self.host.local is not None else None
-        return status.member_id if status is not None else self.host.data.member_id
+        """The ID of the server's member."""
+        return self.host.member_id
 
     @property
     def version(self) -> str:

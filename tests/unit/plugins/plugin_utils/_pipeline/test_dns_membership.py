@@ -11,17 +11,17 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint, Status
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import Membership
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.membership import (
     DesiredNames,
     compare_membership,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.usage import InventoryHost, find_leaving_names
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.usage import DnsClient, find_leaving_names
 from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.blank_host import BLANK
 
 
-def observe(member_ids: str, *, is_running: bool = True, silent_id: str = "", **data: t.Any) -> InventoryHost:
+def observe(member_ids: str, *, is_running: bool = True, silent_id: str = "", **data: t.Any) -> DnsClient:
     """Return the host of the first member in a member list. The first letter of an ID is the member's name."""
     members = tuple(
         Member(each, each[0], (f"http://{each[0]}.test:2380",), (f"http://{each[0]}.test:2379",))
@@ -35,10 +35,10 @@ def observe(member_ids: str, *, is_running: bool = True, silent_id: str = "", **
         **{"cluster_id": "1", "last_index": 10, **data},
     )
     local = ObservedEndpoint("", True, members=members, silent_peers=(silent_id,)) if is_running else None
-    return InventoryHost(members[0].name, observed=dataclasses.replace(BLANK, data=stored, local=local))
+    return DnsClient(members[0].name, observed=dataclasses.replace(BLANK, data=stored, local=local))
 
 
-def compare(*hosts: InventoryHost, domain: str = "test", joining: t.Container[str] = ()) -> Membership:
+def compare(*hosts: DnsClient, domain: str = "test", joining: t.Container[str] = ()) -> Membership:
     names = {host.name: DesiredNames(host.name, f"{host.name}.{domain}") for host in hosts}
     return compare_membership(hosts, names, joining)
 
@@ -46,19 +46,19 @@ def compare(*hosts: InventoryHost, domain: str = "test", joining: t.Container[st
 LEADER, STOPPED = observe("a1 b1"), observe("a1 b1", is_running=False)
 RESTORED = observe("a2 b2", cluster_id="f000000000000000", former_ids=("1",), restored=1)
 REMOVED = observe("c1 a1", is_running=False, last_index=5)
-NEW = InventoryHost("c", observed=BLANK)
+NEW = DnsClient("c", observed=BLANK)
 
 
 @pytest.mark.parametrize(
     ("member", "other"),
     [
         pytest.param(LEADER, REMOVED, id="removed"),
-        pytest.param(LEADER, InventoryHost("c"), id="absent"),
+        pytest.param(LEADER, DnsClient("c"), id="absent"),
         pytest.param(LEADER, NEW, id="blank"),
         pytest.param(RESTORED, observe("c1 d1 a1"), id="previous cluster has a quorum"),
     ],
 )
-def test_the_member_list_overrules_an_outdated_inventory(member: InventoryHost, other: InventoryHost) -> None:
+def test_the_member_list_overrules_an_outdated_inventory(member: DnsClient, other: DnsClient) -> None:
     assert compare(member, other) == compare(other, member) == Membership(("c.test:2380",), ("b.test",), ("b.test",))
 
 
@@ -78,7 +78,7 @@ def test_a_dead_member_outside_the_inventory_loses_its_srv_records() -> None:
 
 def test_members_that_get_new_names_are_published() -> None:
     assert compare(LEADER, observe("b1 a1"), domain="new.test") == Membership()
-    assert not compare(LEADER, InventoryHost("b"), domain="new.test").unlisted_peers
+    assert not compare(LEADER, DnsClient("b"), domain="new.test").unlisted_peers
 
 
 def test_without_a_quorum_only_a_longer_log_proves_a_removal() -> None:
@@ -86,6 +86,24 @@ def test_without_a_quorum_only_a_longer_log_proves_a_removal() -> None:
     assert not compare(STOPPED, observe("c1 a1 b1", is_running=False, last_index=20)).unlisted_peers
     assert not compare(STOPPED, NEW).unlisted_peers
     assert compare(NEW) == Membership()
+
+
+def test_a_stopped_host_with_a_longer_log_overrules_a_running_server() -> None:
+    assert LEADER.observed is not None
+    assert LEADER.observed.local is not None
+    local = ObservedEndpoint("", False, status=Status("a1", "1", "3.6.18"), last_known=LEADER.observed.local.members)
+    lagging = DnsClient("a", observed=dataclasses.replace(LEADER.observed, local=local))
+    assert not compare(lagging, observe("c1 a1 b1", is_running=False, last_index=20)).unlisted_peers
+
+
+def test_a_host_with_a_copy_of_the_data_is_not_published() -> None:
+    copy = DnsClient("c", observed=STOPPED.observed)
+    assert compare(LEADER, observe("b1 a1"), copy) == Membership(("c.test:2380",))
+
+
+def test_a_listed_target_stays_published_while_it_passes_to_another_host() -> None:
+    names = {"a": DesiredNames("a", "new.test"), "c": DesiredNames("c", "a.test")}
+    assert compare_membership([observe("a1"), NEW], names) == Membership()
 
 
 def test_a_dry_run_publishes_a_host_that_would_join() -> None:

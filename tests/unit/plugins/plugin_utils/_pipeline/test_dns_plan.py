@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.plan imp
     collect_previous_addresses,
     plan_dns,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.usage import InventoryHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.usage import DnsClient
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.view import read_report
 from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.blank_host import BLANK
 
@@ -41,14 +41,14 @@ OLD, NEW = Participant("old", is_dns_host=True), Participant("new", is_dns_host=
 NAMESERVERS = ("192.0.2.53", "192.0.2.54")
 
 
-def observe_member(peer_name: str = DEAD.name, remove: str = "", silent_id: str = "a1") -> tuple[InventoryHost]:
+def observe_member(peer_name: str = DEAD.name, remove: str = "", silent_id: str = "a1") -> tuple[DnsClient]:
     """Return the host of a leader whose peer etcd1 is not in the inventory."""
     members = tuple(
         Member(f"a{number}", f"etcd{number}", (f"http://{name}:2380",), (f"http://{name}:2379",))
         for number, name in enumerate((peer_name, "etcd2.one.test"), 1)
     )
     local = ObservedEndpoint("", True, members=members, silent_peers=(silent_id,))
-    return (InventoryHost("etcd2", observed=dataclasses.replace(BLANK, local=local), remove=(remove,)),)
+    return (DnsClient("etcd2", observed=dataclasses.replace(BLANK, local=local), remove=(remove,)),)
 
 
 def plan(stage: str, *participants: Participant, **changes: t.Any) -> DnsPlan:
@@ -158,7 +158,7 @@ def test_a_refused_address_ends_the_run_although_a_dns_host_is_left() -> None:
 
 @pytest.mark.parametrize("stage", [RECORDS, RESOLVERS, CLEANUP])
 def test_each_stage_withholds_a_host_that_is_not_a_member(stage: str) -> None:
-    members = (*observe_member(), InventoryHost("etcd3"))
+    members = (*observe_member(), DnsClient("etcd3"))
     names = {host.name: DesiredNames(host.name, f"{host.name}.one.test") for host in members}
     assert plan(stage, members=members, desired_names=names).intent.membership.unlisted_peers == (
         "etcd3.one.test:2380",
@@ -196,7 +196,7 @@ def test_the_previous_addresses_of_all_dns_hosts_reach_the_planner() -> None:
 def test_a_host_that_is_only_decommissioned_gets_no_new_nameservers(
     removed: str, state: str, clients: list[str]
 ) -> None:
-    members = (*observe_member(remove=removed), InventoryHost("etcd9", observed=BLANK, remove=(removed,)))
+    members = (*observe_member(remove=removed), DnsClient("etcd9", observed=BLANK, remove=(removed,)))
     names = {host.name: DesiredNames(host.name, f"{host.name}.one.test") for host in members}
     without_member = dataclasses.replace(MEMBER, name="etcd9", state=state)
     assert list(plan(RESOLVERS, MEMBER, without_member, OLD, members=members, desired_names=names).clients) == clients

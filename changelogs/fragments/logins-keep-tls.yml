@@ -1,0 +1,12 @@
+---
+security_fixes:
+  - >-
+    cluster_info, defragment, leader, member, snapshot, etcd role - if a task uses HTTPS, its password and token are no
+    longer sent in clear text to HTTP URLs that the members advertise. This also applies to scheduled backups and
+    ``etcd-away``. Change the password if members have advertised HTTP URLs on a network that you do not trust.
+  - discovery_token - the login is no longer sent to an HTTP token URL that a public service returns over HTTPS.
+bugfixes:
+  - >-
+    modules, kv lookup, members inventory plugin - read the ``ETCDCTL_*`` variables as ``etcdctl`` does. Empty variables
+    count as unset, ``ETCDCTL_USER`` is not split at a colon if ``ETCDCTL_PASSWORD`` has another password, and
+    ``ETCDCTL_INSECURE_TRANSPORT=false`` selects TLS for ``HOST:PORT``.

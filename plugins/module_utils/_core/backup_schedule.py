@@ -60,6 +60,35 @@ class RepositoryProof:
     restorable_until: float = 0.0
 
 
+@dataclasses.dataclass(frozen=True)
+class ArchiveUsage:
+    """The space that a WAL archive takes, the age of its oldest piece, and its usual growth, which is 0 if unknown."""
+
+    size_bytes: int = 0
+    age_seconds: float = 0.0
+    hourly_bytes: int = 0
+
+
+@dataclasses.dataclass(frozen=True)
+class BackupUsage:
+    """The space that the backups in a host's backup directory take.
+
+    :ivar snapshot_bytes: the cluster's snapshots, including the temporary files of a running backup.
+    :ivar other_snapshot_bytes: the snapshots of other clusters, which the cluster's schedule never deletes.
+    :ivar members: the members that have taken the cluster's snapshots. Several members may share the directory.
+    """
+
+    snapshot_bytes: int = 0
+    other_snapshot_bytes: int = 0
+    members: t.Tuple[str, ...] = ()
+    archive: ArchiveUsage = dataclasses.field(default_factory=ArchiveUsage)
+
+    @property
+    def total_bytes(self) -> int:
+        """The space of all snapshots and of the cluster's WAL archive."""
+        return self.snapshot_bytes + self.other_snapshot_bytes + self.archive.size_bytes
+
+
 def repository_location(variables: t.Mapping[str, str]) -> str:
     """Return the location of the repository, or the file with the location, from the result of ``mask_variables``."""
     return variables.get(REPOSITORY) or variables.get(f"{REPOSITORY}_FILE", "")

@@ -32,6 +32,7 @@ class Storage:
     :ivar wal_bytes: the space that the member's WAL already takes on the disk ``wal``.
     :ivar named_files: the known disks of the files that settings name, each with the names of these settings.
     :ivar is_service: whether the server should outlast a reboot, unlike a server that runs from a Procfile.
+    :ivar backup_bytes: the space that backups take on the disk ``backups``.
     """
 
     data: ObservedDisk | None
@@ -40,10 +41,12 @@ class Storage:
     database_bytes: int
     has_database: bool
     wal_bytes: int
-    binaries: ObservedDisk | None
-    configuration: ObservedDisk | None
-    named_files: t.Mapping[ObservedDisk, t.Sequence[str]]
-    is_service: bool
+    binaries: ObservedDisk | None = None
+    configuration: ObservedDisk | None = None
+    named_files: t.Mapping[ObservedDisk, t.Sequence[str]] = dataclasses.field(default_factory=dict)
+    is_service: bool = False
+    backups: ObservedDisk | None = None
+    backup_bytes: int = 0
 
 
 class _Demand(t.NamedTuple):
@@ -66,16 +69,37 @@ def locate_named_files(
 def diagnose_storage(subject: str, storage: Storage) -> t.Iterator[Problem]:
     """Yield a finding for each of the member's file systems that a reboot erases, or that has too little free space."""
     for demands in _group_demands_by_device(storage):
-        disk, needed_bytes = demands[0].disk, sum(demand.needed_bytes for demand in demands)
+        disk = demands[0].disk
+        needed_bytes = count_needed_bytes(storage, disk.device)
         contents = " and ".join(demand.content for demand in demands)
         erased = [demand for demand in demands if _is_erased(demand.disk, storage)]
         if erased:
             yield _report_erased(subject, erased[0].disk, " and ".join(demand.content for demand in erased))
         if disk.free is not None and disk.free < needed_bytes:
             supply = f"the file system of {disk.path} has {format_size(disk.free)} free"
-            yield finding("disk-space-low", subject, f"{supply}, and needs {format_size(needed_bytes)} for {contents}")
+            found = finding(
+                "disk-space-low", subject, f"{supply}, and needs {format_size(needed_bytes)} for {contents}"
+            )
+            yield _with_backups(found, disk, storage)
     if storage.is_service:
         yield from _diagnose_installation(subject, storage)
+
+
+def count_needed_bytes(storage: Storage, device: str) -> int:
+    """Return the free space that the member needs on a file system, which is 0 without its data or its WAL."""
+    demands = (demand for on_device in _group_demands_by_device(storage) for demand in on_device)
+    return sum(demand.needed_bytes for demand in demands if demand.disk.device == device)
+
+
+def _with_backups(found: Problem, disk: ObservedDisk, storage: Storage) -> Problem:
+    """Add the space that backups take to a finding about a disk, if the backups are on that disk."""
+    if storage.backups is None or storage.backups.device != disk.device or not storage.backup_bytes:
+        return found
+    return dataclasses.replace(
+        found,
+        reason=f"{found.reason}; the backups in {storage.backups.path} hold {format_size(storage.backup_bytes)} of it",
+        remedy=f"{found.remedy} With a shorter etcd_backup_keep, the backups take less space.",
+    )
 
 
 def _diagnose_installation(subject: str, storage: Storage) -> t.Iterator[Problem]:

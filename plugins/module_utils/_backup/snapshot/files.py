@@ -17,7 +17,7 @@ import typing as t
 
 from ..._core.errors import QuorumError
 from ..._core.identity import Identity, peer_addresses
-from ..._core.lineage import History, Trace
+from ..._core.lineage import History, Trace, is_in_future
 from ..._core.settings.data_directories import DataDirectories
 from ..._machine.files import list_directory, move_atomically, remove_file, write_atomically
 from ..._machine.owner_files import open_file, read_file
@@ -136,6 +136,24 @@ def list_local_snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, .
     A file is ignored if it has no valid description (``NAME.db.json`` next to ``NAME.db``), or a different size than
     its description says.
     """
+    return tuple(
+        snapshot
+        for snapshot in _read_descriptions(directory)
+        if _is_whole(snapshot) and cluster in ("", snapshot.cluster)
+    )
+
+
+def list_deleted_snapshots(directory: str) -> tuple[Snapshot, ...]:
+    """List the snapshots of which only the description is left, newest first.
+
+    The description of a snapshot that was deleted before its time stays until the snapshot would have expired. It keeps
+    the WAL archive long enough for the copy in the repository, even if the clock jumps ahead.
+    """
+    return tuple(each for each in _read_descriptions(directory) if each.cluster_id and not os.path.lexists(each.path))
+
+
+def _read_descriptions(directory: str) -> list[Snapshot]:
+    """Return the valid descriptions in a directory, newest first."""
     described = []
     for name in list_directory(directory):
         if not name.endswith(".db.json") or name.startswith("."):
@@ -143,9 +161,16 @@ def list_local_snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, .
         path = os.path.join(directory, name[: -len(".json")])
         with contextlib.suppress(OSError, ValueError, TypeError):
             snapshot = Snapshot(**{**json.loads(read_file(f"{path}.json")), "path": path})
-            if os.path.getsize(path) == snapshot.size and cluster in ("", snapshot.cluster):
+            if isinstance(snapshot.time, (int, float)):
                 described.append(snapshot)
-    return tuple(sorted(described, key=lambda snapshot_taken: snapshot_taken.time, reverse=True))
+    return sorted(described, key=lambda snapshot_taken: snapshot_taken.time, reverse=True)
+
+
+def _is_whole(snapshot: Snapshot) -> bool:
+    """Return whether the file of a snapshot exists, and has the described size."""
+    with contextlib.suppress(OSError):
+        return os.path.getsize(snapshot.path) == snapshot.size
+    return False
 
 
 def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int = 1) -> list[str]:
@@ -158,25 +183,81 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
     If the clock has jumped far ahead, all snapshots look old. After an unusual gap between two snapshots (see
     ``minimum_to_keep``), at most the oldest snapshot is therefore deleted.
     """
-    newest_first = _prunable_snapshots(directory, newest, keep, now)
+    prune_descriptions(directory, newest, keep, now, least)
+    newest_first = _prunable_snapshots(list_local_snapshots(directory), newest, keep, now)
     least = minimum_to_keep([snapshot.time for snapshot in newest_first], keep, now, least)
-    kept = {snapshot.path for snapshot in newest_first[:least]}
+    verified = _select_newest_verified(newest_first, newest.cluster_id)
+    old = [snapshot for snapshot in newest_first[least:] if now - snapshot.time > keep and snapshot not in verified]
+    for snapshot in old:
+        remove_snapshot(snapshot)
+    return [snapshot.path for snapshot in old]
+
+
+def prune_descriptions(directory: str, newest: Snapshot, keep: float, now: float, least: int = 1) -> None:
+    """Delete the descriptions of ``list_deleted_snapshots`` at the time at which ``prune`` would delete the snapshots.
+
+    :param newest: identifies the cluster. It may be a snapshot that is about to be taken.
+    """
+    deleted = {snapshot.path for snapshot in list_deleted_snapshots(directory)}
+    if not deleted:
+        return
+    others = [each for each in _read_descriptions(directory) if each.path != newest.path]
+    newest_first = _prunable_snapshots(others, newest, keep, now)
+    for snapshot in _select_expired(newest_first, newest, keep, now, least):
+        if snapshot.path in deleted:
+            remove_file(f"{snapshot.path}.json")
+
+
+def list_deletable_snapshots(
+    directory: str, upcoming: Snapshot, keep: float, now: float
+) -> tuple[list[Snapshot], list[Snapshot]]:
+    """Return the expired and the unexpired snapshots that may make room for ``upcoming``, each oldest first.
+
+    These are the snapshots that the cluster may ``prune``, except for its newest and its newest verified snapshot. A
+    snapshot that the guard against jumps of the clock protects counts as unexpired.
+    """
+    newest_first = _prunable_snapshots(list_local_snapshots(directory), upcoming, keep, now)
+    # Snapshots from a clock that was ahead, or of the cluster's past, must not stand in for the newest snapshots.
+    present = [each for each in newest_first if each.cluster_id == upcoming.cluster_id]
+    kept = [
+        snapshot
+        for group in (newest_first, [each for each in present if not is_in_future(each.time, now)])
+        for snapshot in (*group[:1], *_select_newest_verified(group, upcoming.cluster_id))
+    ]
+    expired = _select_expired(newest_first, upcoming, keep, now)
+    deletable = [snapshot for snapshot in reversed(newest_first) if snapshot not in kept]
+    return [each for each in deletable if each in expired], [each for each in deletable if each not in expired]
+
+
+def remove_snapshot(snapshot: Snapshot) -> None:
+    """Delete a snapshot with its description. Another process may have deleted these files already."""
+    for file in (snapshot.path, f"{snapshot.path}.json"):
+        remove_file(file)
+
+
+def _select_expired(
+    newest_first: t.Sequence[Snapshot], latest: Snapshot, keep: float, now: float, least: int = 1
+) -> list[Snapshot]:
+    """Return the snapshots that have expired once ``latest``, which is not among them, is taken."""
+    times = sorted((snapshot.time for snapshot in (latest, *newest_first)), reverse=True)
+    kept_count = minimum_to_keep(times, keep, now, least) - 1
+    return [snapshot for snapshot in newest_first[kept_count:] if now - snapshot.time > keep]
+
+
+def _select_newest_verified(newest_first: t.Sequence[Snapshot], cluster_id: str) -> list[Snapshot]:
+    """Return the newest verified snapshot, and the verified snapshot with this cluster ID and the highest revision."""
     proven = [snapshot for snapshot in newest_first if snapshot.proven]
     # A clock that was wrong can make an older state look like the newest state.
-    of_same_id = [snapshot for snapshot in proven if snapshot.cluster_id == newest.cluster_id]
+    of_same_id = [snapshot for snapshot in proven if snapshot.cluster_id == cluster_id]
     furthest = sorted(of_same_id, key=lambda snapshot: snapshot.revision, reverse=True)
-    kept.update(snapshot.path for snapshot in (*proven[:1], *furthest[:1]))
-    old = [snapshot.path for snapshot in newest_first if now - snapshot.time > keep and snapshot.path not in kept]
-    for path in old:
-        for file in (path, f"{path}.json"):
-            remove_file(file)  # another process may have removed it already
-    return old
+    return [*proven[:1], *furthest[:1]]
 
 
 def count_expiring_snapshots(directory: str, cluster_id: str, keep: float, now: float) -> int:
     """Return how many of a cluster's snapshots are older than ``keep`` seconds, so that later backups prune them."""
-    newest = next((snapshot for snapshot in list_local_snapshots(directory) if snapshot.cluster_id == cluster_id), None)
-    prunable = _prunable_snapshots(directory, newest, keep, now) if newest is not None else []
+    everything = list_local_snapshots(directory)
+    newest = next((snapshot for snapshot in everything if snapshot.cluster_id == cluster_id), None)
+    prunable = _prunable_snapshots(everything, newest, keep, now) if newest is not None else []
     return sum(now - snapshot.time > keep for snapshot in prunable)
 
 
@@ -192,13 +273,12 @@ def minimum_to_keep(newest_first: t.Sequence[float], keep: float, now: float, le
     return max(least, len(newest_first) - 1) if has_new_gap else least
 
 
-def _prunable_snapshots(directory: str, newest: Snapshot, keep: float, now: float) -> list[Snapshot]:
+def _prunable_snapshots(everything: t.Sequence[Snapshot], newest: Snapshot, keep: float, now: float) -> list[Snapshot]:
     """List the snapshots that the cluster of ``newest`` may prune, newest first, including those from before a rename.
 
     Another cluster name is still in use if it has snapshots from the last ``keep`` seconds. It belongs to a cluster
     that was cloned with its IDs, and all its snapshots are omitted.
     """
-    everything = list_local_snapshots(directory)
     history = History((snapshot.trace for snapshot in (newest, *everything)), now)
     own_ids = history.prunable(newest.trace.cluster_id, keep)
     taken = [snapshot for snapshot in everything if snapshot.ids and snapshot.ids[0] in own_ids]

@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import signal
@@ -22,11 +23,13 @@ from .binaries import Binaries, scheduled_binaries
 from .files import Snapshot, SnapshotError, list_local_snapshots, prune
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
 from .repository import record_stored_snapshot, verify_and_record_store
+from .reserve import require_room_for_upload
 from .restic import Restic
 from .restic_program import is_repository_configured
+from .room import make_room
 from .stored_note import note_path
 from .unprivileged import set_user_and_parent_death_signal
-from .verification import NO_SPACE_REMEDY, Cluster, take_verified_snapshot
+from .verification import NO_SPACE_REMEDY, Cluster, MakeRoom, take_verified_snapshot
 
 _LATE = "late"  # marks a snapshot that is stored after a newer snapshot
 _WATCHED_FILES = (
@@ -44,8 +47,7 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
     :param path: the path of ``backup.json``.
     :param mark: ``late`` if a newer snapshot than ``taken`` is already stored.
     """
-    with open(path, encoding="utf-8") as stream:
-        config = json.load(stream)
+    config = load_config(path)
     programs = scheduled_binaries(path, config)
     if taken:
         snapshot = next((file for file in list_local_snapshots(config["directory"]) if file.path == taken), None)
@@ -62,6 +64,12 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
     else:
         store(config, programs, snapshot)
     return _describe_snapshot(snapshot)
+
+
+def load_config(path: str) -> dict[str, t.Any]:
+    """Return the content of ``backup.json``, which any release may have written."""
+    with open(path, encoding="utf-8") as stream:
+        return {"config_dir": os.path.dirname(path), **json.load(stream)}
 
 
 def _upload_and_keep_schedule(path: str, config: t.Mapping[str, t.Any], programs: Binaries, first: Snapshot) -> None:
@@ -156,6 +164,7 @@ def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot,
         repository = Restic(cluster, os.environ)
         note = note_path(config["directory"], cluster, config["config_dir"])
         with verify_and_record_store(repository, programs, note, metrics=config):
+            require_room_for_upload(config["config_dir"], config, repository.place, snapshot.size)
             unpruned = repository.store(snapshot, keep, _retained_periods(config))
         if not is_late:
             record_stored_snapshot(repository, note, snapshot)
@@ -171,14 +180,22 @@ def take_with_retention(config: t.Mapping[str, t.Any], programs: Binaries, voter
     """Take a snapshot, and prune old snapshots by the schedule's retention.
 
     Whatever the clock shows, this member keeps at least its share, among ``voters`` members, of the snapshots that are
-    due within the retention time.
+    due within the retention time, unless the new snapshot needs their room.
     """
     least = max(_retained_periods(config) // voters, 1)
-    return take_and_prune(programs, config["directory"], config["cluster"], config["keep"], least)[0]
+    room = functools.partial(make_room, config, programs.owner)
+    return take_and_prune(programs, config["directory"], config["cluster"], config["keep"], least, room=room)[0]
 
 
 def take_and_prune(
-    programs: Binaries, directory: str, cluster: str, keep: float, least: int = 1, *, prove: bool = True
+    programs: Binaries,
+    directory: str,
+    cluster: str,
+    keep: float,
+    least: int = 1,
+    *,
+    prove: bool = True,
+    room: MakeRoom | None = None,
 ) -> tuple[Snapshot, list[str]]:
     """Take a snapshot, and ``prune`` old snapshots unless ``keep`` is 0. Return the snapshot and the removed paths.
 
@@ -188,11 +205,13 @@ def take_and_prune(
     :param keep: the retention time in seconds.
     :param least: how many snapshots are kept whatever their age.
     :param prove: whether to verify the snapshot against the members.
+    :param room: see ``take_verified_snapshot``.
     :raises SnapshotError: the snapshot could not be taken.
     """
     removed: list[str] = []
+    take = functools.partial(take_verified_snapshot, programs, directory, cluster, prove=prove, room=room)
     try:
-        snapshot = take_verified_snapshot(programs, directory, cluster, prove=prove)
+        snapshot = take()
     except SnapshotError as error:
         if keep and error.remedy == NO_SPACE_REMEDY:
             own_id = Cluster.known_ids(programs)[:1]
@@ -200,7 +219,7 @@ def take_and_prune(
             removed = prune(directory, previous, keep, time.time(), least) if previous else []
         if not removed:
             raise
-        snapshot = take_verified_snapshot(programs, directory, cluster, prove=prove)
+        snapshot = take()
     return snapshot, removed + (prune(directory, snapshot, keep, time.time(), least) if keep else [])
 
 

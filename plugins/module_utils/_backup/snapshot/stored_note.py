@@ -85,6 +85,17 @@ def update_upkeep(note: str, **changes: t.Any) -> None:
     write_atomically(_hidden_path(note, "upkeep"), json.dumps(encode(upkeep)), 0o600)
 
 
+def read_largest_database(note: str) -> int:
+    """Return the bytes of the cluster's largest database at the host's last scheduled snapshot, or 0 if unknown."""
+    text = read_text(_hidden_path(note, "size"))
+    return int(text) if text.isdecimal() else 0
+
+
+def write_largest_database(note: str, size_bytes: int) -> None:
+    """Record the size of the cluster's largest database for the WAL archiver, which does not ask the members."""
+    write_atomically(_hidden_path(note, "size"), str(size_bytes), 0o600)
+
+
 def _hidden_path(note: str, suffix: str) -> str:
     """Return the path of a further record. Each record has its own file, as earlier releases reject a longer note."""
     directory, name = os.path.split(note)

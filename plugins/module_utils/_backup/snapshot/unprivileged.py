@@ -93,6 +93,25 @@ def scratch_directory(directory: str, owner: Ids | None, needed_bytes: int = 0) 
         yield temporary
 
 
+class Scratch(t.NamedTuple):
+    """The directory in which ``scratch_directory`` works, and whether ``share_for_reading`` copies snapshots there."""
+
+    parent: str
+    copies_snapshots: bool = False
+
+
+def probe_scratch(directory: str, owner: Ids | None) -> Scratch:
+    """Find out where the test restore of a snapshot in ``directory`` takes space, by trying with an empty file."""
+    if owner is None:
+        return Scratch(directory)
+    # A full disk rejects even the probe.
+    with contextlib.suppress(OSError), tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
+        parent = directory if _can_lend(temporary, owner) else _LOCAL_SCRATCH
+        with tempfile.NamedTemporaryFile(dir=temporary) as file, _try_to_share(file.fileno(), owner) as shared:
+            return Scratch(parent, copies_snapshots=shared is None)
+    return Scratch(directory)
+
+
 @contextlib.contextmanager
 def local_scratch_directory(parent: str = "") -> t.Iterator[str]:
     """Create a private temporary directory in ``parent`` for a ``with`` block.
@@ -137,10 +156,8 @@ def share_for_reading(path: str, owner: Ids | None, scratch: str) -> t.Iterator[
         yield Shared(os.path.abspath(path))
         return
     with open_file(path) as source, contextlib.ExitStack() as stack:
-        shared = Shared(descriptor_path(source.fileno()), (source.fileno(),))
-        with contextlib.suppress(OSError):  # the file system is read-only, or has no ACLs
-            stack.enter_context(_grant_read_permission(source.fileno(), owner[0]))
-        if not _try_command(["head", "-c1", shared.path], shared, owner):
+        shared = stack.enter_context(_try_to_share(source.fileno(), owner))
+        if shared is None:
             size = os.fstat(source.fileno()).st_size
             require_free_space(scratch, size + required_space(size), "restoring a copy of the snapshot", SnapshotError)
             copy_path = os.path.join(stack.enter_context(tempfile.TemporaryDirectory(dir=scratch)), "snapshot")
@@ -149,6 +166,16 @@ def share_for_reading(path: str, owner: Ids | None, scratch: str) -> t.Iterator[
             os.fchown(copy, *owner)
             shared = Shared(descriptor_path(copy), (copy,))
         yield shared
+
+
+@contextlib.contextmanager
+def _try_to_share(descriptor: int, owner: Ids) -> t.Iterator[Shared | None]:
+    """Let ``owner`` read an open file for a ``with`` block, or yield ``None`` if that needs a copy."""
+    shared = Shared(descriptor_path(descriptor), (descriptor,))
+    with contextlib.ExitStack() as stack:
+        with contextlib.suppress(OSError):  # the file system is read-only, or has no ACLs
+            stack.enter_context(_grant_read_permission(descriptor, owner[0]))
+        yield shared if _try_command(["head", "-c1", shared.path], shared, owner) else None
 
 
 @contextlib.contextmanager

@@ -21,7 +21,6 @@ import dataclasses
 import errno
 import functools
 import itertools
-import json
 import math
 import os
 import signal
@@ -31,8 +30,8 @@ import threading
 import time
 import typing as t
 
+from ..._core.backup_space import PIECE_BYTES, calculate_archive_need
 from ..._core.errors import DataError
-from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.bolt import Database
 from ..._data_directory.wal_record import as_integer, decode_fields, is_whole_raft_snapshot
 from ..._data_directory.wal_tail import (
@@ -46,14 +45,15 @@ from ..._data_directory.wal_tail import (
 )
 from ..._machine.files import list_directory, modification_time, remove_file, require_free_space, write_atomically
 from ..._machine.owner_files import read_file
-from ..snapshot.binaries import Binaries, read_variables, scheduled_binaries
+from ..snapshot.binaries import Binaries, scheduled_binaries
 from ..snapshot.directory import NotMounted, make_directory, require_mounted
-from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, list_local_snapshots
+from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, list_deleted_snapshots, list_local_snapshots
 from ..snapshot.metrics import write_gauges
 from ..snapshot.repository import verify_and_record_store
+from ..snapshot.reserve import measure_reserve, read_member, require_room_for_upload
 from ..snapshot.restic import Restic
 from ..snapshot.restic_program import is_repository_configured
-from ..snapshot.scheduled import back_up, host_tool_command, take_with_retention
+from ..snapshot.scheduled import back_up, host_tool_command, load_config, take_with_retention
 from ..snapshot.scheduled import main as take_snapshot
 from ..snapshot.stored_note import note_path
 from ..snapshot.verification import NO_SPACE_REMEDY, Cluster
@@ -71,6 +71,7 @@ from .pieces import (
     is_replayable,
     list_chains,
     outdated_pieces,
+    pieces_before,
     read_content,
     replaced_pieces,
     restorable_spans,
@@ -83,8 +84,6 @@ from .timeline import find_present_chain
 _POLL_SECONDS = 0.05  # how often the WAL is read; a restored point in time may be late by this much
 _LATE_READ_SECONDS = 0.1  # entries that are read this long after the previous read get the times of both reads
 _JOURNAL_SECONDS = 1.0  # how often the time journal is written; a power cut loses the times since then
-_PIECE_BYTES = 16 << 20  # a piece is written early once this much is buffered
-_RESERVE_BYTES = 256 << 20  # left free for etcd, which may share the disk
 _MAX_RETRY_SECONDS = 5.0  # the longest pause between attempts while the WAL cannot be archived
 _INITIAL_PERIOD_SECONDS = 60.0  # the longest archiving period while a chain has no base snapshot
 _PRUNE_INTERVAL_SECONDS = 3600.0  # how often old pieces are removed
@@ -109,11 +108,7 @@ class Config(t.NamedTuple):
 
         :raises SnapshotError: the WAL directory does not exist yet.
         """
-        settings = read_variables(os.path.join(os.path.dirname(self.path), "etcd.env"))
-        if self.values.get("data_dir"):  # an unmanaged server
-            places = DataDirectories.of(self.values["data_dir"], self.values.get("wal_dir"))
-        else:
-            places = DataDirectories.from_environment(settings)
+        places = read_member(os.path.dirname(self.path), self.values).places
         if not os.path.isdir(places.log):
             raise SnapshotError(f"There is no WAL in {places.log} yet.")
         return places.log, places.snap
@@ -248,7 +243,7 @@ class Archive:
 
     def _read(self) -> None:
         """Read new WAL records into the buffer until the WAL ends or a piece is full. The caller must hold the lock."""
-        while self.size < _PIECE_BYTES:
+        while self.size < PIECE_BYTES:
             now = self._clock()
             growth = read_new_records(self._log, self._position, self._last, self._raft)
             if not is_valid_position(self._log, self._position):  # the first file has the same name in every WAL
@@ -407,7 +402,7 @@ def archive(config: Config, stopping: threading.Event) -> None:
 
     def write() -> list[Chain]:
         """Check the free space, write a piece and the metrics, and return the member's chains."""
-        _verify_space(backups)
+        _verify_space(config)
         current.write()
         return write_archive_metrics(config, current)
 
@@ -417,7 +412,7 @@ def archive(config: Config, stopping: threading.Event) -> None:
             current.read()
         except (Gap, OSError):  # OSError: the data or its disk is gone
             if current.size:
-                _verify_space(backups)
+                _verify_space(config)
                 current.write()
             raise
         if time.monotonic() - journal_written >= _JOURNAL_SECONDS:
@@ -429,7 +424,7 @@ def archive(config: Config, stopping: threading.Event) -> None:
                 due = min(due, now + 1)  # the names of pieces have whole seconds
             chain_without_base = None
         is_due = not now < due <= now + every  # also true if the clock was set back
-        own = current.read_during(write) if is_due or current.size >= _PIECE_BYTES or not running else []
+        own = current.read_during(write) if is_due or current.size >= PIECE_BYTES or not running else []
         if is_due and running:
             if not own or not is_replayable(own[-1].pieces):
                 raise Gap("pieces of the archive are missing")
@@ -489,10 +484,12 @@ def next_period(now: float, every: float, offset: float) -> float:
     return (now - offset) // every * every + every + offset
 
 
-def _verify_space(directory: str) -> None:
-    """Create or verify the backup directory, and check its free space."""
+def _verify_space(config: Config) -> None:
+    """Create or verify the backup directory, and check that a piece leaves the member the space that it needs."""
+    directory = config.values["directory"]
     make_directory(directory)
-    require_free_space(directory, _RESERVE_BYTES, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
+    needed_bytes = calculate_archive_need(measure_reserve(os.path.dirname(config.path), config.values, directory))
+    require_free_space(directory, needed_bytes, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
 
 
 def _remove_partial_files(directory: str, member_id: str) -> None:
@@ -568,6 +565,7 @@ def _upload(config: Config, repository: Restic, programs: Binaries, seen: Cluste
     list_local = functools.partial(list_local_snapshots, backups, cluster)
     take = functools.partial(take_with_retention, config.values, programs, seen.voters)
     with verify_and_record_store(repository, programs, note, metrics=config.values):
+        require_room_for_upload(config.values["config_dir"], config.values, repository.place, PIECE_BYTES)
         listing = repository.list_entries()
         is_provable = not listing.unread and chain.cluster_id == seen.ids[0]
         base = ensure_stored_base(repository, note, listing, chain, list_local, take) if is_provable else None
@@ -587,7 +585,9 @@ def _expired_before(config: Config, now: float) -> float:
 
     The oldest snapshot guards against a clock that is ahead.
     """
-    taken = list_local_snapshots(config.values["directory"], config.values["cluster"])
+    cluster, backups = config.values["cluster"], config.values["directory"]
+    deleted = (snapshot for snapshot in list_deleted_snapshots(backups) if snapshot.cluster == cluster)
+    taken = (*list_local_snapshots(backups, cluster), *deleted)
     return float(min([now - config.values["keep"], *(snapshot.time for snapshot in taken)]))
 
 
@@ -596,6 +596,9 @@ def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
 
     Pieces that no snapshot needs are also removed from the chains that the cluster archived under another name, but
     those chains are not returned.
+
+    The repository can hold older snapshots than the host, and each upload of the archive replaces the previous upload.
+    The pieces therefore stay for the whole retention time, and for the snapshot that precedes that time.
     """
     cluster, backups = config.values["cluster"], config.values["directory"]
     taken = list_local_snapshots(
@@ -603,8 +606,11 @@ def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
     )  # of all clusters, because different cluster names can map to the same file name
     all_chains = list_chains(backups, cluster)
     cluster_ids = {chain.cluster_id for chain in all_chains}
+    deleted, retained_since = list_deleted_snapshots(backups), now - config.values["keep"] - config.values["every"]
     for chain in (*all_chains, *chains_before_rename(backups, cluster, cluster_ids)):
-        remove(outdated_pieces(chain, taken, now))
+        since = min([retained_since, *(each.time for each in deleted if each.cluster_id == chain.cluster_id)])
+        expired = set(pieces_before(chain, since))
+        remove(piece for piece in outdated_pieces(chain, taken, now) if piece in expired)
     remove(replaced_pieces(backups, cluster, now - _KEEP_REPLACED_SECONDS))
     return all_chains
 
@@ -626,8 +632,7 @@ def main(arguments: t.Sequence[str]) -> None:
         if task == "snapshot":
             _print(take_snapshot(path, *more))
             return
-        with open(path, encoding="utf-8") as stream:
-            config = Config(path, json.load(stream))
+        config = Config(path, load_config(path))
         if task == "keep":
             done = maintain_archive(config, *more)
             if done:

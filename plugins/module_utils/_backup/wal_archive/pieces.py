@@ -343,6 +343,17 @@ def restorable_text(spans: t.Iterable[tuple[float, float]]) -> str:
     return f"Any point in time can be restored {kept}, unless the archiver was interrupted at that time."
 
 
+def pieces_before(chain: Chain, moment: float) -> tuple[Piece, ...]:
+    """Return the pieces of a chain that are not needed for a replay on any snapshot from ``moment`` or later."""
+    if max(piece.until for piece in chain.pieces) < moment:
+        return chain.pieces
+    index = index_at(chain.pieces, moment)
+    if index is None or not pieces_to_replay(chain.pieces, index):
+        return ()
+    first = _first_kept(chain, index)
+    return tuple(piece for piece in chain.pieces if piece.number < first)
+
+
 def outdated_pieces(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tuple[Piece, ...]:
     """Return the pieces of a chain that are not needed for a replay on any of the snapshots in ``taken``.
 
@@ -360,19 +371,19 @@ def outdated_pieces(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tu
         (each for each in taken if each.revision and each.time <= until), key=lambda each: each.revision
     )
     lowest = next((snapshot for snapshot in by_revision if is_base(snapshot, chain)), base)
-    first = min(_first_kept(base, chain), _first_kept(lowest, chain))
+    first = min(_first_kept(chain, _index_of_base(snapshot, chain)) for snapshot in (base, lowest))
     return tuple(piece for piece in chain.pieces if piece.number < first)
 
 
-def _first_kept(base: Snapshot, chain: Chain) -> int:
-    """Return the number of the first piece that must be kept for a replay on the snapshot ``base``.
+def _first_kept(chain: Chain, index: int) -> int:
+    """Return the number of the first piece that must be kept for a replay on a snapshot with this raft index.
 
-    ``base`` must be a base of the chain (``is_base``).
+    The chain must reach back far enough for that replay.
     """
     # Keep one more piece, because its last index shows where the next piece begins.
-    first = _needed_for_base(base, chain)[0].number - 1
+    first = pieces_to_replay(chain.pieces, index)[0].number - 1
     # If the cluster was idle after its raft snapshot, the piece with that raft snapshot comes even earlier.
-    with_raft_snapshot = find_raft_snapshot_piece(chain.pieces, _index_of_base(base, chain))
+    with_raft_snapshot = find_raft_snapshot_piece(chain.pieces, index)
     return first if with_raft_snapshot is None else min(first, with_raft_snapshot.number)
 
 

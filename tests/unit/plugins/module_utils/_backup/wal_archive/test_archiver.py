@@ -374,6 +374,7 @@ def test_a_repository_gets_a_snapshot_of_a_restored_cluster(
     for name, replacement in replaced_names.items():
         monkeypatch.setattr(f"{maintain_archive.__module__}.{name}", replacement)
     replaced_names["back_up"].return_value = "taken"
+    replaced_names["Restic"].return_value.place = repository
     replaced_names["Cluster"].return_value.voters = 1
     maintain_archive(configured, chain.member_id)
     assert replaced_names["back_up"].call_count == taken
@@ -423,7 +424,7 @@ def config(member: Member, directory: Path, log_every: int = 60) -> Config:
     (directory / "member").mkdir()
     (directory / "member" / "snap").symlink_to(member.raft)
     values = {"cluster": "etcd", "directory": str(member.backups), "log_every": log_every, "offset": 7}
-    values["metrics"] = str(directory)
+    values.update(metrics=str(directory), every=60, keep=3600)
     (directory / "backup.json").write_text(json.dumps(values))
     return Config(str(directory / "backup.json"), values)
 
@@ -431,7 +432,7 @@ def config(member: Member, directory: Path, log_every: int = 60) -> Config:
 def test_space_is_left_for_etcd(member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     usage = collections.namedtuple("usage", "total used free")  # noqa: PYI024 - as in shutil
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: usage(1 << 30, 1 << 30, 100 << 20))
-    with pytest.raises(SnapshotError, match=r" 100 MiB.* 256 MiB"):
+    with pytest.raises(SnapshotError, match=r" 100 MiB.* 459 MiB"):  # seven WAL files, the database and a piece
         archive(config(member, tmp_path), threading.Event())
     assert not member.chains()
     (metrics,) = tmp_path.glob("*.prom")
@@ -454,7 +455,7 @@ def test_old_pieces_are_removed_while_there_is_no_space(
         return True
 
     def disk_usage(_path: str) -> mock.Mock:
-        return mock.Mock(free=added[0] + ((100 if os.path.exists(old.path) else 300) << 20))
+        return mock.Mock(free=added[0] + ((100 if os.path.exists(old.path) else 500) << 20))
 
     def without_old_snapshots() -> None:
         stopping.clear()
@@ -774,7 +775,7 @@ def test_times_are_journaled_each_second_and_a_stop_writes_the_rest(
 def test_a_full_buffer_is_written_before_the_period_ends(
     member: Member, tmp_path: Path, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(archiver, "_PIECE_BYTES", 1000)
+    monkeypatch.setattr(archiver, "PIECE_BYTES", 1000)
     run_archiver(config(member, tmp_path), clock, idle, lambda: member.grow(50), lambda: member.grow(1))
     assert [piece.last for piece in member.chains()[0].pieces] == [3, 53, 54]
 
@@ -810,7 +811,7 @@ def test_the_last_entries_before_a_gap_do_not_fill_the_disk(
         restore(member)
         disk.free = 0
 
-    with pytest.raises(SnapshotError, match="256 MiB"):
+    with pytest.raises(SnapshotError, match=" 0 MiB free"):
         run_archiver(config(member, tmp_path), clock, idle, lambda: member.grow(1), restore_and_fill_disk)
     assert [piece.last for piece in member.chains()[0].pieces] == [3]
 
@@ -1040,7 +1041,7 @@ def test_maintenance_removes_outdated_and_replaced_pieces_with_their_directories
     own = member.open()
     for _period in range(4):
         member.archive(own)
-    configured = Config("", {"cluster": "etcd", "directory": str(member.backups)})
+    configured = Config("", {"cluster": "etcd", "directory": str(member.backups), "every": 60, "keep": 3600})
     remove_outdated(configured, 5000)
     assert len(list(member.backups.rglob("*.gz"))) == 2
     remove_outdated(configured, 2 * DAY)
@@ -1214,7 +1215,7 @@ def test_the_piece_that_ends_a_period_without_exact_times_is_not_replaced(
 ) -> None:
     member.archive()
     member.grow(1)
-    monkeypatch.setattr(archiver, "_PIECE_BYTES", 1)  # the buffer is full before the archiver has caught up
+    monkeypatch.setattr(archiver, "PIECE_BYTES", 1)  # the buffer is full before the archiver has caught up
     own = member.open()
     for _piece in range(3):
         member.archive(own)

@@ -1,0 +1,490 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test the space that scheduled backups leave for etcd, and which snapshots they delete to make room."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import shutil
+import typing as t
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.disk_usage import measure_backups, measure_file
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import reserve, room, scheduled
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
+    PARTIAL,
+    Snapshot,
+    SnapshotError,
+    list_deleted_snapshots,
+    list_local_snapshots,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.unprivileged import Scratch
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import pieces_to_replay
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, Branch, Position
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedDisk
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
+from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
+from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import ENVIRONMENT, PlainRestic
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+
+MIB, HOUR, DAY = 1 << 20, 3600, 86400
+NOW = 100 * DAY
+DATABASE = MIB
+RESERVE = 7 * 64_000_000 + DATABASE + 16 * MIB  # what disk-space-low asks for
+UNVERIFIED = DATABASE + RESERVE
+VERIFIED = 2 * DATABASE + 160 * MIB + RESERVE + 1
+
+
+class Host:
+    """A member whose data and backups share a disk. A snapshot is due every day, and is kept for a week."""
+
+    def __init__(self, archived: ArchivedMember, etcd: FakeEtcd, clock: FakeClock, patch: pytest.MonkeyPatch) -> None:
+        self.archived, self.etcd, self.clock = archived, etcd, clock
+        self.directory, self.config_dir = str(archived.backups), archived.backups.parent
+        paths = {"directory": self.directory, "config_dir": str(self.config_dir), "metrics": ""}
+        self.config: dict[str, t.Any] = {**paths, "cluster": "etcd", "every": DAY, "keep": 7 * DAY, "offset": 0}
+        (self.config_dir / "etcd.env").write_text(f'ETCD_DATA_DIR="{self.config_dir}/data"\n')
+        clock.now = NOW
+        self.capacity_bytes = 1 << 40
+        self.snapshot_bytes = 0
+        patch.setattr(shutil, "disk_usage", lambda _path: FakeDisk(self.capacity_bytes - self._count_used_bytes()))
+
+    def _count_used_bytes(self) -> int:
+        return sum(measure_file(str(path)) for path in self.archived.backups.glob("*.db"))
+
+    def add(self, *ages_in_days: float, is_stored: bool = False, **description: t.Any) -> list[Snapshot]:
+        """Add verified snapshots with these ages."""
+        description = {"proven": True, **description}
+        added = [self.archived.save_snapshot(NOW - age * DAY, **description) for age in ages_in_days]
+        for snapshot in added if is_stored else ():
+            Restic("etcd", ENVIRONMENT).store(snapshot, keep=0)
+        self.snapshot_bytes = measure_file(added[0].path)
+        return added
+
+    def leave_free(self, free_bytes: int, *, less_snapshots: int = 0) -> None:
+        self.capacity_bytes = self._count_used_bytes() + free_bytes - less_snapshots * self.snapshot_bytes
+
+    def take(self) -> Snapshot:
+        """Take a scheduled snapshot as the only member with a turn, which keeps seven snapshots whatever their age."""
+        return scheduled.take_with_retention(self.config, self.etcd.binaries, 1)
+
+    def try_to_take(self) -> Snapshot | None:
+        try:
+            return self.take()
+        except SnapshotError:
+            return None
+
+    @property
+    def ages(self) -> list[float]:
+        """The ages of the local snapshots in days, newest first."""
+        return [(NOW - snapshot.time) / DAY for snapshot in list_local_snapshots(self.directory)]
+
+
+@pytest.fixture
+def host(archived: ArchivedMember, etcd: FakeEtcd, clock: FakeClock, monkeypatch: pytest.MonkeyPatch) -> Host:
+    return Host(archived, etcd, clock, monkeypatch)
+
+
+@pytest.fixture
+def repository(restic: PlainRestic, monkeypatch: pytest.MonkeyPatch) -> PlainRestic:
+    monkeypatch.setenv("RESTIC_REPOSITORY", "plain")
+    return restic
+
+
+def use_devices(monkeypatch: pytest.MonkeyPatch, **devices: str) -> None:
+    """Put each directory on the device that is given for its last component. Other directories are unknown."""
+
+    def observe(paths: t.Iterable[str]) -> list[ObservedDisk]:
+        named = {path: devices.get(os.path.basename(path)) for path in paths}
+        return [ObservedDisk(path, "/", device, "ext4") for path, device in named.items() if device]
+
+    monkeypatch.setattr(reserve, "observe_disks", observe)
+
+
+# The space that stays free
+
+
+@pytest.mark.parametrize(
+    ("free_bytes", "is_verified"),
+    [(UNVERIFIED - 1, None), (UNVERIFIED, False), (VERIFIED - 1, False), (VERIFIED, True)],
+)
+def test_a_snapshot_and_its_test_restore_leave_the_space_of_etcd(
+    host: Host, free_bytes: int, is_verified: bool | None
+) -> None:
+    host.leave_free(free_bytes)
+    snapshot = host.try_to_take()
+    assert (snapshot and snapshot.proven, len(host.etcd.servers)) == (is_verified, bool(is_verified))
+
+
+@pytest.mark.parametrize(("spare_bytes", "save_count"), [(-1, 1), (0, 2)])
+def test_a_second_snapshot_leaves_the_space_of_etcd(host: Host, spare_bytes: int, save_count: int) -> None:
+    host.etcd.database_bytes = size = 200 * MIB
+    host.leave_free(3 * size + 160 * MIB + RESERVE - DATABASE + size + spare_bytes)
+    save = host.etcd.binaries.save
+
+    def save_and_fill(*arguments: str) -> None:
+        save(*arguments)
+        host.capacity_bytes -= size
+
+    with mock.patch.object(host.etcd.binaries, "save", side_effect=save_and_fill) as saves:
+        host.take()
+    assert saves.call_count == save_count
+
+
+def test_a_backup_that_a_user_starts_keeps_its_limits_and_deletes_nothing_early(
+    host: Host, repository: PlainRestic
+) -> None:
+    host.add(3, 2, 1, is_stored=True)
+    host.leave_free(DATABASE + 160 * MIB, less_snapshots=1)
+    with pytest.raises(SnapshotError):
+        scheduled.take_and_prune(host.etcd.binaries, host.directory, "etcd", 7 * DAY)
+    host.leave_free(2 * DATABASE + 160 * MIB + 1)
+    assert scheduled.take_and_prune(host.etcd.binaries, host.directory, "etcd", 7 * DAY)[0].proven
+    assert host.ages == [0, 1, 2, 3]
+
+
+@pytest.mark.parametrize(
+    ("devices", "expected_bytes"),
+    [
+        ({"backups": "a", "data": "a", "wal": "a"}, RESERVE),
+        ({"backups": "a", "data": "a", "wal": "b"}, DATABASE + 16 * MIB),
+        ({"backups": "a", "data": "b", "wal": "a"}, 7 * 64_000_000),
+        ({"backups": "a", "data": "b", "wal": "b"}, 0),
+        ({"backups": "a"}, RESERVE),
+        ({"data": "b", "wal": "b"}, RESERVE),
+    ],
+    ids=["one disk", "WAL elsewhere", "data elsewhere", "own disk", "member unknown", "backups unknown"],
+)
+def test_only_the_parts_of_the_member_on_the_same_file_system_are_reserved(
+    host: Host, monkeypatch: pytest.MonkeyPatch, devices: dict[str, str], expected_bytes: int
+) -> None:
+    use_devices(monkeypatch, **devices)
+    assert reserve.measure_reserve(str(host.config_dir), host.config, host.directory, DATABASE) == expected_bytes
+
+
+def test_a_disk_of_its_own_keeps_the_previous_limit(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    use_devices(monkeypatch, backups="a", data="b", wal="b")
+    host.leave_free(DATABASE + 160 * MIB - 1)
+    assert host.try_to_take() is None
+    host.leave_free(DATABASE + 160 * MIB)
+    assert host.try_to_take()
+
+
+def test_the_reserve_follows_the_settings_and_the_files_of_the_member(host: Host) -> None:
+    wal = host.config_dir / "elsewhere"
+    wal.mkdir()
+    (wal / "0.wal").write_bytes(os.urandom(MIB))
+    with (host.config_dir / "etcd.env").open("a") as settings:
+        settings.write(f'ETCD_WAL_DIR="{wal}"\nETCD_MAX_WALS="10"\n')
+    expected_bytes = RESERVE + 5 * 64_000_000 - measure_file(str(wal / "0.wal"))
+    assert reserve.measure_reserve(str(host.config_dir), host.config, host.directory, DATABASE) == expected_bytes
+    unmanaged = {**host.config, "data_dir": "/nowhere", "wal_dir": str(wal)}
+    assert reserve.measure_reserve("/nowhere", unmanaged, host.directory, DATABASE) == expected_bytes - 5 * 64_000_000
+
+
+def test_the_largest_database_of_the_cluster_counts_for_the_archiver_too(host: Host) -> None:
+    statuses = [{"Status": {"dbSize": size}} for size in (DATABASE, 9 * MIB)]
+    seen = Cluster(host.etcd.binaries)
+    with mock.patch.object(host.etcd.binaries, "run_etcdctl", return_value=statuses):
+        needs = room.make_room(host.config, None, seen)
+    assert needs.unverified == UNVERIFIED + 16 * MIB
+    assert reserve.measure_reserve(str(host.config_dir), host.config, host.directory) == RESERVE + 8 * MIB
+
+
+@pytest.mark.parametrize(("spare_bytes", "is_verified"), [(-1, False), (0, True)])
+def test_a_test_restore_outside_a_share_leaves_the_space_of_etcd(
+    host: Host, monkeypatch: pytest.MonkeyPatch, spare_bytes: int, is_verified: bool
+) -> None:
+    use_devices(monkeypatch, backups="share", scratch="a", data="a", wal="a")
+    monkeypatch.setattr(room, "probe_scratch", lambda *_arguments: Scratch("/scratch", copies_snapshots=True))
+    scratch = FakeDisk(2 * DATABASE + 160 * MIB + RESERVE + spare_bytes)
+    monkeypatch.setattr(shutil, "disk_usage", lambda path: scratch if path == "/scratch" else FakeDisk())
+    assert host.take().proven == is_verified
+
+
+def test_a_repository_on_the_disk_of_the_member_leaves_the_space_of_etcd(
+    host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    use_devices(monkeypatch, backups="b", same="a", other="c", data="a", wal="a")
+    (snapshot,) = host.add(1)
+
+    def upload(name: str, free_bytes: int) -> None:
+        (host.config_dir / name).mkdir(exist_ok=True)
+        monkeypatch.setenv("RESTIC_REPOSITORY", f"local:{host.config_dir / name}")
+        host.leave_free(free_bytes)
+        scheduled.store(host.config, host.etcd.binaries, snapshot)
+
+    tried(
+        lambda: upload("same", RESERVE - DATABASE),
+        lambda: upload("same", RESERVE),
+        lambda: upload("other", MIB),
+        mentions=["etcd_backup_restic"],
+    )
+    assert len(repository.entries) == 2
+
+
+def test_the_configuration_of_an_earlier_release_works(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    """The tool only relies on the settings that it has always needed."""
+    del host.config["config_dir"]
+    (host.config_dir / "backup.json").write_text(json.dumps(host.config))
+    monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: host.etcd.binaries)
+    host.add(9, 8, 1)
+    host.leave_free(VERIFIED, less_snapshots=1)
+    host.clock.now = NOW + 2 * DAY  # the turn of this member
+    scheduled.main(str(host.config_dir / "backup.json"))
+    assert host.ages == [-2, 1]  # with three members, each keeps two snapshots whatever their age
+
+
+# The snapshots that are deleted
+
+
+@pytest.mark.parametrize(("missing_count", "ages"), [(0, [0, 1, 2, 3, 4]), (1, [0, 1, 2, 3]), (3, [0, 1])])
+def test_only_as_many_stored_snapshots_as_necessary_are_deleted(
+    host: Host, repository: PlainRestic, missing_count: int, ages: list[int]
+) -> None:
+    host.add(4, 3, 2, 1, is_stored=True)
+    host.leave_free(VERIFIED, less_snapshots=missing_count)
+    repository.calls.clear()
+    assert host.take().proven
+    assert (host.ages, repository.calls.count("snapshots")) == (ages, bool(missing_count))
+
+
+def test_expired_snapshots_are_deleted_without_a_repository(host: Host) -> None:
+    host.add(9, 8, 7.5, 6, 5)
+    host.leave_free(VERIFIED, less_snapshots=2)
+    assert host.take().proven
+    assert (host.ages, list_deleted_snapshots(host.directory)) == ([0, 5, 6, 7.5], ())
+
+
+def test_a_snapshot_that_is_not_stored_stays_until_it_expires(host: Host, repository: PlainRestic) -> None:
+    host.add(8, 5, 3)
+    host.add(4, 2, 1, is_stored=True)
+    host.leave_free(VERIFIED, less_snapshots=3)
+    assert host.take().proven
+    assert host.ages == [0, 1, 3, 5]
+
+
+def test_nothing_is_deleted_unless_that_makes_enough_room(host: Host, repository: PlainRestic) -> None:
+    host.add(8, 3, 2, 1, is_stored=True)
+    host.leave_free(UNVERIFIED, less_snapshots=4)
+    assert (host.try_to_take(), host.ages) == (None, [1, 2, 3, 8])
+    host.leave_free(VERIFIED, less_snapshots=4)
+    assert (host.take().proven, host.ages) == (False, [0, 1, 2, 3, 8])
+
+
+def test_room_is_made_for_the_snapshot_alone_if_no_verification_can_fit(host: Host, repository: PlainRestic) -> None:
+    host.add(3, 2, 1, is_stored=True)
+    host.leave_free(UNVERIFIED, less_snapshots=1)
+    assert (host.take().proven, host.ages) == (False, [0, 1, 2])
+
+
+def test_room_is_left_for_the_wal_archive(host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch) -> None:
+    """On a disk of its own, the archiver needs more free space than the verification of a small snapshot."""
+    use_devices(monkeypatch, backups="a", data="b", wal="b")
+    host.config["log_every"] = 60
+    host.add(3, 2, 1, is_stored=True)
+    host.leave_free(DATABASE + 256 * MIB, less_snapshots=1)
+    host.take()
+    assert host.ages == [0, 1, 2]
+
+
+@pytest.mark.parametrize("future_ages", [(), (-50,)], ids=["steady clock", "clock was ahead"])
+def test_the_newest_and_the_newest_verified_snapshot_stay(
+    host: Host, repository: PlainRestic, future_ages: tuple[int, ...]
+) -> None:
+    host.add(*future_ages, 12, 11, is_stored=True)
+    host.add(10, 9, is_stored=True, proven=False)
+    host.leave_free(UNVERIFIED, less_snapshots=3)
+    assert host.try_to_take() is None
+    host.leave_free(UNVERIFIED, less_snapshots=2)
+    host.take()
+    assert host.ages == [*future_ages, 0, 9, 11]
+
+
+def fail_to_list(repository: PlainRestic, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Restic, "_run", lambda *_arguments, **_options: (1, "", "Fatal: connection refused"))
+
+
+def change_entries(**fields: t.Any) -> t.Callable[[PlainRestic, pytest.MonkeyPatch], None]:
+    def change(repository: PlainRestic, _monkeypatch: pytest.MonkeyPatch) -> None:
+        repository.entries = [{**entry, **fields} for entry in repository.entries]
+
+    return change
+
+
+DOUBTS: dict[str, t.Callable[[PlainRestic, pytest.MonkeyPatch], None]] = {
+    "no answer": fail_to_list,
+    "unreadable entry": lambda restic, _patch: setattr(restic, "warnings", "could not load snapshot 0123abcd: damaged"),
+    "unreadable list": lambda restic, _patch: setattr(restic, "warnings", "could not load snapshots: timeout"),
+    "emptied since the upload": lambda restic, _patch: restic.entries.clear(),
+    "no longer configured": lambda _restic, patch: patch.delenv("RESTIC_REPOSITORY"),
+    "another cluster": change_entries(tags=["quorum.etcd", "cluster=c2"]),
+    "a copy of the cluster": change_entries(tags=["quorum.etcd", "cluster=c2", "cluster=c1"]),
+    "a clone with other data": change_entries(excludes=["quorum.etcd.state=99_0_99"]),
+    "an early release": change_entries(tags=["quorum.etcd"]),
+    "only the description": change_entries(summary={"total_bytes_processed": 300}),
+}
+
+
+@pytest.mark.parametrize("doubt", DOUBTS)
+def test_nothing_is_deleted_early_without_proof_from_the_repository(
+    host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch, doubt: str
+) -> None:
+    host.add(3, 2, 1, is_stored=True)
+    host.leave_free(UNVERIFIED, less_snapshots=1)
+    DOUBTS[doubt](repository, monkeypatch)
+    assert (host.try_to_take(), host.ages) == (None, [1, 2, 3])
+
+
+def test_expired_snapshots_make_room_while_the_repository_is_down(
+    host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    host.add(8, 3, 2, is_stored=True)
+    host.leave_free(UNVERIFIED, less_snapshots=1)
+    fail_to_list(repository, monkeypatch)
+    host.take()
+    assert host.ages == [0, 2, 3]
+
+
+def test_after_a_jump_of_the_clock_only_the_oldest_snapshot_counts_as_expired(host: Host) -> None:
+    host.add(4, 3, 2, 1)
+    host.clock.now = NOW + 365 * DAY
+    host.leave_free(UNVERIFIED, less_snapshots=2)
+    assert (host.try_to_take(), host.ages) == (None, [1, 2, 3, 4])
+    host.leave_free(UNVERIFIED, less_snapshots=1)
+    host.take()
+    assert host.ages == [-365, 1, 2, 3]
+
+
+@pytest.mark.parametrize(
+    "description",
+    [
+        {"cluster_id": "c2"},
+        {"cluster": "clone"},
+        {
+            "cluster_id": "c2",
+            "former_ids": ["c1"],
+            "branches": [str(Branch("c2", "c1", COPY, NOW - 9 * DAY, Position()))],
+        },
+    ],
+    ids=["same name", "same ID", "copy"],
+)
+def test_the_snapshots_of_other_clusters_stay(
+    host: Host, repository: PlainRestic, description: dict[str, t.Any]
+) -> None:
+    host.add(8, 5, 4, is_stored=True, **description)
+    host.add(2, 1, is_stored=True)
+    host.leave_free(UNVERIFIED, less_snapshots=2)
+    assert host.try_to_take() is None
+    host.leave_free(UNVERIFIED, less_snapshots=1)
+    host.take()
+    assert host.ages == [0, 1, 4, 5, 8]
+
+
+def test_a_copy_does_not_delete_the_snapshots_of_its_original(host: Host, repository: PlainRestic) -> None:
+    host.add(8, 5, 4, is_stored=True, cluster_id="c0")
+    host.add(
+        2, 1, is_stored=True, former_ids=["c0"], branches=[str(Branch("c1", "c0", COPY, NOW - 3 * DAY, Position()))]
+    )
+    host.leave_free(UNVERIFIED, less_snapshots=2)
+    assert (host.try_to_take(), host.ages) == (None, [1, 2, 4, 5, 8])
+
+
+# The WAL archive
+
+
+def archive_days(host: Host, day_count: int) -> None:
+    """Archive a piece with a raft snapshot, and take a stored snapshot, on each of the last days."""
+    for age in range(day_count, 0, -1):
+        for moment in (NOW - age * DAY - 20, NOW - age * DAY - 10):
+            host.archived.put_times(moment - 1)
+            host.archived.archive(moment, raft_snapshot=True)
+        host.add(age, is_stored=True)
+
+
+def list_replayable_ages(host: Host) -> list[int]:
+    """Prune the WAL archive, and return the ages of the snapshots of ``archive_days`` on which it can be replayed."""
+    archiver.remove_outdated(archiver.Config("", host.config), host.clock.now)
+    last_index, pieces = len(host.archived.entries), host.archived.chain.pieces
+    return [age for age in range(1, 20) if pieces_to_replay(pieces, last_index - 2 * (age - 1))]
+
+
+def test_the_wal_archive_stays_for_the_whole_retention_without_local_snapshots(
+    host: Host, repository: PlainRestic
+) -> None:
+    archive_days(host, 12)
+    for snapshot in list_local_snapshots(host.directory)[1:]:
+        os.unlink(snapshot.path)
+        os.unlink(f"{snapshot.path}.json")
+    assert list_replayable_ages(host) == [1, 2, 3, 4, 5, 6, 7, 8]
+
+
+@pytest.mark.parametrize("jump_days", [0, 5, 365])
+def test_a_jump_of_the_clock_does_not_shorten_the_wal_archive_for_deleted_snapshots(
+    host: Host, repository: PlainRestic, jump_days: int
+) -> None:
+    archive_days(host, 6)
+    host.leave_free(VERIFIED, less_snapshots=5)
+    host.take()
+    assert host.ages == [0, 1]
+    host.clock.now += jump_days * DAY
+    assert list_replayable_ages(host) == [1, 2, 3, 4, 5, 6]
+    assert archiver._expired_before(archiver.Config("", host.config), host.clock.now) <= NOW - 6 * DAY
+
+
+def test_the_descriptions_of_deleted_snapshots_expire_like_snapshots(host: Host, repository: PlainRestic) -> None:
+    archive_days(host, 6)
+    host.leave_free(VERIFIED, less_snapshots=5)
+    host.take()
+    host.leave_free(1 << 40)
+    for day in (1, 2, 3):
+        host.clock.now = NOW + day * DAY
+        host.take()
+    assert [(NOW - each.time) / DAY for each in list_deleted_snapshots(host.directory)] == [2, 3, 4]
+    assert list_replayable_ages(host) == [1, 2, 3, 4, 5]
+
+
+def test_a_wal_archive_that_fills_the_disk_still_expires(host: Host, repository: PlainRestic) -> None:
+    archive_days(host, 6)
+    host.leave_free(VERIFIED, less_snapshots=5)
+    host.take()
+    host.leave_free(0)
+    host.clock.now += 4 * DAY
+    assert host.try_to_take() is None
+    assert list_replayable_ages(host) == [1, 2, 3, 4]
+
+
+# Measurements
+
+
+def test_the_usage_separates_clusters_and_includes_a_running_backup(host: Host) -> None:
+    (own,) = host.add(1, member="n2")
+    host.add(2, 3, cluster_id="c2")
+    (host.archived.backups / f"{PARTIAL}x").mkdir()
+    shutil.copy(own.path, host.archived.backups / f"{PARTIAL}x")
+    usage = measure_backups(host.directory, "etcd", ["c1"])
+    assert dataclasses.astuple(usage)[:3] == (2 * host.snapshot_bytes, 2 * host.snapshot_bytes, ("n2",))
+
+
+@pytest.mark.parametrize(("blocks_by_hour", "hourly_blocks"), [([9, 9, 9], 0), ([1, 50, 2, 2], 2), ([1, 50, 0, 0], 0)])
+def test_the_growth_of_the_wal_archive_ignores_a_single_import(
+    host: Host, blocks_by_hour: list[int], hourly_blocks: int
+) -> None:
+    archive, block_bytes = host.archived.backups / "etcd.log", 65536
+    archive.mkdir()
+    for age, blocks in enumerate(reversed(blocks_by_hour), 1):
+        (archive / str(age)).write_bytes(os.urandom(blocks * block_bytes))
+        os.utime(archive / str(age), (NOW - age * HOUR, NOW - age * HOUR))
+    measured = dataclasses.astuple(measure_backups(host.directory, "etcd", []).archive)
+    assert measured == (sum(blocks_by_hour) * block_bytes, len(blocks_by_hour) * HOUR, hourly_blocks * block_bytes)

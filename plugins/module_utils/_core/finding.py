@@ -124,6 +124,10 @@ KINDS = {
         "the backups in the repository are overdue",
         "Run `journalctl --unit='*-backup*'` on the members, and remove the cause of the failed or slow uploads.",
     ),
+    "backup-disk-too-small": Kind(
+        "the scheduled backups will not fit",
+        "Enlarge that file system, or set etcd_backup_dir to a larger file system and run quorum.etcd.site.",
+    ),
     "ca-key-locked": Kind(
         "no certificate can be issued or renewed",
         "Run ansible-vault rekey on these files while you still know the previous vault password.",

@@ -18,7 +18,7 @@ import types
 import typing as t
 
 from .accounts import ObservedAccounts
-from .backup_schedule import ObservedSchedule, RepositoryProof
+from .backup_schedule import BackupUsage, ObservedSchedule, RepositoryProof
 from .clients import ObservedClients
 from .comparison import Comparison
 from .identity import Identity
@@ -680,6 +680,8 @@ class InternalObservations:
     backup_login_rejection: str = ""  # etcd's reason for rejecting the login of scheduled backups
     history: t.Optional[ObservedHistory] = None  # only observed for a nearly full database
     data_difference: t.Optional[Comparison] = None  # what a backup on this host has found
+    backup_disk: t.Optional[ObservedDisk] = None  # only observed with backups, or with a desired schedule
+    backup_usage: BackupUsage = dataclasses.field(default_factory=BackupUsage)
 
 
 @dataclasses.dataclass(frozen=True)

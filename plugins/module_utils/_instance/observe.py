@@ -26,7 +26,7 @@ from .._client.cluster import check_endpoint
 from .._client.peers.viewpoint import Viewpoint
 from .._client.transport import local_url
 from .._core.address import is_host_name, is_loopback, url_host
-from .._core.backup_schedule import ObservedSchedule, RepositoryProof
+from .._core.backup_schedule import BackupUsage, ObservedSchedule, RepositoryProof
 from .._core.choices import CONTAINER_ENGINES
 from .._core.clients import ObservedClients
 from .._core.comparison import Comparison
@@ -42,6 +42,7 @@ from .._core.model import (
     Member,
     ObservedBackup,
     ObservedData,
+    ObservedDisk,
     ObservedEndpoint,
     ObservedFence,
     ObservedFiles,
@@ -142,6 +143,8 @@ class _Backups(t.NamedTuple):
     unread: str = ""
     proof: RepositoryProof | None = None
     difference: Comparison | None = None
+    disk: ObservedDisk | None = None
+    usage: BackupUsage = BackupUsage()
 
 
 def observe(
@@ -296,6 +299,8 @@ def observe(
         proxy=_observe_proxy(instance, run) if files.proxy else None,
         internal=InternalObservations(
             nameservers=nameservers,
+            backup_disk=backups.disk,
+            backup_usage=backups.usage,
             record_without_fencing=None if fence else record,
             servers_at_lost_addresses=servers_at_lost_addresses,
             stored_members=stored,
@@ -501,23 +506,27 @@ def _list_attributes(path: str) -> list[str]:
 def _read_backups(instance: Instance, wanted: BackupQuery, data: ObservedData) -> _Backups:
     """Read the backup directory in child processes, because it may be on a network share that hangs."""
 
-    def inspect_directory() -> tuple[bool, str]:
+    def inspect_directory() -> tuple[bool, str, ObservedDisk | None]:
         mount_point = unmounted_parent(wanted.directory)
         problem = f"{mount_point} is not mounted, so no backup is written to {wanted.directory}." if mount_point else ""
         try:
-            return not list_directory_strict(wanted.directory), problem
+            is_empty = not list_directory_strict(wanted.directory)
         except OSError:  # the note may be readable in a directory that cannot be listed
-            return False, problem
+            return False, problem, None
+        disks = observe_disks([wanted.directory]) if wanted.schedule_digests or not is_empty else ()
+        return is_empty, problem, next(iter(disks), None)
 
     try:
-        is_empty, problem = read_in_child(wanted.directory, inspect_directory)
-        return _Backups(problem=problem) if is_empty else _read_backup_files(instance, wanted, data, problem)
+        is_empty, problem, disk = read_in_child(wanted.directory, inspect_directory)
+        backups = _Backups(problem=problem) if is_empty else _read_backup_files(instance, wanted, data, problem)
+        return backups._replace(disk=disk)
     except Unresponsive as error:
         return _Backups(problem=str(error))
 
 
 def _read_backup_files(instance: Instance, wanted: BackupQuery, data: ObservedData, problem: str) -> _Backups:
     """Summarize the files in the backup directory in a child process, and add the directory's ``problem``."""
+    from .._backup.disk_usage import measure_backups
     from .._backup.snapshot.difference_note import read_difference
     from .._backup.snapshot.stored_note import note_path, read_proof, read_store_outcome, read_upkeep
     from .._core.lineage import Trace
@@ -538,6 +547,7 @@ def _read_backup_files(instance: Instance, wanted: BackupQuery, data: ObservedDa
             unread=upkeep.unread,
             proof=read_proof(note),
             difference=read_difference(wanted.directory, data.cluster_id),
+            usage=measure_backups(wanted.directory, wanted.cluster, data.ids),
         )
 
     return read_in_child(wanted.directory, read)

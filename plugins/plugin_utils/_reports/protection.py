@@ -6,23 +6,29 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import typing as t
 
+from ...module_utils._core.duration import parse_duration
 from ...module_utils._core.errors import Problem
-from ...module_utils._core.finding import PERFORMANCE_CODES
+from ...module_utils._core.finding import PERFORMANCE_CODES, sort_by_urgency
 from .._ansible.hosts import PlayHost
+from .._desired.parse import is_off
+from .._pipeline.schedule_tasks import takes_backups
+from .findings import backup_space
 from .findings.planned_remedies import PlannedRemedies
 from .status.collect import CaAccess, build_status, group_selected_clusters
 from .status.status import ClusterStatus
 
 
 class Protection(t.NamedTuple):
-    """The findings about the protection of one cluster, and what could not be checked."""
+    """The findings about the protection of one cluster, what could not be checked, and notes about its backups."""
 
     cluster: str
     findings: tuple[Problem, ...] = ()
     not_checked: tuple[str, ...] = ()
+    notes: tuple[str, ...] = ()
 
 
 def list_protection_findings(status: ClusterStatus) -> tuple[Problem, ...]:
@@ -36,12 +42,32 @@ def assess_clusters(hosts: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any
     for name, members in group_selected_clusters(hosts, variables).items():
         try:
             status = build_status(name, members, variables, cas)
+            forecasts = _forecast_desired_schedules(members)
         except Exception as error:  # noqa: BLE001 - a report must not keep a run from repairing the cluster
             reports.append(Protection(name, not_checked=(f"all findings, because of an error: {error!r}",)))
         else:
-            findings = tuple(list_protection_findings(status))
-            reports.append(Protection(name, findings, status.not_checked))
+            present = (found for found in list_protection_findings(status) if found.code != backup_space.CODE)
+            findings = sort_by_urgency([*present, *backup_space.diagnose_forecasts(forecasts)])
+            notes = tuple(backup_space.note_early_deletions(forecasts))
+            reports.append(Protection(name, findings, status.not_checked, notes))
     return reports
+
+
+def _forecast_desired_schedules(members: t.Sequence[PlayHost]) -> list[backup_space.Forecast]:
+    """Return the forecasts for the schedule in the inventory, which the run installs, unless the user accepts them."""
+    hosts, accepting = [], set()
+    for member in members:
+        spec, observed = member.parsed_spec[0], member.observed
+        if spec is None or observed is None or not takes_backups(spec) or spec.name in spec.remove or observed.proxy:
+            continue
+        with contextlib.suppress(ValueError):  # the plan reports invalid durations
+            every, keep = parse_duration(spec.backup_every), parse_duration(spec.backup_keep)
+            archives_wal, has_repository = not is_off(spec.backup_log_every), bool(spec.backup_restic)
+            hosts.append(backup_space.ScheduledHost(spec.name, observed, every, keep, archives_wal, has_repository))
+        if backup_space.CODE in spec.accepted_findings:
+            accepting.add(spec.name)
+    forecasts = backup_space.forecast_schedules(hosts, sum(member.observed is None for member in members))
+    return [forecast for forecast in forecasts if forecast.host.name not in accepting]
 
 
 def format_protection(report: Protection, plan_text: str, remedies: PlannedRemedies) -> str:
@@ -52,6 +78,7 @@ def format_protection(report: Protection, plan_text: str, remedies: PlannedRemed
     """
     lines = [str(found) for found in report.findings if found.reason not in plan_text and not remedies.covers(found)]
     lines += [f"not checked: {subject}" for subject in report.not_checked if not _is_moot(subject, remedies)]
+    lines += [f"note: {note}" for note in report.notes]
     title = f"cluster {report.cluster}: findings" + (" before the changes of this run" if remedies.changes else "")
     return "\n  ".join([title, *lines]) if lines else ""
 

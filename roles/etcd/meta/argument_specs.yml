@@ -704,6 +704,7 @@ argument_specs:
         default: []
         choices:
           - backup-damaged
+          - backup-disk-too-small
           - backup-failed
           - backup-login-rejected
           - backup-not-stored

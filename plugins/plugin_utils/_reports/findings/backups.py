@@ -10,6 +10,7 @@ All evidence comes from records on the hosts, so no run waits for the repository
 from __future__ import annotations
 
 import dataclasses
+import posixpath
 import typing as t
 
 from ....module_utils._core.backup_schedule import (
@@ -25,6 +26,7 @@ from ....module_utils._core.finding import finding
 from ....module_utils._core.lineage import is_in_future
 from ....module_utils._core.model import ObservedBackup, ObservedHost
 from ..._pipeline.cluster_history import OwnBackups
+from .backup_space import ScheduledHost, diagnose_forecasts, forecast_schedules
 from .diagnosis import NotChecked, Results
 
 _OVERDUE_INTERVALS = 3  # as in the alert etcdBackupOverdue
@@ -154,6 +156,7 @@ def diagnose_backups(cluster: str, evidence: BackupEvidence, repository: Reposit
         return
     yield from _diagnose_units(evidence)
     yield from _diagnose_local_age(cluster, evidence)
+    yield from _diagnose_space(evidence)
     if evidence.unreadable:
         yield NotChecked(f"the backups on {', '.join(evidence.unreadable)}", "their directory cannot be read")
     if repository is not None and any(repository_location(each.schedule.variables) for each in evidence.scheduled):
@@ -170,6 +173,28 @@ def _diagnose_units(evidence: BackupEvidence) -> t.Iterator[Problem]:
     for member in list_failed_members(evidence):
         if not member.backup.not_stored:  # a failed upload also fails the unit
             yield finding("backup-failed", member.name, f"see journalctl --unit={member.observed.service.name}-backup")
+
+
+def _diagnose_space(evidence: BackupEvidence) -> t.Iterator[Problem]:
+    """Yield a finding for each member whose installed schedule does not fit on its disk."""
+    hosts = [
+        ScheduledHost(
+            member.name,
+            member.observed,
+            member.schedule.every,
+            member.schedule.keep,
+            archives_wal=bool(member.schedule.log_every),
+            has_repository=bool(repository_location(member.schedule.variables)),
+        )
+        for member in evidence.scheduled
+    ]
+    # The observed directory is the inventory's, which the installed schedule may not use yet.
+    forecasts = [
+        forecast
+        for forecast in forecast_schedules(hosts, len(evidence.absent))
+        if forecast.directory == posixpath.normpath((forecast.host.observed.schedule or ObservedSchedule()).directory)
+    ]
+    return diagnose_forecasts(forecasts)
 
 
 def _diagnose_local_age(cluster: str, evidence: BackupEvidence) -> t.Iterator[Problem]:

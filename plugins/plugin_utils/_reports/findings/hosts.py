@@ -28,7 +28,7 @@ def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Pr
             found = finding("start-blocked", name, obstacle.problem)
             yield dataclasses.replace(found, remedy=f"{obstacle.remedy} {found.remedy}")
         if host.data.initialised:
-            yield from diagnose_storage(name, _present_storage(host, database_bytes))
+            yield from diagnose_storage(name, describe_present_storage(host, database_bytes))
             volume = containing_volume(host.data.path)
             if volume:
                 yield finding("data-in-volume", name, f"`volume prune` deletes {volume}")
@@ -46,7 +46,7 @@ def _diagnose_source_addresses(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t
             yield finding("peer-address-missing", name, f"its certificate lacks the source address {rejected}")
 
 
-def _present_storage(host: ObservedHost, database_bytes: int) -> Storage:
+def describe_present_storage(host: ObservedHost, database_bytes: int) -> Storage:
     """Return the storage of a member in the directories that now hold its files."""
     data, wal = host.find_disk(host.data.path), host.find_disk(host.data.wal_path)
     wal_bytes = wal.wal_size if wal is not None else 0
@@ -56,10 +56,12 @@ def _present_storage(host: ObservedHost, database_bytes: int) -> Storage:
         wal,
         host.environment or {},
         database_bytes,
-        has_database=True,
+        has_database=host.data.initialised,
         wal_bytes=wal_bytes,
         binaries=host.find_disk(host.files.release or ""),
         configuration=host.find_disk(unit.config_dir) if unit is not None else None,
         named_files=locate_named_files(host, host.environment or {}, host.files.unit or ""),
         is_service=unit is not None,
+        backups=host.internal.backup_disk,
+        backup_bytes=host.internal.backup_usage.total_bytes,
     )

@@ -4,12 +4,12 @@ releases:
   1.0.0:
     changes:
       release_summary: "The first stable release. If you used a development version\
-        \ (0.1.0), read ``docs/guides/upgrading-the-collection.md``.\n\n* ``quorum.etcd.site``\
-        \ creates, changes, upgrades and downgrades clusters of etcd 3.4 to 3.7, and\
-        \ adopts\n  existing clusters.\n* Members run under systemd, in Docker or\
-        \ Podman, or from a Procfile. They bootstrap from the inventory, DNS or\n\
-        \  a discovery service.\n* The collection manages TLS certificates, authentication\
-        \ and users.\n* Backups are verified snapshots, optionally stored with restic.\
+        \ (0.1.0), read ``docs/reference/porting.md``.\n\n* ``quorum.etcd.site`` creates,\
+        \ changes, upgrades and downgrades clusters of etcd 3.4 to 3.7, and adopts\n\
+        \  existing clusters.\n* Members run under systemd, in Docker or Podman, or\
+        \ from a Procfile. They bootstrap from the inventory, DNS or\n  a discovery\
+        \ service.\n* The collection manages TLS certificates, authentication and\
+        \ users.\n* Backups are verified snapshots, optionally stored with restic.\
         \ ``quorum.etcd.restore`` recovers from a\n  snapshot or a surviving member.\n\
         * Modules, a lookup, an inventory plugin, Prometheus alert rules and a Grafana\
         \ dashboard are included."
@@ -90,10 +90,22 @@ releases:
           into a running cluster.
         - status playbook - report why a cluster is slow or a member is down, and
           which hosts need a reboot.
-      release_summary: This release adds point-in-time recovery, standby data centers,
-        rolling reboots and inventory generation for existing clusters. It also fixes
-        several security problems. Read ``docs/guides/upgrading-the-collection.md``
-        before you upgrade.
+      release_summary: 'Act on these points when you upgrade. ``docs/reference/porting.md``
+        has all steps.
+
+
+        * Make the configuration, the binaries and the backup directory writable only
+        by root.
+
+        * Remove other users from the group ``etcd_group``, which can now read the
+        members'' keys.
+
+        * Provide disk space for the WAL archive, which scheduled backups now include.
+
+
+        This release adds point-in-time recovery, standby data centers, rolling reboots
+        and inventory generation for existing clusters. It also fixes several security
+        problems.'
       security_fixes:
         - auth, release - passwords of users and mirrors no longer appear in results
           or logs.
@@ -167,10 +179,24 @@ releases:
         - restore playbook - recover damaged data from a member's database or WAL,
           and accept data directories and compressed backups.
         - site playbook - add ``etcd_dns_group``, and work with systemd-resolved.
-      release_summary: This release corrects recovery from damaged data, and after
-        restores, drills and failovers. It also adds a tutorial and a production example.
-        Read ``docs/guides/upgrading-the-collection.md`` before you upgrade, because
-        some unsafe configurations are now refused.
+      release_summary: 'Act on these points when you upgrade. ``docs/reference/porting.md``
+        has all steps.
+
+
+        * Upgrade all controllers before you restore a cluster or fail over.
+
+        * If a copy shares its original''s restic repository, run ``quorum.etcd.site``
+        on the copy first.
+
+        * Check archives of the collection that you have built, and your git repository,
+        for CA keys.
+
+        * Enable TLS on clusters that you have created with ``auto-tls`` or ``peer-auto-tls``
+        set to ``false``.
+
+
+        This release corrects recovery from damaged data, and after restores, drills
+        and failovers. It also adds a tutorial and a production example.'
       security_fixes:
         - adopt playbook, backups, server_info - do not reveal values from encrypted
           files, or passwords in URLs.
@@ -272,10 +298,22 @@ releases:
         - status and site playbooks - report findings about backups, certificates,
           disks and connections between members. Add ``etcd_accepted_findings`` and
           ``etcd_status_fail``.
-      release_summary: This release verifies that a member can start and reach its
-        peers before it stops the member, and that a stored backup can be restored.
-        The plan lists more kinds of changes, and each run ends with a summary. Read
-        ``docs/guides/upgrading-the-collection.md`` before you upgrade.
+      release_summary: 'Act on these points when you upgrade. ``docs/reference/porting.md``
+        has all steps.
+
+
+        * If you have rotated the CA because a key had leaked, rotate it again.
+
+        * Enable TLS on clusters that you have created with ``client-cert-auth``,
+        but without your own certificates.
+
+        * Prune append-only restic repositories with ``--keep-within`` instead of
+        ``--keep-last``.
+
+
+        This release verifies that a member can start and reach its peers before it
+        stops the member, and that a stored backup can be restored. The plan lists
+        more kinds of changes, and each run ends with a summary.'
       security_fixes:
         - backups - the commands for append-only repositories use ``--keep-within``.
           With ``--keep-last``, a forged entry could displace the real WAL archives.
@@ -344,15 +382,11 @@ releases:
         - playbooks - ask for ``--become`` before any change if a run lacks the root
           privileges that it needs (refusal ``not-root``). Previously, the summary
           could report a healthy cluster as down, and offer a restore.
-        - release - say how to use a mirror that has a private CA or needs a login.
         - resolv_conf - accept nameservers that resolve a member's short name through
           a search domain.
         - resolv_conf - add ``options timeout:1 attempts:5`` by default if the host
           has several remote nameservers and no timeout of its own. etcd could not
           join a cluster while the first nameserver was silent. No member restarts.
-        - restore - the summary of a dry run says that a running cluster needs ``etcd_allow_data_loss``.
-        - roles - name the role's variables instead of a module's options in remedies,
-          such as ``etcd_release_dir`` instead of ``dest``.
         - server - a member with the container option ``--userns=host`` can restart
           again if Docker runs with ``userns-remap``.
         - server - a single member can restart without its revocation list for peers.
@@ -378,14 +412,8 @@ releases:
         - site - go on to the clusters if all DNS hosts are unreachable.
         - site - manage running clusters while the discovery service is unreachable,
           and say how to retire the service.
-        - site - no longer advise ``/etc/hosts`` for a name that a container in a
-          bridge network cannot resolve.
-        - site - no longer claim that anyone can write to a cluster without TLS if
-          ``etcd_auth`` is true.
         - site - no longer refuse restarts, and ``etcd-away``, if members have different
           addresses on the same machine.
-        - site - print the summary of a run with DNS hosts once, and include the changes
-          to DNS and unreachable DNS hosts.
         - site - refuse a join with ``members-down`` if etcd would reject the join
           because a member is dead, instead of waiting for the join to fail.
         - site - replace a dead member that was the first DNS host, instead of refusing
@@ -394,21 +422,11 @@ releases:
           a peer, instead of refusing both the join and the restart.
         - site - restart members while their first nameserver is silent. Name lookups
           no longer count against the timeout of a request in any module.
-        - site - say that two members tolerate no failure.
-        - site - the refusal ``quorum-lost`` names the voters that the inventory lacks,
-          and advises starting them before a restore.
-        - site - the summary names a removed member whose host is not available, and
-          no longer lists that member as unknown.
-        - site - the summary no longer lists installations as not done if a later
-          check has failed, and no longer asks to reach a host whose member the run
-          has removed.
         - site - with ``etcd_discovery_size``, the run that removes a member also
           fills the vacancy.
         - site, status - do not report that the directory of a new cluster lacks the
           CA that the members trust, and do not skip the check of the CA keys for
           that reason.
-        - site, status - no longer advise ``etcd_tls`` for the discovery service,
-          which ignores that variable.
         - status - report ``peer-name-unresolved`` if the lookup of a peer's name
           times out.
         - status playbook - measure the latency to a container's peers from the container's
@@ -431,27 +449,18 @@ releases:
           begins with a deprecation warning.
       minor_changes:
         - dnsmasq - add the return value ``retained_names``.
-        - documentation - show each common task with its edit of the inventory, its
-          command, and the plan and summary of a real run. The README links to these
-          tasks.
-        - documentation - sort the pages of ``docs`` into the folders ``guides``,
-          ``explanations``, ``reference`` and ``development``, and add a reference
-          of the playbooks.
         - documentation - the short description of a plugin that serves only the collection's
           roles and playbooks begins with ``(internal)``. Plugins that were released
           as public stay compatible.
         - etcd and dnsmasq roles - the refusals of the quorum gate, the start checks,
           the connection checks and the DNS checks have codes, which the failed task
           returns in ``refusals``.
-        - etcd role - a run that chooses the release announces a build from source
-          before the build starts.
         - etcd role - add ``etcd_skip_start_checks``, which turns the listed start
           checks into warnings for one run. The module ``server`` has the option ``skip_start_checks``,
           and ``etcd-away`` has the flag ``--skip-start-checks``.
         - etcd role - with ``etcd_verify_ports=false``, the plan only warns if a peer
           would reject a member's new certificates, and the playbook ``unadopt`` does
           not test the certificates of the previous unit.
-        - release - the progress lines say when etcd is being built from source.
         - restore, failover - set up dnsmasq and the members' resolvers if the inventory
           has DNS hosts, and test the members' names before any server stops or starts.
           A cluster with ``etcd_bootstrap=dns`` is restored onto blank machines in
@@ -461,28 +470,31 @@ releases:
           change in any release.
         - site - a new DNS host also serves the names that other DNS hosts retain
           for members.
-        - site - if a server does not start, print only the last three messages of
-          its log, unless the run has ``-v``.
         - site - no longer print a finding whose remedy is in the run's own plan,
           or a note that repeats ``open-to-anyone``.
         - site - note when a cluster of several members begins to depend on a single
           DNS host.
-        - site - plans say what will happen, as in ``install etcd 3.6.18 on etcd1``,
-          and a removal names the member that leaves. The title ``converge`` is now
-          ``planned changes``. In the outcome file, some descriptions change, but
-          no code.
-        - site - the plan notes that the host of a removed member keeps its nameservers.
         - site - the run that creates a cluster records the cluster's ID in ``cluster.json``,
           so that you can commit the project without a second run.
-        - site - the summary says how to replace an unreachable member or proxy.
         - status - report dead machines and their consequences with the findings ``host-unreachable``,
           ``dns-host-down``, ``nameserver-down``, ``proxy-down`` and ``discovery-service-down``,
           which ``etcd_status_fail`` counts. The playbook now also connects to the
           DNS hosts and the discovery service.
-      release_summary: This release keeps a cluster manageable after the loss of a
-        member, a DNS host or the discovery service, and makes plans and summaries
-        clearer. Read ``docs/guides/upgrading-the-collection.md`` before you upgrade,
-        because some runs now have the outcome ``refused`` instead of ``failed``.
+      release_summary: 'Act on these points when you upgrade. ``docs/reference/porting.md``
+        has all steps.
+
+
+        * Update scripts that react only to the outcome ``failed``. Some of these
+        runs now have the outcome ``refused``.
+
+        * Add ``--become`` to dry runs that lack root privileges.
+
+        * Expect ``etcd_status_fail`` to count dead DNS hosts, proxies and discovery
+        services.
+
+
+        This release keeps a cluster manageable after the loss of a member, a DNS
+        host or the discovery service.'
     fragments:
       - 1.4.0.yml
       - common-tasks.yml
@@ -511,19 +523,7 @@ releases:
           of a cluster with one or two voters, where it let all later runs give up
           the quorum. For two voters, the playbook prints the option for the next
           run. Delete the variable from inventories that earlier versions have generated.
-        - auth - show ``roles`` in the diff of an existing user whose roles change.
-          The diff hid revoked roles.
         - auth, defragment - accept endpoints of the form ``HOST:PORT``.
-        - auth, role, etcd role - fail if a permission opens a range without closing
-          it, as happens when Ansible splits the single string ``[/a, /c)`` at its
-          comma. The parts were granted as single keys. A single key that begins with
-          ``[`` is now also rejected if it contains a comma or no ``]``.
-        - auth, role, etcd role - grant the right keys for ranges that are copied
-          from ``etcdctl role get``. ``[/m, <open ended>`` granted a single key with
-          that name, and ``[/app/, /app0) (prefix /app/)`` also granted ``/app0``.
-          The next run corrects such permissions.
-        - auth, user - report a password of more than 72 bytes as rejected, instead
-          of reporting the server as unavailable.
         - backup playbook - do not refuse a backup because of an unknown name in ``etcd_replace_members``.
         - cluster_info - ``complete`` is false if the member list cannot be read,
           for example without a login. It was true even while a member was down. A
@@ -566,30 +566,18 @@ releases:
           determine the URLs. ``endpoints`` failed for such hosts. ``scrape_targets``
           returned the host of the peer URL, and took the port and the scheme from
           variables or their defaults.
-        - etcd role - a host that stops because another host has failed no longer
-          claims that it was not changed.
         - etcd role - a suggested ``-e etcd_remove_members`` or ``-e etcd_replace_members``
           keeps the names that the run was given. Stopped hosts with unusable data
           share one option. If suggested options would override each other, the output
           says how to combine them.
-        - etcd role - do not call members healthy in the summary after the quorum
-          was lost, or unhealthy after a successful rollback.
-        - etcd role - do not list a comment of the unit in the plan for a rename.
         - etcd role - do not pass a host's IP address to the controller's resolver.
-        - etcd role - do not say in the summary that no server exists, or that the
-          cluster does not serve, if ``--limit`` excludes its running members.
         - etcd role - during a CA rotation without a cross-signature, refuse a new
           address that the member's certificate would lack (``address-not-certified``),
           or give a member that is down a certificate from the new CA. The plan warns
           of other missing names, and of members that applications cannot use yet.
-        - etcd role - explain that ``etcd_datacenter`` counts as not set if its value
-          is ``no``, ``0`` or a similar word.
         - etcd role - if ``previous-ca.crt`` was deleted before the members trusted
           the new CA, say how to put the file back, instead of advising another rotation.
           The finding ``ca-rotation-unfinished`` no longer advises that early deletion.
-        - etcd role - if a member is not in the inventory, say that the inventory
-          may be outdated, name the member below the summary's table, and no longer
-          call the member dead when a run removes it.
         - etcd role - install Docker's command and Podman's nftables on Debian 13.
           On minimal hosts, also install D-Bus for Podman, and the CA certificates
           that downloads need.
@@ -614,8 +602,6 @@ releases:
           without the repository SPAL.
         - etcd role - replace a dead machine in one run with ``etcd_remove_members``
           if the new machine has its address.
-        - etcd role - report the error output of a module that has crashed, and do
-          not advise ``gather_facts`` if the role's own observation has failed.
         - etcd role - request no package for a container engine that works, and accept
           ``etcd_container_engine_install`` on any distribution if the engine is installed.
         - etcd role - respect ``etcd_discovery_size`` if ``etcd_replace_members``
@@ -626,16 +612,11 @@ releases:
         - etcd role - tell a clone from before a CA rotation to update, instead of
           reporting the new CAs as an unfinished rotation. Such a clone could also
           undo a rotation whose first run had not reached all members.
-        - etcd role - the refusal ``member-cannot-be-spared`` names absent hosts that
-          could join first, instead of only offering downtime. A plan no longer claims
-          that the quorum holds if that depends on an unreachable host.
         - etcd role - write the snapshot before an upgrade to the ``etcd_backup_dir``
           of the host that takes the snapshot, instead of using the first host's value.
         - kv - if another client writes a different value during the task, ``previous``
           and ``existed`` describe the key that the module has overwritten, instead
           of the key that it has read first.
-        - kv_info, kv lookup - recommend the format ``text`` instead of ``base64``
-          for text that is not valid JSON.
         - leader, member, snapshot, usage_info - name wrong connection options at
           once, instead of waiting or reporting an outage. ``snapshot`` now also connects
           in check mode.
@@ -651,13 +632,8 @@ releases:
         - member - return ``initial_cluster`` instead of failing if a task that has
           added a second voter to etcd before 3.5.20 is repeated before that voter
           starts. This requires that authentication is disabled.
-        - modules with ``endpoints`` - do not repeat a password from the URL of an
-          endpoint in the result. ``snapshot`` now rejects such a URL like the other
-          modules.
         - modules with ``endpoints`` - fix a rare ``AssertionError`` when several
           members are queried over gRPC at once.
-        - modules, kv lookup and members inventory - give a remedy if etcd does not
-          answer or cannot serve a request, for example without a quorum.
         - reboot and unadopt playbooks - connect with the files in ``etcd_connect_ca_path``,
           ``etcd_connect_client_cert`` and ``etcd_connect_client_key``.
         - reboot playbook - do not reboot a machine on which an interrupted run has
@@ -671,12 +647,8 @@ releases:
         - restore and failover playbooks - a repeated run says that the earlier restore
           has taken effect, and which clients to restart. An interruption could hide
           that advice.
-        - restore playbook - do not announce backups on a proxy, and do not call the
-          data of a survivor a backup.
         - restore playbook - do not count the preallocated end of a surviving database
           against ``quota-backend-bytes``.
-        - restore playbook - do not report the age of a copied file as the age of
-          its snapshot, and say that a snapshot's path is read on the controller.
         - restore playbook - if the quorum has returned, the refusal ``quorum-present``
           names the members that are no longer in the inventory. Its previous advice
           made their replacements join as well.
@@ -700,21 +672,11 @@ releases:
         - role - return ``*`` instead of ``[, )`` for the built-in permission of the
           role ``root``, and no longer report a change in every run of a task that
           lists this permission.
-        - server - do not advise repairing the other members if a healthy cluster
-          of two voters needs downtime.
         - site playbook - do not add a removed member to the SRV records, and do not
           withdraw a running member that the inventory lacks. A new host gets its
           SRV records once it has joined.
-        - site playbook - do not advise removing hosts with members from the inventory
-          if ``--limit`` selects only new hosts.
-        - site playbook - do not list a directive as present in a unit that lacks
-          it.
         - site playbook - do not point a host at the DNS hosts if the run only decommissions
           it, and say how to remove the dnsmasq and the nameservers of a retired machine.
-        - site playbook - do not say that anyone can read and write all keys if authentication
-          is on and ``etcd_auth`` is unset, as after an adoption.
-        - site playbook - name the promotion of an existing learner in the plan and
-          the summary, which only reported a start.
         - site playbook - refuse an outdated inventory with ``dns-address-wrong``
           if it would point a running member's name at the machine that the member
           has replaced.
@@ -722,14 +684,6 @@ releases:
           drill that shares its domain and DNS host.
         - site playbook - remove the file in ``.etcd/dns`` of a DNS host that is no
           longer in the inventory.
-        - site playbook - the refusal ``member-data-lost`` no longer says both that
-          a member may not have finished its first start, and that the member has
-          joined the cluster.
-        - site, status playbooks - say how a member returns that an interrupted reboot
-          has left stopped. The summary said that nothing remained to be done, and
-          a refusal only offered downtime.
-        - site, status playbooks - the remedy for a peer name that does not resolve
-          also covers a wrong ``/etc/resolv.conf``.
         - snapshot - compare the snapshot with the members that the host can reach,
           also at ``endpoints``. If no advertised client URL was reachable, the module
           waited for several timeouts, and returned ``proven=false``.
@@ -739,13 +693,6 @@ releases:
         - snapshot - report a gRPC proxy as such, instead of failing with a ``KeyError``.
         - status playbook - report the quorum as unknown instead of lost if members
           outside the inventory may have a quorum.
-        - status playbook - say that ``quorum.etcd.site`` reverts a setting that was
-          changed by hand, and do not show an unset quota as ``0``.
-        - status playbook - show the peer URL of a member that was added by hand and
-          has never started, and how to remove it.
-        - status playbook - without a quorum, name the stopped members whose start
-          would regain the quorum.
-        - unadopt playbook - correct the wording of the summary for several members.
         - unadopt playbook - treat an empty ``etcd_gate_timeout``, ``etcd_start_timeout``,
           ``etcd_allow_downtime`` or ``etcd_verify_ports`` as unset, as the playbook
           ``site`` does.
@@ -762,10 +709,6 @@ releases:
         - backup playbook - take the snapshot from a healthy member if another host
           cannot be observed, for example because its root disk is full. The run still
           fails for that host.
-        - client_certificate - name the last step of an unfinished CA rotation after
-          issuing a certificate.
-        - defragment playbook - say in the summary that the history was discarded,
-          and that ``NOSPACE`` was disarmed.
         - dnsmasq - add the return values ``previous_addresses`` and ``outdated_srv``.
           The description of a changed name lists only the records that differ.
         - dnsmasq - return the firewall that blocks the port in ``blocked_by``.
@@ -780,8 +723,6 @@ releases:
         - etcd role - say in the summary which CA files to keep or commit, and name
           the next step of a CA rotation. In a CI job, the plan warns that new CA
           keys may be lost.
-        - etcd role - say that a machine was removed from the cluster if it returns
-          with its data, and offer to clean it up.
         - kv - accept Base64 with line breaks.
         - kv - add ``force=false``, which only creates missing keys, and ``cas``,
           which fails unless the key has a given revision. Both are atomic.
@@ -819,15 +760,45 @@ releases:
         - status playbook - add ``is_member`` to each row.
         - status playbook - add the finding ``previous-cluster-running`` for members
           that return after a restore. ``etcd_status_fail`` counts this finding.
-        - status playbook - name the restore from survivors if a majority of the members
-          is out of reach.
-      release_summary: This release keeps a cluster safe when its machines differ
-        from the inventory, for example when previous members return after a restore,
-        when somebody has changed the member list by hand, or when a copy of the project
+      release_summary: 'Act on these points when you upgrade. ``docs/reference/porting.md``
+        has all steps.
+
+
+        * If ``quorum.etcd.adopt`` has written ``etcd_allow_downtime`` into your inventory,
+        delete it. It lets every run give up the quorum.
+
+        * If you have restored a cluster, make sure that the machines which that restore
+        has left behind cannot start etcd.
+
+        * Check the key ranges in your permissions. Ranges from ``etcdctl role get``
+        granted the wrong keys, which the next run corrects.
+
+        * Set variables such as ``etcd_destroy_data`` for all hosts of a cluster.
+        The first host decided for all hosts, and could delete the data of the others.
+        Such a run is now refused.
+
+        * Check the tasks that rely on ``complete``, ``quorum`` or ``healthy`` of
+        ``cluster_info``, whose values have been corrected.
+
+
+        This release keeps a cluster safe when members return after a restore, when
+        somebody has changed the member list by hand, or when a copy of the project
         is outdated. Fencing no longer requires a standby data center, and the modules
-        work better with clusters that others have built. Read ``docs/guides/upgrading-the-collection.md``
-        before you upgrade, because some results have been corrected, such as ``complete``
-        of ``cluster_info``.
+        work better with clusters that others have built.'
+      security_fixes:
+        - auth - show ``roles`` in the diff of an existing user whose roles change.
+          The diff hid revoked roles.
+        - auth, role, etcd role - fail if a permission opens a range without closing
+          it, as happens when Ansible splits the single string ``[/a, /c)`` at its
+          comma. The parts were granted as single keys. A single key that begins with
+          ``[`` is now also rejected if it contains a comma or no ``]``.
+        - auth, role, etcd role - grant the right keys for ranges that are copied
+          from ``etcdctl role get``. ``[/m, <open ended>`` granted a single key with
+          that name, and ``[/app/, /app0) (prefix /app/)`` also granted ``/app0``.
+          The next run corrects such permissions.
+        - modules with ``endpoints`` - do not repeat a password from the URL of an
+          endpoint in the result. ``snapshot`` now rejects such a URL like the other
+          modules.
     fragments:
       - 1.5.0.yml
       - advice-after-changes-by-hand.yml

@@ -10,12 +10,13 @@ ignore_other_fragment_extensions: true
 sanitize_changelog: true
 use_fqcn: true
 vcs: git
+# The sections that may need action come first.
 sections:
+  - [breaking_changes, Breaking Changes]
+  - [security_fixes, Security Fixes]
+  - [removed_features, Removed Features]
+  - [deprecated_features, Deprecated Features]
   - [major_changes, Major Changes]
   - [minor_changes, Minor Changes]
-  - [breaking_changes, Breaking Changes]
-  - [deprecated_features, Deprecated Features]
-  - [removed_features, Removed Features]
-  - [security_fixes, Security Fixes]
   - [bugfixes, Bugfixes]
   - [known_issues, Known Issues]

@@ -52,8 +52,10 @@ _MAX_UNUSED_SECONDS = DAY_SECONDS  # copied binaries that were not used for this
 _VERSION_LINE = re.compile(r"etcd Version: (\S+)")
 # etcdctl ends with "context deadline exceeded" after a failed TLS handshake, and logs the cause only in a warning.
 _TLS_FAILURE = re.compile(r'(?:x509|remote error: tls): [^"\\\n]+')
+# Before etcd 3.6, the stream of a snapshot reports these errors with the prefix "auth".
 _LOGIN_FAILURE = re.compile(
-    r"etcdserver: (?:user name is empty|user name not found|permission denied|authentication failed[\w, ]*)"
+    r"(?:etcdserver|auth): "
+    r"(?:user name is empty|user (?:name )?not found|permission denied|authentication failed[\w, ]*)"
 )
 _SANDBOXED = "QUORUM_SANDBOXED"  # a variable that the backup units set
 _NEW_USER, _NEW_NETWORK = 0x10000000, 0x40000000  # for unshare(2)

@@ -292,6 +292,29 @@ def test_slow_alerts_fire_in_promtool(tmp_path: Path) -> None:
                     }
                 ],
             },
+            {  # One member crashes every five minutes, and another member goes through a rollout with five restarts.
+                "interval": "1m",
+                "input_series": [
+                    {
+                        "series": f'process_start_time_seconds{{job="etcd",cluster="a",instance="{name}"}}',
+                        "values": values,
+                    }
+                    for name, values in (
+                        ("n1", " ".join(f"{start}x4" for start in range(13))),
+                        ("n2", "1x9 2 3 4 5 6x50"),
+                    )
+                ],
+                "promql_expr_test": [
+                    {
+                        "expr": 'count by (alertname, instance) (ALERTS{alertstate="firing"})',
+                        "eval_time": "1h",
+                        "exp_samples": [
+                            {"labels": f'{{alertname="{name}",instance="n1"}}', "value": 1}
+                            for name in ["etcdMemberCrashing"]
+                        ],
+                    }
+                ],
+            },
             {  # One of three members forms its own cluster. Earlier, there were briefly two leaders.
                 "interval": "1m",
                 "input_series": [

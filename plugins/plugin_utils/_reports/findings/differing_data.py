@@ -34,7 +34,7 @@ def diagnose_differing_data(cluster: str, peers: t.Sequence[Peer]) -> t.Iterator
         return
     comparison, host = max(differences, key=lambda pair: (pair[0].revision, pair[0].time))
     groups = comparison.remaining_groups(members)
-    agreeing = [members[member_id].name for member_id in comparison.majority if member_id in members]
+    agreeing = sorted(members[member_id].name for member_id in comparison.majority if member_id in members)
     if not agreeing:
         yield _report_undecided(cluster, comparison, members, host)
         return

@@ -30,6 +30,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import DAMAGED, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 def test_the_connection_of_an_instance_is_read_from_its_shell_file(
@@ -208,6 +209,14 @@ def test_the_complete_error_for_a_failed_snapshot(tmp_path: Path) -> None:
         with pytest.raises(SnapshotError) as raised:
             Binaries(str(tmp_path)).save("snapshot.db", endpoint)
         assert str(raised.value) == f"{named} returned no snapshot: connection refused."
+
+
+def test_a_missing_login_is_named(tmp_path: Path) -> None:
+    script = 'test "$ETCDCTL_USER" && echo [] && exit; echo "Error: etcdserver: user name is empty" >&2; exit 1'
+    directory = str(write_script(tmp_path / "etcdctl", script).parent)
+    anonymous, as_root = Binaries(directory), Binaries(directory, {"ETCDCTL_USER": "root"})
+    tried(lambda: anonymous.save("file"), lambda: as_root.save("file"), mentions=["login_user and login_password"])
+    tried(lambda: anonymous.run_etcdctl("member", "list"), lambda: as_root.run_etcdctl("member", "list"))
 
 
 def test_etcdctl_gets_one_endpoint_and_no_inherited_settings(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -112,6 +112,13 @@ def test_servers_that_could_not_be_queried_are_not_reported_as_down() -> None:
     assert conclude(Run(scene=scene)) == ([], [], [UNKNOWN] * 3, None)
 
 
+@pytest.mark.parametrize(("cluster", "is_named"), [("etcd", True), ("other", False)])
+def test_a_run_without_changes_points_to_the_findings_of_its_cluster(cluster: str, is_named: bool) -> None:
+    run = Run(kind="nothing")
+    run.hostvars["etcd1"]["__etcd_plans"]["findings"] = [{"cluster": cluster, "code": "database-nearly-full"}]
+    assert ("database-nearly-full" in run.text(), "nothing." in run.text()) == (is_named, not is_named)
+
+
 def test_a_refusal_during_the_observation_names_its_hosts() -> None:
     assert "etcd1, etcd3: why" in Run().register("__etcd_observed", REFUSED, "etcd1", "etcd3").text()
 

@@ -18,7 +18,7 @@ etcd:
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true
 
-    # Members that return after a restore stop themselves, instead of forming a second cluster.
+    # Members that return after a restore stop themselves, if a restored member has an address that they know.
     etcd_fencing: true
 
     etcd_auth: true

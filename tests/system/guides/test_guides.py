@@ -15,12 +15,15 @@ from ansible_collections.quorum.etcd.tests.system import firmware, steps
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, eventually, lab, soak
 from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks
 from ansible_collections.quorum.etcd.tests.system.tutorial.reader import install_collection
+from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Command, Edit
 from ansible_collections.quorum.etcd.tests.system.tutorial.walkthrough import Walkthrough, walk_through
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
 
 pytestmark = soak
 
 MEMBERS = ["etcd1", "etcd2", "etcd3"]
+PLAYBOOK = "ansible-playbook -i inventory.yml quorum.etcd"
+DROP_IN_DIRECTORY = "/etc/systemd/system/etcd.service.d"
 FILL_MEGABYTES = 110  # the playbook skips a database below 100 MiB
 
 
@@ -84,6 +87,42 @@ def test_the_loss_and_the_return_of_a_majority(tmp_path: Path) -> None:
 
         Cluster(hosts, len(hosts), tmp_path, {}).check()
         assert {host.run("etcdctl get greeting --print-value-only") for host in hosts.values()} == {"hello\n"}
+
+
+def test_the_return_of_a_majority_after_a_failed_restore(tmp_path: Path) -> None:
+    with lab([*MEMBERS, "etcd4", "etcd5"]) as hosts, walk_through(list(hosts.values())) as walkthrough:
+        lost, new = [hosts["etcd2"], hosts["etcd3"]], [hosts["etcd4"], hosts["etcd5"]]
+        install_collection(walkthrough.reader)
+        walkthrough.execute(common_tasks.CREATE)
+        for host in lost:
+            host.run("systemctl stop etcd")
+        for host in new:
+            host.run(f"mkdir {DROP_IN_DIRECTORY}")
+            host.write(f"{DROP_IN_DIRECTORY}/broken.conf", "[Service]\nExecStartPre=/bin/false\n")
+        edit, restore = common_tasks.RESTORE_FROM_SURVIVOR.read_steps()
+        assert isinstance(edit, Edit)
+        assert isinstance(restore, Command)
+        walkthrough.edit_inventory(edit)
+        assert "pending:" in run_to_failure(walkthrough, f"{restore.line} -e etcd_start_timeout=15")
+
+        for host in new:
+            host.run(f"systemctl stop etcd && rm -r {DROP_IN_DIRECTORY} && systemctl daemon-reload")
+        for host in lost:
+            host.run("systemctl start --no-block etcd")
+        eventually(lambda: lost[0].run("etcdctl put greeting returned", check=False), "the previous cluster serves")
+        status = run_to_failure(walkthrough, f"{PLAYBOOK}.status -e etcd_status_fail=true")
+        assert all(text in status for text in ("[restore-pending]", "192.0.2.12:2380", "192.0.2.13:2380"))
+        for command in (restore.line, f"{PLAYBOOK}.site"):
+            assert "[data-would-be-lost]" in run_to_failure(walkthrough, command)
+        walkthrough.follow(common_tasks.ABANDON_RESTORE)
+
+        Cluster(hosts, len(hosts), tmp_path, {}).check()
+        assert {host.run("etcdctl get greeting --print-value-only") for host in hosts.values()} == {"returned\n"}
+
+
+def run_to_failure(walkthrough: Walkthrough, command: str) -> str:
+    """Run a command that must fail, and return its output."""
+    return walkthrough.run(f"if {command}; then exit 1; fi")
 
 
 def choose_leader(cluster: Cluster, name: str) -> None:

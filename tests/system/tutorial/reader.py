@@ -70,7 +70,7 @@ class Reader:
 def prepare_reader(machines: t.Sequence[Host], s3: s3_server.S3Server, directory: Path) -> Reader:
     """Create the login on three machines, and a controller in ``directory``."""
     for machine in machines:
-        _create_login(machine)
+        create_login(machine)
     values = {
         **{f"ETCD{number}": machine.address for number, machine in enumerate(machines, start=1)},
         "LOGIN": LOGIN,
@@ -108,7 +108,8 @@ def install_collection(reader: Reader) -> None:
     Path(own_commands, "ansible-playbook").symlink_to(LAB / "bin" / "ansible-playbook")
 
 
-def _create_login(machine: Host) -> None:
+def create_login(machine: Host) -> None:
+    """Create the reader's SSH user, who may use sudo."""
     machine.run(
         f"set -e; useradd --create-home --shell /bin/bash {LOGIN};"
         f" install -D --owner={LOGIN} --mode=600 /root/.ssh/authorized_keys /home/{LOGIN}/.ssh/authorized_keys;"

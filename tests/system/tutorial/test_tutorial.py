@@ -9,6 +9,7 @@ The tests continue each other's work, so they only pass together and in this ord
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import re
 import shlex
@@ -34,10 +35,15 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     eventually,
     soak,
 )
-from ansible_collections.quorum.etcd.tests.system.tutorial import page
-from ansible_collections.quorum.etcd.tests.system.tutorial.reader import S3_SECRET_KEY, Reader, prepare_reader
+from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks, page
+from ansible_collections.quorum.etcd.tests.system.tutorial.reader import (
+    S3_SECRET_KEY,
+    Reader,
+    create_login,
+    prepare_reader,
+)
 from ansible_collections.quorum.etcd.tests.system.tutorial.samples import extract_sample
-from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Task
+from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Command, Task
 from ansible_collections.quorum.etcd.tests.system.tutorial.walkthrough import Walkthrough, create_short_directory
 
 pytestmark = soak
@@ -49,8 +55,8 @@ CA_DIRECTORY = ".etcd/pki/etcd"
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    """Return three fresh machines, and etcd4 for the S3 server. The harness runs no playbook on them."""
-    return make_cluster(spares=1, rolled_out=False)
+    """Return three fresh machines, etcd4 for the S3 server, and three machines for a recovery."""
+    return make_cluster(spares=4, rolled_out=False)
 
 
 @pytest.fixture(scope="module")
@@ -237,3 +243,27 @@ def test_git_has_no_secret_in_clear_text(reader: Reader, vault: dict[str, t.Any]
     assert [name for name in committed if name.endswith(".db")] == []
     encrypted = {name for name, content in committed.items() if content.startswith(b"$ANSIBLE_VAULT;")}
     assert encrypted == {"group_vars/all/vault.yml", f"{CA_DIRECTORY}/ca.key", f"{CA_DIRECTORY}/peer-ca.key"}
+
+
+def test_the_cluster_is_recovered_from_the_project_and_the_bucket(
+    cluster: Cluster, reader: Reader, machines: list[Host]
+) -> None:
+    new_machines = [cluster.hosts[name] for name in ("etcd5", "etcd6", "etcd7")]
+    reader.run("git clone . ../etcd-recovery")
+    recovery = dataclasses.replace(reader, project=reader.project.with_name("etcd-recovery"))
+    inventory = recovery.project / "inventory.yml"
+    for old, new in zip(machines, new_machines):
+        old.run("systemctl stop etcd")
+        create_login(new)
+        inventory.write_text(inventory.read_text().replace(f"{old.address}}}", f"{new.address}}}"))
+
+    for step in common_tasks.RECOVER_FROM_TOTAL_LOSS.read_steps():
+        assert isinstance(step, Command)
+        recovery.run(step.line)
+    run_etcdctl_as_application(new_machines[0], "put /app/recovered yes")
+    assert run_etcdctl_as_application(new_machines[0], "get /app/greeting --keys-only").split() == ["/app/greeting"]
+
+    for old in machines:
+        old.run("systemctl start --no-block etcd")
+    eventually(lambda: machines[0].run("etcdctl endpoint health && echo up", check=False), "the old cluster serves")
+    assert "[previous-cluster-running]" in recovery.run("ansible-playbook -i inventory.yml quorum.etcd.status")

@@ -280,6 +280,7 @@ def test_the_edits_of_the_manual_fit_the_inventory_of_the_readme() -> None:
         common_tasks.CREATE_WITH_DISCOVERY,
         common_tasks.CREATE_WITH_DNS,
         common_tasks.RESTORE_FROM_SURVIVOR,
+        common_tasks.ABANDON_RESTORE,
         common_tasks.REJOIN,
     )
     inventory = ""

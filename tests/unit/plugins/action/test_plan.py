@@ -282,6 +282,17 @@ def test_a_snapshot_is_restored_to_one_cluster(own: dict[str, t.Any], everyone: 
     )
 
 
+def test_the_consent_to_complete_a_restore_applies_to_one_cluster() -> None:
+    observed = observe(world(formed=True))
+    for host, each in observed.items():
+        data = dataclasses.replace(each.data, restored=1000, last_term=1)
+        observed[host] = dataclasses.replace(each, data=data, process=None, local=None)
+    own = {"allow_data_loss": True}
+    known = variables(hostvars(observed, etcd1=own, etcd2={**own, "cluster": "b"}, etcd3=own))
+    with pytest.raises(InvalidInput, match="--limit etcd1,etcd3"):
+        plan_cluster.plan_cluster("etcd", run_of(HOSTS, known))
+
+
 def test_destroying_an_unknown_cluster_is_refused() -> None:
     def destroy(name: str) -> None:
         known = variables(hostvars(observe(world(formed=True)), **{host: {"destroy": [name]} for host in HOSTS}))

@@ -116,6 +116,9 @@ def find_source(
         if source.loss:
             backup = _find_backup_source(search, None, directories, wanted, named)
             source = compare_with_backup(source, backup, observed)
+        elif not source.kind:  # the refusal says which backup there is instead
+            backup = _find_backup_source(search, None, directories, wanted, named)
+            source = Source(other_backup=backup.text) if backup.kind else backup
     elif selected.kind == RESTIC:
         source = _make_restic_source(selected.moment, passing, search.now)
         foreign = f"{cluster} ({named})" if named and named not in wanted.ids else ""

@@ -103,7 +103,8 @@ class Source:
     :ivar restore: what the restore overwrites. The planner adds the new cluster ID and the time.
     :ivar foreign: a description of the backup's cluster if that is another cluster; otherwise empty.
     :ivar loss: for surviving data, why damage may have destroyed later writes; otherwise empty.
-    :ivar other_backup: with a ``loss``, a description of a backup that may have a later state; otherwise empty.
+    :ivar other_backup: with a ``loss``, a description of a backup that may have a later state. Without a
+        ``kind``, it describes the newest backup if no data has survived. Otherwise, it is empty.
     :ivar is_backup_newer: whether ``other_backup`` certainly has a later state.
     :ivar wal_place: for surviving data, the observed WAL directory on ``host``; otherwise empty.
     :ivar earlier_ip_addresses: the previous IP addresses of the names that the plays for DNS have redirected.

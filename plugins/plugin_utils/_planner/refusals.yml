@@ -63,20 +63,32 @@ Backups and restores:
       The restore found no [backup](../guides/restore.md#choose-the-backup) of the cluster, or
       [cannot tell which cluster you mean](../explanations/backup-history.md).
     none:
-      reason: no snapshot of the cluster was found on its hosts or on the controller
+      reason: "no snapshot of the cluster was found on the hosts of this run or on the controller{limit}"
       remedy: >-
         Set etcd_restore to the path of a snapshot on the controller, to restic for the newest snapshot in the restic
         repository, or to survivors to use the data that remains on the hosts.
     nothing-left:
-      reason: no snapshot of the cluster was found on its hosts or on the controller, and no host has readable data
+      reason: >-
+        no snapshot of the cluster was found on the hosts of this run or on the controller, and none of these hosts has
+        readable data{limit}
       remedy: >-
         If a disk is not mounted, mount it. Otherwise, set etcd_restore to the path of a snapshot on the controller, or
         to restic for the newest snapshot in the restic repository.
     gone:
-      reason: nothing can be recovered from the damaged data on the hosts, and this run has found no snapshot
+      reason: "nothing can be recovered from the damaged data on the hosts, and this run has found no snapshot{limit}"
       remedy: >-
         If you have a backup, set etcd_restore to latest, to restic or to the path of a snapshot on the controller.
         Otherwise, the data is gone: quorum.etcd.destroy and quorum.etcd.site then create an empty cluster.
+    only-backup:
+      reason: "the hosts of this run have no data of the cluster that can be restored, but there is a backup: {backup}"
+      remedy: >-
+        If a disk is not mounted, mount it. Otherwise, restore the backup: run quorum.etcd.restore -e
+        etcd_restore=latest -e etcd_allow_data_loss=true.
+    serving:
+      reason: the cluster still serves, but no host of this run has data files that can be restored
+      remedy: >-
+        Stop no member. Run quorum.etcd.backup now. Then pause the clients' writes, take another backup, and run
+        quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true.
     uncertain:
       reason: it is not certain which cluster's backup to restore. There are backups of {clusters}
       remedy: >-
@@ -528,6 +540,18 @@ Data:
       remedy: >-
         If its data is on another disk or an unmounted file system, make the data available and run again. If the data
         is lost, replace the member: {option}.
+    majority:
+      reason: "{loss}. The voters that have their data are too few for a quorum{obstacles}"
+      remedy: >-
+        Stop no member, and run quorum.etcd.backup now. If the data was moved or is hidden by a mount, make it available
+        and run again. Otherwise, replace these members in one run of quorum.etcd.site, with {option}. If that is
+        refused, restore the backup with quorum.etcd.restore.
+    all:
+      reason: "{loss}. No voter has its data, so the cluster serves only until its servers stop"
+      remedy: >-
+        Stop no member, and run quorum.etcd.backup now. If the data was moved or is hidden by a mount, make it available
+        and run again. Otherwise, pause the clients' writes, take another backup, and run quorum.etcd.restore -e
+        etcd_restore=latest -e etcd_allow_data_loss=true.
     quorum:
       reason: "{loss}"
       remedy: ""
@@ -657,6 +681,12 @@ Data:
       remedy: >-
         If permissions are missing, add --become. If the disk is damaged, repair it, or stop the server and
         replace the member: {option}.
+    majority:
+      reason: "the data of {subject} in {path} cannot be read: {problem}"
+      remedy: >-
+        If permissions are missing, add --become. Otherwise, stop no member, because too few voters could start again.
+        Run quorum.etcd.backup now, repair the disks, and run quorum.etcd.restore -e etcd_restore=latest -e
+        etcd_allow_data_loss=true.
     quorum:
       reason: "the data of {subject} in {path} cannot be read: {problem}"
       remedy: >-
@@ -866,8 +896,14 @@ Members that join, move or leave:
   last-voter:
     page: |
       The run would remove or replace the cluster's only voter.
-    reason: "{subject} cannot {word}: it is the only voter, and the cluster would be lost"
-    remedy: Add other members first. To remove the whole cluster, use quorum.etcd.destroy.
+    leave:
+      reason: "{subject} cannot leave: it is the only voter, and the cluster would be lost"
+      remedy: Add other members first. To remove the whole cluster, use quorum.etcd.destroy.
+    replace:
+      reason: "{subject} cannot be replaced: no other voter would remain, and the cluster would be lost"
+      remedy: >-
+        Stop no member. Run quorum.etcd.backup now. Then pause the clients' writes, take another backup, and run
+        quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true, which gives all members new data.
 
   members-down:
     page: |
@@ -1131,14 +1167,14 @@ Versions:
       remedy: >-
         Stay on {old} for now. Copy the v2 keys you need to the v3 API and delete them, set enable-v2 to false, and wait
         until clients have written more than snapshot-count times, so that the WAL has no v2 requests left. To check,
-        stop the member and run etcdutl check v2store. If no client needs the keys, set v2-deprecation to
+        stop one member at a time, and run etcdutl check v2store. If no client needs the keys, set v2-deprecation to
         write-only-skip-check instead (3.6.13 and newer): etcd then starts without checking.
     writes:
       reason: "{subject}: {path} contains writes made through etcd's v2 API, and {new} refuses to start with them"
       remedy: >-
         Stay on {old} for now. Copy the v2 keys you need to the v3 API and delete them, set enable-v2 to false, and wait
         until clients have written more than snapshot-count times, so that the WAL has no v2 requests left. To check,
-        stop the member and run etcdutl check v2store.
+        stop one member at a time, and run etcdutl check v2store.
 
   v2-api-enabled:
     page: |

@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
 
 LOSE = "systemctl stop etcd; mv /var/lib/etcd /var/lib/kept; install -d -o etcd -g etcd -m 0700 /var/lib/etcd"
 FIND = "systemctl stop etcd; rm -r /var/lib/etcd; mv /var/lib/kept /var/lib/etcd"
+DELETE_WAL = "rm /var/lib/etcd/member/wal/*.wal"
 
 
 @pytest.fixture(scope="module")
@@ -130,3 +131,34 @@ def test_members_that_are_down_are_started_together_before_others_restart(cluste
     run = cluster.site(etcd_settings={"snapshot-count": 20000})
     assert "cold-start" in run.output
     assert {server.environment["ETCD_SNAPSHOT_COUNT"] for server in cluster.servers().values()} == {"20000"}
+
+
+@soak
+def test_a_majority_without_wal_files_is_replaced_in_one_run(cluster: Cluster) -> None:
+    intact, *affected = cluster.hosts.values()
+    everywhere(affected, DELETE_WAL)
+    cluster.etcdctl("put majority kept")
+    names = ",".join(host.name for host in affected)
+    assert f"etcd_replace_members={names}" in cluster.site(fails=True).messages
+
+    cluster.site(etcd_replace_members=names)
+    assert intact.run("systemctl is-active etcd")
+    assert all(cluster.etcdctl("get majority", host=host.name)[0]["kvs"] for host in affected)
+
+
+@soak
+def test_a_cluster_without_wal_files_is_backed_up_and_restored(cluster: Cluster) -> None:
+    everywhere(cluster.hosts.values(), DELETE_WAL)
+    cluster.etcdctl("put all kept")
+    for run in (
+        cluster.play("quorum.etcd.status", fails=None),
+        cluster.site(fails=True),
+        cluster.play("quorum.etcd.restore", fails=True, etcd_restore="survivors"),
+    ):
+        assert "quorum.etcd.backup" in run.output
+        assert "etcd_restore=latest" in run.output
+        assert "etcd_replace_members=" not in run.output
+
+    cluster.play("quorum.etcd.backup")
+    cluster.play("quorum.etcd.restore", etcd_restore="latest", etcd_allow_data_loss=True)
+    assert cluster.etcdctl("get all")[0]["kvs"]

@@ -13,6 +13,7 @@ import os
 import stat
 import typing as t
 
+from ..._core.deleted_files import DELETED_WHILE_RUNNING, RESTORE_LATEST
 from ..._core.errors import DataError, Problem, host_problem
 from ..._core.model import ObservedData
 from ..._core.settings.data_directories import DataDirectories
@@ -57,10 +58,11 @@ def find_data_obstacles(launch: Launch) -> t.Iterator[Problem]:
         replace = format_extra_vars_option("etcd_replace_members", [launch.settings.value("name") or "default"])
         yield host_problem(
             "data-files-unusable",
-            f"{deleted} was deleted while the server was running",
-            "If this is the only member, run quorum.etcd.backup while the server still runs, and then restore that "
-            "backup. Otherwise, replace the member while all other members are healthy: stop its server, run "
-            f"`{ObservedData(*places, 'initialised').aside_command}`, and run quorum.etcd.site {replace}.",
+            f"{deleted} {DELETED_WHILE_RUNNING}",
+            "Run quorum.etcd.backup while the server still runs. If quorum.etcd.status shows that a majority of the "
+            "voters is healthy and has all its files, replace the member: stop its server, run "
+            f"`{ObservedData(*places, 'initialised').aside_command}`, and run quorum.etcd.site {replace}. Otherwise, "
+            f"stop no member, and run {RESTORE_LATEST}.",
         )
     elif launch.start.after_reboot and _has_moved(launch, wal_dir, wal_files):
         yield host_problem(

@@ -89,7 +89,7 @@ class Forecast:
         voters = forecast.voters
         healthy = sum(voter.id in self.up for voter in voters)
         if not voters:
-            refusal = make_refusal("last-voter", member.label, word=verb)
+            refusal = make_refusal("last-voter/leave" if verb == "leave" else "last-voter/replace", member.label)
         elif healthy < quorum(len(voters)):
             refusal = make_refusal("quorum-would-be-lost", member.label, word=verb, healthy=healthy, others=len(voters))
         else:

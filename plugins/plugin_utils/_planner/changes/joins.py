@@ -18,6 +18,7 @@ from ....module_utils._core.lineage import History, Trace
 from ....module_utils._core.model import Desired, Member, ObservedData
 from ..draft import make_step
 from ..hosts.data_directory import describe_missing_data, move_aside_hint
+from ..hosts.majority import are_needed_for_quorum, find_member_ids
 from ..hosts.matching import read_roster, replace_option
 from ..hosts.roster import Relation
 from ..member_options import format_remove_option
@@ -65,11 +66,18 @@ def make_join_step(view: ClusterView, desired: Desired, member: Member | None, l
 def note_needless_replacement(view: ClusterView, desired: Desired, member: Member) -> t.Iterator[Message]:
     """Yield a note if a member in etcd_replace_members is kept because it already has usable data."""
     observed = view.observed[desired.host]
-    if desired.name in view.options.replace and _has_usable_data(observed.data, member):
-        yield PlanNote(
-            f"{desired.name} (etcd_replace_members) has its data (member {member.id}) and is not replaced; to "
-            f"replace it anyway, stop {desired.service} there and {move_aside_hint(observed)}"
-        )
+    if desired.name not in view.options.replace or not _has_usable_data(observed.data, member):
+        return
+    named_ids = find_member_ids(view, {other.host for other in view.desired if other.name in view.options.replace})
+    if are_needed_for_quorum(view.known_members, {member.id}):
+        advice = "do not stop it, since the cluster needs it for its quorum"
+    elif are_needed_for_quorum(view.known_members, named_ids):
+        advice = "name only one member in each run, since the cluster needs some of the named members for its quorum"
+    else:
+        advice = f"to replace it anyway, stop {desired.service} there and {move_aside_hint(observed)}"
+    yield PlanNote(
+        f"{desired.name} (etcd_replace_members) has its data (member {member.id}) and is not replaced; {advice}"
+    )
 
 
 def refuse_unusable_data(

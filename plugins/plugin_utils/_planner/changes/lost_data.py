@@ -11,7 +11,8 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedData
 from ..hosts.data_directory import describe_doubtful_data, describe_loss
-from ..hosts.matching import read_roster
+from ..hosts.majority import are_needed_for_quorum, find_member_ids
+from ..hosts.matching import read_roster, replace_option
 from ..plan import classify_host
 from ..refusals import make_refusal
 from ..view import ClusterView
@@ -48,14 +49,34 @@ def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: 
     :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
     :param option: the ``-e`` option that replaces the member.
     """
+    lost_ids = find_member_ids(
+        view, {host for host, observed in view.observed.items() if not observed.data.initialised}
+    )
+    voter_ids = {voter.id for voter in view.known_members if not voter.is_learner}
+    code = "member-data-lost/member"
+    if voter_ids <= lost_ids:
+        code = "member-data-lost/all"
+    elif are_needed_for_quorum(view.known_members, lost_ids):
+        code = "member-data-lost/majority"
+        option = replace_option(view, *_list_replaceable_hosts(view, desired, lost_ids))
     return make_refusal(
-        "member-data-lost/member",
+        code,
         desired.host,
         loss=describe_loss(desired, view.observed[desired.host]),
         member=member.id,
         obstacles=explain_why_not_replaced(desired, lost),
         option=option,
     )
+
+
+def _list_replaceable_hosts(view: ClusterView, refused: Desired, lost_ids: t.Container[str]) -> t.Iterator[Desired]:
+    """Yield the refused host, and the other hosts without data whose members cannot be running on another machine."""
+    roster = read_roster(view)
+    for desired in view.desired:
+        entry = roster.get_entry(desired.host)
+        is_lost = entry.member is not None and entry.member.id in lost_ids
+        if desired == refused or (is_lost and not entry.may_run_elsewhere):
+            yield desired
 
 
 def explain_why_not_replaced(desired: Desired, lost: LostMembers) -> str:

@@ -16,6 +16,7 @@ from ..._desired.machines import name_machines
 from ..hosts.adoption import start_hint
 from ..hosts.damaged_data import is_damaged, refuse_damaged_member
 from ..hosts.data_directory import move_aside_hint
+from ..hosts.majority import are_needed_for_quorum, find_member_ids
 from ..hosts.matching import replace_option
 from ..messages import Message, PlanWarning
 from ..plan import classify_host
@@ -89,13 +90,7 @@ def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterat
         if desired.host in exempt and not is_inconclusive:
             continue
         if observed.data.problem:
-            yield make_refusal(
-                "data-unreadable/quorum" if view.members is None else "data-unreadable/member",
-                desired.host,
-                path=observed.data.path,
-                problem=observed.data.problem.rstrip("."),
-                option=replace_option(view, desired),
-            )
+            yield _refuse_unreadable_data(view, desired)
         elif (
             classify_host(observed) == "unmanaged"
             and not view.is_healthy(desired.host)
@@ -134,6 +129,19 @@ def _is_stopped_member(view: ClusterView, observed: ObservedHost) -> bool:
     is_listed = observed.data.member_id in {member.id for member in view.known_members}
     is_stopped = observed.process is None and not observed.data.held
     return is_listed and observed.data.cluster_id == view.cluster_id and is_stopped
+
+
+def _refuse_unreadable_data(view: ClusterView, desired: Desired) -> Problem:
+    """Return the refusal for a member's unreadable data, with a remedy that fits the state of the other members."""
+    hosts = {host for host, observed in view.observed.items() if observed.data.problem or not observed.data.initialised}
+    if view.members is None:
+        code = "data-unreadable/quorum"
+    elif are_needed_for_quorum(view.members, find_member_ids(view, hosts)):
+        code = "data-unreadable/majority"
+    else:
+        code = "data-unreadable/member"
+    data, option = view.observed[desired.host].data, replace_option(view, desired)
+    return make_refusal(code, desired.host, path=data.path, problem=data.problem.rstrip("."), option=option)
 
 
 def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Problem:

@@ -11,6 +11,7 @@ import typing as t
 from ....module_utils._core.model import NOSPACE, Member
 from ..draft import amend_step, make_step
 from ..hosts.data_directory import make_space
+from ..hosts.majority import are_needed_for_quorum
 from ..messages import Message, PlanWarning
 from ..plan import Turn
 from ..view import ClusterView
@@ -22,6 +23,17 @@ _CONSEQUENCES = {
         "directory aside, run with -e etcd_replace_members=NAME, and then run etcdctl alarm disarm"
     ),
 }
+CORRUPT_MAJORITY_ADVICE = (
+    "stop no member, since too few voters would remain, and the fault may be in a member without the alarm. Compare "
+    "`etcdctl endpoint hashkv --cluster`. If a majority has the same hash, replace only the other members. Otherwise, "
+    "restore a backup with quorum.etcd.restore"
+)
+
+
+def has_corrupt_majority(view: ClusterView) -> bool:
+    """Return whether the cluster needs voters with the alarm CORRUPT for its quorum."""
+    corrupt_ids = {alarm.member_id for alarm in view.alarms() if alarm.kind != NOSPACE}
+    return are_needed_for_quorum(view.known_members, corrupt_ids)
 
 
 def plan_alarm_disarming(
@@ -64,9 +76,12 @@ def _warn_of_alarms(view: ClusterView, full: t.Sequence[str]) -> t.Iterator[Mess
         f"space on {', '.join(full)}: raise quota-backend-bytes in etcd_settings, or compact and defragment, and "
         "run again"
     )
+    consequences = dict(_CONSEQUENCES)
+    if has_corrupt_majority(view):
+        consequences["CORRUPT"] = CORRUPT_MAJORITY_ADVICE
     for kind, names in sorted(raised.items()):
         text = f"the alarm {kind} is raised for {', '.join(sorted(names))}"
-        text += f": {_CONSEQUENCES[kind]}" if kind in _CONSEQUENCES else ""
+        text += f": {consequences[kind]}" if kind in consequences else ""
         yield PlanWarning(text + (f" until there is {remedy}" if kind == NOSPACE and full else ""))
     if full and NOSPACE not in raised:
         yield PlanWarning(f"etcd will soon reject all writes, unless there is {remedy}")

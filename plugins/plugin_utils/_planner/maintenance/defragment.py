@@ -18,6 +18,7 @@ from ..plan import DEFRAGMENT, Step, Turn
 from ..refusals import make_refusal
 from ..step_options import DefragmentOptions
 from ..view import ClusterView
+from .alarms import CORRUPT_MAJORITY_ADVICE, has_corrupt_majority
 
 
 def draft_defragmentation(view: ClusterView) -> Draft:
@@ -39,12 +40,12 @@ def draft_defragmentation(view: ClusterView) -> Draft:
         free = status.db_size - status.db_size_in_use
         reason = f"{format_size(free)} of {format_size(status.db_size)} is free"
         if status.member_id in corrupt_ids:
-            warning = PlanWarning(
-                f"{desired.host} has the alarm CORRUPT, which is never disarmed: stop {desired.service} there, "
-                f"{move_aside_hint(view.observed[desired.host])}, and run quorum.etcd.site with "
-                f"{replace_option(view, desired)}"
+            replacement = (
+                f"stop {desired.service} there, {move_aside_hint(view.observed[desired.host])}, and run "
+                f"quorum.etcd.site with {replace_option(view, desired)}"
             )
-            messages.append(warning)
+            advice = CORRUPT_MAJORITY_ADVICE if has_corrupt_majority(view) else replacement
+            messages.append(PlanWarning(f"{desired.host} has the alarm CORRUPT, which is never disarmed: {advice}"))
         elif is_full or is_worth_defragmenting(status.db_size, free):
             options = DefragmentOptions(compact=is_full)
             steps.append(Step(desired.host, DEFRAGMENT, reason, member_id=status.member_id, options=options))

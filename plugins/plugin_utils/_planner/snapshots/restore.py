@@ -125,15 +125,23 @@ def check_source(view: ClusterView) -> t.Iterator[Problem]:
     source = view.options.source
     if source.kind:
         return
-    if source.text:
+    has_data = any(map(has_recoverable_data, view.observed.values()))
+    if view.healthy_voters() and not has_data:
+        code = "snapshot-missing/serving"
+    elif source.other_backup:
+        code = "snapshot-missing/only-backup"
+    elif source.text:
         code = "snapshot-missing/uncertain"
-    elif any(map(has_recoverable_data, view.observed.values())):
+    elif has_data:
         code = "snapshot-missing/none"
     elif any(observed.data.salvage for observed in view.observed.values()) and not view.absent:
         code = "snapshot-missing/gone"
     else:
         code = "snapshot-missing/nothing-left"
-    yield make_refusal(code, view.options.cluster, clusters=source.text)
+    unsearched = [host.host for host in view.absent]
+    unsearched += [host for host, observed in view.observed.items() if observed.backup and observed.backup.problem]
+    limit = f". The run could not search {', '.join(unsearched)}" if unsearched else ""
+    yield make_refusal(code, view.options.cluster, clusters=source.text, backup=source.other_backup, limit=limit)
 
 
 def make_provide_options(

@@ -10,6 +10,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.address import url_host
+from ....module_utils._core.deleted_files import DELETED_WHILE_RUNNING, RESTORE_LATEST
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
@@ -18,15 +19,24 @@ from ....module_utils._core.settings.server_settings import ServerSettings
 from ....module_utils._core.settings.unit import parse_managed_unit
 from ....module_utils._core.storage import Storage, diagnose_storage, locate_named_files
 from ..._controller_state.tls.source_addresses import rejected_source_addresses
+from ..._planner.hosts.majority import are_needed_for_quorum
 
 
 def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
     """Yield the findings for the hosts of a cluster, each of which is given with the name of its member."""
     database_bytes = max((host.db_size for _name, host in hosts), default=0)
+    needs_restore = _has_quorum_only_with_deleted_files([host for _name, host in hosts])
     for name, host in hosts:
         for obstacle in host.obstacles:
             found = finding("start-blocked", name, obstacle.problem)
-            yield dataclasses.replace(found, remedy=f"{obstacle.remedy} {found.remedy}")
+            if needs_restore and obstacle.problem.endswith(DELETED_WHILE_RUNNING):
+                yield dataclasses.replace(
+                    found,
+                    remedy="Stop no member, because too few voters could start again. Run quorum.etcd.backup now. "
+                    f"Then pause the clients' writes, take another backup, and run {RESTORE_LATEST}.",
+                )
+            else:
+                yield dataclasses.replace(found, remedy=f"{obstacle.remedy} {found.remedy}")
         if host.data.initialised:
             yield from diagnose_storage(name, describe_present_storage(host, database_bytes))
             volume = containing_volume(host.data.path)
@@ -35,6 +45,18 @@ def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Pr
         if host.files.package:
             yield finding("package-scripts", name, f"{host.files.package} is installed")
     yield from _diagnose_source_addresses(hosts)
+
+
+def _has_quorum_only_with_deleted_files(hosts: t.Sequence[ObservedHost]) -> bool:
+    """Return whether the voters that are not known to have lost data files are too few for a quorum."""
+    answers = [host.local for host in hosts if host.local is not None]
+    members = next((local.members for local in answers if local.members), ())
+    affected = [
+        host for host in hosts if any(obstacle.problem.endswith(DELETED_WHILE_RUNNING) for obstacle in host.obstacles)
+    ]
+    # Without a WAL, only the server knows its member ID.
+    member_ids = {host.local.status.member_id for host in affected if host.local and host.local.status}
+    return are_needed_for_quorum(members, member_ids)
 
 
 def _diagnose_source_addresses(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:

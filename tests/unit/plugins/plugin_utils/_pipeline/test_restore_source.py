@@ -332,3 +332,11 @@ def test_an_interrupted_restore_leaves_data_of_one_cluster(former_ids: tuple[str
     restored = {"cluster_id": "cccccc", "last_index": 5, "restored": 7, "former_ids": former_ids}
     hosts = hosts_with(etcd1={"cluster_id": "aaaaaa", "last_index": 900}, etcd2=restored)
     assert find_source("survivors", "etcd", hosts, "", ids=("aaaaaa",)).host == "etcd2"
+
+
+def test_without_surviving_data_the_source_names_the_newest_backup() -> None:
+    host = observed_with(etcd1=((1000.0, 6000.0),))["etcd1"]
+    hosts = {"etcd1": dataclasses.replace(host, data=dataclasses.replace(host.data, state="empty", last_index=None))}
+    source, latest = find_source("survivors", "etcd", hosts, ""), find_source("latest", "etcd", hosts, "")
+    assert latest.kind
+    assert (source.kind, source.text, source.other_backup) == ("", "", latest.text)

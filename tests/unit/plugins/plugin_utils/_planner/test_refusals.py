@@ -85,8 +85,8 @@ def test_refusals_are_reported_as_text_and_as_data() -> None:
     refusals = Refusals("etcd")
     refusals.add("authority-replaced/loaded", "etcd1", outdated="ca.crt")
     refusals.add("authority-replaced/loaded", "etcd2", outdated="ca.crt")
-    refusals.add("last-voter", "etcd3", word="leave")
-    refusals.add("last-voter", "etcd3", word="leave")
+    refusals.add("last-voter/leave", "etcd3")
+    refusals.add("last-voter/leave", "etcd3")
     with pytest.raises(PlanRefused) as caught:
         refusals.raise_if_any()
     replace = texts()["authority-replaced"]["loaded"]["remedy"]

@@ -67,6 +67,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.ho
     packaged,
     parted,
     restored_on_each,
+    serving_without_wal,
     taken,
     unmanaged,
 )
@@ -126,6 +127,20 @@ def keep_previous_cluster(scene: Scene) -> dict[str, t.Any]:
 
 def again(_scene: Scene) -> None:
     """Change nothing, for remedies that only need a different command."""
+
+
+BACK_UP_AND_RESTORE = (
+    "run `quorum.etcd.backup`, and `quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true`"
+)
+
+
+def back_up(scene: Scene) -> None:
+    assert scene.plan(operation=BACKUP).turns
+
+
+def back_up_and_restore(scene: Scene) -> Options:
+    back_up(scene)
+    return {"source": SNAPSHOT, "allow_data_loss": True}
 
 
 def site(scene: Scene) -> None:
@@ -525,6 +540,14 @@ CASES: dict[str, Case] = {
         {"set `etcd_restore` to the path of a snapshot": lambda _scene: {"source": SNAPSHOT}},
         {"operation": RESTORE},
     ),
+    "snapshot-missing/only-backup": Case(
+        lambda: Scene().wipe(1, 2, 3),
+        {"run `quorum.etcd.restore -e etcd_restore=latest -e etcd_allow_data_loss=true`": again},
+        {"operation": RESTORE, "source": Source(other_backup="a snapshot")},
+    ),
+    "snapshot-missing/serving": Case(
+        lambda: serving_without_wal(Scene(), 1, 2, 3), {BACK_UP_AND_RESTORE: back_up}, {"operation": RESTORE}
+    ),
     "snapshot-missing/uncertain": Case(
         lambda: Scene().wipe(1, 2, 3),
         {
@@ -923,6 +946,18 @@ CASES: dict[str, Case] = {
             "make the data available and run again": lambda scene: restored(scene, 2),
         },
     ),
+    "member-data-lost/majority": Case(
+        lambda: serving_without_wal(Scene(), 1, 2),
+        {
+            "run `quorum.etcd.backup`, and replace them with `-e etcd_replace_members=etcd1,etcd2`": back_up,
+            "restore the backup with `quorum.etcd.restore`": back_up_and_restore,
+            "make the data available and run again": Scene.observe,
+        },
+    ),
+    "member-data-lost/all": Case(
+        lambda: serving_without_wal(Scene(), 1, 2, 3),
+        {BACK_UP_AND_RESTORE: back_up, "make the data available and run again": Scene.observe},
+    ),
     "quorum-lost/cluster": Case(
         lambda: Scene().down(1, 2, 3).wipe(1, 3),
         {
@@ -1011,6 +1046,10 @@ CASES: dict[str, Case] = {
         lambda: Scene().down(2).change(2, "data", problem="broken", member_id=""),
         {"add `--become`": reset, "`-e etcd_replace_members=etcd2`": again},
     ),
+    "data-unreadable/majority": Case(
+        lambda: Scene().change_all("data", problem="broken", member_id=""),
+        {"add `--become`": reset, BACK_UP_AND_RESTORE: back_up},
+    ),
     "data-dir-changed": Case(
         lambda: (
             Scene()
@@ -1098,7 +1137,12 @@ CASES: dict[str, Case] = {
         },
         {"remove": ("etcd1", "etcd2")},
     ),
-    "last-voter": Case(
+    "last-voter/replace": Case(
+        lambda: serving_without_wal(Scene(), 1, 2, 3),
+        {BACK_UP_AND_RESTORE: lambda scene: {**back_up_and_restore(scene), "replace": ()}},
+        {"replace": ("etcd1", "etcd2", "etcd3")},
+    ),
+    "last-voter/leave": Case(
         lambda: Scene(1),
         {
             "add other members first": lambda scene: scene.more(2) and {},

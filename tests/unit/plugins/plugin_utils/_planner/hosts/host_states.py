@@ -53,6 +53,13 @@ RECOVERABLE = ObservedSalvage("db is truncated", "WAL", term=2, index=100, entri
 GONE = ObservedSalvage("db is truncated", loss="the WAL does not reach back to the first write")
 
 
+def serving_without_wal(scene: Scene, *numbers: int) -> Scene:
+    """Let members keep serving after their WAL files were deleted."""
+    for number in numbers:
+        scene.change(number, "data", state="incomplete", member_id="", cluster_id="", last_index=None)
+    return scene
+
+
 def damaged(scene: Scene, salvage: ObservedSalvage, *numbers: int) -> Scene:
     """Stop these members, and let their data be damaged."""
     scene.down(*numbers)

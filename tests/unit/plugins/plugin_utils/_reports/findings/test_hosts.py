@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deleted_files import DELETED_WHILE_RUNNING
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedDisk,
@@ -129,3 +130,24 @@ def test_a_volume_and_a_package_are_reported_without_a_measurement() -> None:
     data = dataclasses.replace(host(1).data, path="/var/lib/docker/volumes/kv/_data")
     assert codes(dataclasses.replace(host(1), data=data)) == ["data-in-volume"]
     assert codes(dataclasses.replace(host(1), files=ObservedFiles(package="etcd-server"))) == ["package-scripts"]
+
+
+def remedies_after_deleted_wal(*numbers: int) -> set[str]:
+    """Return the remedies for a cluster of three members, in which these members have lost their WAL files."""
+    deleted = (ObservedObstacle(f"0.wal {DELETED_WHILE_RUNNING}", "Use etcd_replace_members."),)
+    observed = {
+        f"etcd{number}": dataclasses.replace(host(number), obstacles=deleted if number in numbers else ())
+        for number in (1, 2, 3)
+    }
+    return {found.remedy for found in status_of(observed).findings if found.code == "start-blocked"}
+
+
+def test_deleted_files_of_a_majority_need_a_restore_instead_of_a_replacement() -> None:
+    (for_one,), (for_two,) = remedies_after_deleted_wal(1), remedies_after_deleted_wal(1, 2)
+    assert ("etcd_replace_members" in for_one, "etcd_replace_members" in for_two) == (True, False)
+
+    def check_cluster(*numbers: int) -> None:
+        for remedy in remedies_after_deleted_wal(*numbers):
+            raise QuorumError("Files were deleted.", remedy=remedy)
+
+    tried(lambda: check_cluster(1, 2, 3), check_cluster, mentions=["quorum.etcd.backup", "etcd_restore=latest"])

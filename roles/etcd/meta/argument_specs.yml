@@ -614,6 +614,7 @@ argument_specs:
           - How long snapshots and the WAL archive are kept, such as V(12h), V(7d) or V(4w). A restic repository keeps
             them up to a day longer.
           - Even if the clock is wrong, the newest snapshots are kept, as many as the schedule takes in this period.
+          - If its disk is full, a member deletes the oldest snapshots that have expired or that the repository holds.
         type: str
         default: 7d
       etcd_backup_dir:

@@ -254,6 +254,20 @@ def test_remedy_names_the_log_or_the_failed_peer(formed: Host) -> None:
     )
 
 
+def test_remedy_names_the_log_of_the_settings_that_were_rolled_back(
+    formed: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def log_command(_service: object) -> str:
+        return "less /failed.log" if "ETCD_BEHAVE" in (formed.context().files.environment() or "") else "journalctl"
+
+    monkeypatch.setattr(type(formed.context().service), "log_command", property(log_command))
+    tried(
+        lambda: update(formed, request_for(formed, settings={"ETCD_BEHAVE": "exit"})),
+        lambda: update(formed, request_for(formed)),
+        mentions=["less /failed.log"],
+    )
+
+
 def test_the_remedy_for_damaged_data_depends_on_the_other_members(formed: Host) -> None:
     bad = {"ETCD_BEHAVE": "exit"}
     formed.log_lines = ("panic: invalid database",)

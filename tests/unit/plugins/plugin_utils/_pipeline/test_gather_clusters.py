@@ -213,3 +213,11 @@ def test_a_host_joins_in_the_network_of_the_members() -> None:
     assert [spec.address for spec in found.values()] == ["10.0.0.1", "10.0.0.2", "10.0.0.3"]
     apart = specs(shown, ansible_host=reached_at, etcd_address=reached_at)
     assert apart["etcd3"].address == "192.0.2.3", "it was asked for"
+
+
+def test_each_podman_unit_follows_the_apparmor_of_its_host() -> None:
+    shown = observations(0)
+    internal = dataclasses.replace(shown["etcd2"].internal, confines_crun=True)
+    shown["etcd2"] = dataclasses.replace(shown["etcd2"], internal=internal)
+    specs = known_to_the_plan(shown, etcd_deployment="podman").specs
+    assert ["no-new-privileges" in desired_member(spec).unit for spec in specs] == [True, False, True]

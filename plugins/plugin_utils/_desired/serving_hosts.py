@@ -43,7 +43,7 @@ class PlannedHost:
     def from_spec(cls, spec: MemberSpec, *, is_proxy: bool) -> PlannedHost:
         """Describe a host by a spec whose ``connections`` are set."""
         urls = str_list(member_settings(spec).get("advertise-client-urls"))
-        return cls(spec.cluster, urls, is_proxy, is_removed=spec.name in spec.remove)
+        return cls(spec.cluster, urls, is_proxy, is_removed=spec.is_leaving)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -219,6 +219,11 @@ class MemberSpec:
         return manages_users(vars(self))
 
     @property
+    def is_leaving(self) -> bool:
+        """Whether etcd_remove_members names this host's member, so that the host is to have no member after the run."""
+        return self.name in self.remove
+
+    @property
     def has_fencing(self) -> bool:
         """Whether the member's unit has fencing. A Procfile has no unit."""
         is_wanted = bool(self.datacenter) if self.fencing is None else self.fencing

@@ -167,7 +167,7 @@ class PeerProof:
 
     def _stays(self, spec: MemberSpec) -> bool:
         """Return whether a host has a member after the plan."""
-        return spec.host not in self.plan.proxies and spec.name not in spec.remove
+        return spec.host not in self.plan.proxies and not spec.is_leaving
 
 
 def with_tests_for_check_mode(plan: HostPlan) -> HostPlan:

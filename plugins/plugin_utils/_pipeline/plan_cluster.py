@@ -474,8 +474,8 @@ def _with_kept_names(
 
 def _format_remaining_members(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence[Desired]) -> list[str]:
     """Return the table of the members that the cluster has after the plan."""
-    removed = cluster_values(cluster.specs).remove
-    staying = [own for own in desired if own.host not in cluster_plan.proxies and own.name not in removed]
+    without_member = {*cluster_plan.proxies, *(spec.host for spec in cluster.specs if spec.is_leaving)}
+    staying = [own for own in desired if own.host not in without_member]
     return format_members(staying, cluster_plan.proxies, list_unreached_members(cluster, cluster_plan))
 
 

@@ -47,5 +47,5 @@ def takes_backups(spec: MemberSpec) -> bool:
 
 def _is_leaving(spec: MemberSpec, steps: t.Sequence[Step]) -> bool:
     """Return whether the host has no server after the plan, although it is in the inventory."""
-    is_removed = spec.name in spec.remove or any(step.decommission for step in steps)
+    is_removed = spec.is_leaving or any(step.decommission for step in steps)
     return is_removed and not any(step.starts for step in steps)

@@ -157,7 +157,7 @@ def build_host_plan(
         if runs_proxy
         else []
     )
-    staying = [spec for spec in cluster.specs if spec.host not in cluster_plan.proxies and spec.name not in spec.remove]
+    staying = [spec for spec in cluster.specs if spec.host not in cluster_plan.proxies and not spec.is_leaving]
     first_member = next((spec.host for spec in staying), "")  # a member that is not removed
     replaces = _has_wrong_version(desired, cluster_plan)
     unfinished = bool(cluster.later) or secured.unfinished or secured.needed.unfinished

@@ -44,7 +44,7 @@ def choose_users_fallback(members: t.Sequence[PlayHost], run: Run, rounds: int) 
     own = {host: state for host, state in observed.items() if observed_cluster_id(state) in cluster_ids}
     if any(state.accounts for state in own.values()):
         return {}
-    staying = (spec.host for spec in specs if spec.name not in spec.remove and not observed[spec.host].files.proxy)
+    staying = (spec.host for spec in specs if not spec.is_leaving and not observed[spec.host].files.proxy)
     manager = next(staying, "")
     if manager in serving:
         return {manager: {"endpoints": [], "with_passwords": True}}

@@ -99,7 +99,7 @@ def prune_record(
     An address that a current member leaves has no data from before the restore, so there is nothing to fence.
 
     :param staying: the members as they are after the run.
-    :param forgotten: the values of etcd_remove_members.
+    :param forgotten: the addresses of the left-behind members to drop.
     :param taken: the addresses of these members, besides the addresses in their peer URLs.
     """
     lost = [each for each in find_lost_in_record(record, [*listed, *staying], taken) if not each.is_named_in(forgotten)]
@@ -117,26 +117,23 @@ def find_lost_in_record(
 
 def find_lost_members(
     observed: t.Collection[ObservedHost],
-    joining: t.Iterable[Desired] = (),
-    forgotten: t.Collection[str] = (),
+    joining: t.Sequence[Desired] = (),
     taken: t.Collection[str] = (),
 ) -> list[LostMember]:
     """Return the members that were lost in a failover or a restore, and have not rejoined, sorted by name.
 
     :param joining: desired members that count as having rejoined.
-    :param forgotten: the values of etcd_remove_members, which name members to leave out.
     :param taken: the addresses of the joining members' hosts.
     """
     serving = [host for host in observed if host.local is not None and host.local.members is not None]
-    staying = [desired for desired in joining if desired.name not in forgotten]
     lost: set[LostMember] = set()
     for cluster_id in {host.data.cluster_id for host in serving or observed}:
         # Lost members that have returned still list each other.
         listed = listed_members(host for host in observed if host.data.cluster_id == cluster_id)
-        if listed or staying:
+        if listed or joining:
             in_use = {*taken, *find_taken_addresses(observed, cluster_id)}
-            lost.update(find_lost_in_record(merge_records(observed, cluster_id), [*listed, *staying], in_use))
-    return sorted(member for member in lost if not member.is_named_in(forgotten))
+            lost.update(find_lost_in_record(merge_records(observed, cluster_id), [*listed, *joining], in_use))
+    return sorted(lost)
 
 
 def find_members_at_recorded_addresses(record: FenceRecord, members: t.Iterable[Member | Desired]) -> list[str]:

@@ -79,6 +79,7 @@ class ReportedRun(Run):
         for host in self.failed:
             self.hostvars[host].setdefault("__etcd_result", {**_FAILURE, "left": True, "turn": self.turn_number})
         if continues and not self.failed:
+            self.options = dataclasses.replace(self.options, targets=made.targets)
             self.apply(self.observe_and_plan(), may_plan_again=False)
 
     def build_status(self) -> ClusterStatus:

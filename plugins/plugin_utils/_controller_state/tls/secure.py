@@ -228,7 +228,7 @@ def _refuse_uncertified_addresses(
 ) -> None:
     """Refuse the run if a member would keep a certificate from the previous CA that lacks its desired address."""
     uncertified_servers = {}
-    for spec in (spec for spec in specs if spec.name not in spec.remove):
+    for spec in (spec for spec in specs if not spec.is_leaving):
         address = certificate_name(spec.address)
         if address in needed.missing_names.get((spec.host, "peer"), ()):
             option = format_remove_option(spec.remove, [spec.name])

@@ -81,7 +81,7 @@ def choose_releases(members: t.Sequence[PlayHost], run: Run, rounds: int) -> Rel
     if new_hosts:
         return _choose(new_hosts, [DEFAULT_RELEASE.line], run, _warn_new_cluster)
     lines = _list_open_upgrade_steps(hosts) if operation == CONVERGE else []
-    staying = [host for host in hosts if host.spec.name not in host.spec.remove and not host.observed.files.proxy]
+    staying = [host for host in hosts if not host.spec.is_leaving and not host.observed.files.proxy]
     return _choose(staying, lines, run, _warn_upgrade)
 
 

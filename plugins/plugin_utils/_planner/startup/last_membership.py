@@ -89,7 +89,7 @@ def estimate_voter_count(view: ClusterView) -> tuple[int, list[Message]]:
         count = max(len(possible), min(count, view.options.size))
     count = max([count, *initial_sizes])
     new = [
-        desired.host for desired in view.desired if desired not in possible and desired.name not in view.options.remove
+        desired.host for desired in view.desired if desired not in possible and desired.host not in view.targets.hosts
     ]
     if not new:
         return count, []

@@ -77,7 +77,6 @@ def test_dropping_a_lost_address_removes_no_member() -> None:
     plan = scene.plan(datacenter="ams", remove=("10.9.0.2:2380",))
     assert plan.fence_record == FenceRecord({"etcd1": peer_url(1)}, ("9",))
     assert actions(plan) == [dict.fromkeys(scene.observed, "sync_files")]
-    assert not find_lost_members(scene.observed.values(), forgotten=["10.9.0.2:2380"])
 
 
 def test_removing_a_member_does_not_drop_its_lost_namesake() -> None:

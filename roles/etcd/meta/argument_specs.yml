@@ -519,7 +519,7 @@ argument_specs:
           - The names or IDs of members to remove. Their servers are stopped and disabled, and their data is moved
             aside.
           - Also the names or peer addresses (C(HOST:PORT)) of members that a restore or a failover has left behind, and
-            that the cluster may forget.
+            that the cluster may forget. A restore or a failover forgets no member.
           - A name that matches no member only causes a note, so that the run can be repeated.
         type: list
         elements: str

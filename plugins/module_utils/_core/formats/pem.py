@@ -89,17 +89,31 @@ def without_private_keys(text: str) -> str:
 
 def is_complete(der: bytes) -> bool:
     """Return whether data starts with a DER sequence, and has all the bytes that the sequence announces."""
-    if len(der) < 2 or not der.startswith(_SEQUENCE_TAG):
-        return False
+    return len(der) >= 2 and der.startswith(_SEQUENCE_TAG) and len(der) >= _announced_bytes(der)
+
+
+def _announced_bytes(der: bytes) -> int:
+    """Return the size of the first DER element, including its header."""
     if der[1] < _LONG_LENGTH_FLAG:
-        return len(der) >= 2 + der[1]
+        return 2 + der[1]
     header_bytes = 2 + der[1] - _LONG_LENGTH_FLAG
-    return len(der) >= header_bytes + int.from_bytes(der[2:header_bytes], "big")
+    return header_bytes + int.from_bytes(der[2:header_bytes], "big")
+
+
+def _find_trailing_data_fault(certificates: t.Iterable[bytes]) -> str:
+    """Return the fault that data follows a complete certificate in its block, which Go rejects, or an empty string."""
+    if all(len(der) == _announced_bytes(der) for der in certificates):
+        return ""
+    return (
+        "has a certificate that is followed by other data, such as OpenSSL's trust settings "
+        "(convert each certificate with `openssl x509 -in FILE`)"
+    )
 
 
 def find_certificate_fault(content: bytes) -> str:
     """Return why a file is not usable as a certificate, or an empty string."""
-    return "" if is_complete(first_certificate(content)) else "has no valid certificate in PEM format"
+    der = first_certificate(content)
+    return _find_trailing_data_fault([der]) if is_complete(der) else "has no valid certificate in PEM format"
 
 
 def find_key_fault(content: bytes) -> str:
@@ -114,8 +128,10 @@ def find_ca_fault(content: bytes, *, may_be_empty: bool) -> str:
     blocks = parse_blocks(content)
     if not all("CERTIFICATE" in block.label and is_complete(block.der) for block in blocks):
         return "has a PEM block that is not a valid certificate"
+    if any(block.label.endswith("REQUEST") for block in blocks):
+        return "has a certificate request, but may only contain certificates"
     if blocks or may_be_empty:
-        return ""
+        return _find_trailing_data_fault(block.der for block in blocks)
     if _CERTIFICATE_END.encode() in content:
         return "has no certificate in PEM format that etcd can read (each BEGIN and END marker needs its own line)"
     return "has no certificate in PEM format"

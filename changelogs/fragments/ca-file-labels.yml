@@ -1,0 +1,5 @@
+---
+bugfixes:
+  - >-
+    etcd role, server - the start check ``tls-file-unusable`` now detects certificate requests in a CA file, and
+    certificates with OpenSSL's trust settings. etcd exits with both.

@@ -274,7 +274,12 @@ def lab_network(names: t.Sequence[str] = (), suite: str = "latest") -> t.Iterato
 
     A later run removes the hosts of a killed run. All runs on a machine share the lab numbers, so this process holds a
     lock on its number while the lab exists.
+
+    The test is skipped if ``tests/lab/up`` has found that Debian's mirror does not provide the suite.
     """
+    reason_file = ROOT / ".cache" / "lab" / f"image-{suite}.unavailable"
+    if reason_file.exists():
+        pytest.skip(reason_file.read_text().strip())
     with contextlib.ExitStack() as stack:
         number = next((number for number in range(1, 255) if _try_to_lock(stack, number)), None)
         if number is None:

@@ -11,12 +11,15 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
     Cluster,
+    Members,
     etcdctl_environment,
     is_idle,
+    list_other_voters_client_urls,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     BACKUP,
@@ -109,3 +112,24 @@ def test_etcdctl_reaches_a_member_that_stands_by() -> None:
     desired = desired_member(spec(1, datacenter="ams", stands_by=True, tls="none"))
     assert desired.client_urls != ("http://127.0.0.1:2379",)
     assert etcdctl_environment(desired, {}, [])["ETCDCTL_ENDPOINTS"] == "http://127.0.0.1:2379"
+
+
+@pytest.mark.parametrize(
+    ("desired_schemes", "listed_schemes", "expected"),
+    [
+        (["https"], ["http", "https"], ["https"]),
+        (["https"], ["http"], ["http"]),
+        (["http"], ["http", "https"], ["http", "https"]),
+    ],
+)
+def test_a_host_with_only_tls_gets_the_http_url_of_a_member_only_as_a_last_resort(
+    desired_schemes: list[str], listed_schemes: list[str], expected: list[str]
+) -> None:
+    def urls(schemes: list[str], number: int) -> tuple[str, ...]:
+        return tuple(f"{scheme}://10.0.0.{number}:2379" for scheme in schemes)
+
+    desired = dataclasses.replace(desired_member(spec(1)), client_urls=urls(desired_schemes, 1))
+    members = Members({"etcd1": desired}, (Member("b2", "etcd2", (), urls(listed_schemes, 2)),))
+    cluster = Cluster("etcd", (spec(1),), {}, (), ())
+    peers = list_other_voters_client_urls(desired, Plan("etcd", "nothing", ()), cluster, members)
+    assert tuple(peers) == urls(expected, 2)

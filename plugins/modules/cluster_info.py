@@ -24,7 +24,9 @@ extends_documentation_fragment:
   - quorum.etcd._user
 options:
   cluster:
-    description: Whether to also query the members that are not in O(endpoints), each at its first client URL.
+    description:
+      - Whether to also query the members that are not in O(endpoints), each at its first client URL that may receive
+        the login.
     type: bool
     default: true
   wait_for:

@@ -13,7 +13,8 @@ version_added: 0.1.0
 description:
   - Creates or removes a discovery token, which can be used once to bootstrap a cluster of a given size.
   - An unused token is kept, and its size is corrected if necessary. The module fails if a member has already registered
-    with the token, even if that cluster never formed.
+    with the token, even if that cluster never formed. To finish such a bootstrap, start the missing members with
+    RV(quorum.etcd.discovery_token_info#module:environment).
 extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._action_group

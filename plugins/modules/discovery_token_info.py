@@ -116,6 +116,19 @@ problem:
   returned: success
   type: str
   sample: more than one member registered as etcd1
+environment:
+  description:
+    - The additional environment variables for a member's first start, as in
+      RV(quorum.etcd.discovery_token#module:environment).
+    - Use them to start the missing members of an unfinished bootstrap.
+  version_added: 1.6.0
+  returned: success
+  type: dict
+  sample:
+    ETCD_DISCOVERY_ENDPOINTS: http://192.0.2.21:2379
+    ETCD_DISCOVERY_TOKEN: 6c007a14875d53d9bf0ef5a6fc0257c8
+    ETCD_INITIAL_CLUSTER: ""
+    ETCD_INITIAL_CLUSTER_STATE: new
 remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
@@ -128,7 +141,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._core.choices import DISCOVERY_PROTOCOLS
-from ..module_utils._discovery.protocols import open_discovery_service
+from ..module_utils._discovery.protocols import bootstrap_environment, open_discovery_service
 from ..module_utils._discovery.tokens import observe, token_result_fields
 from ..module_utils._module_support.argspec import ArgumentSpec, connection_from_params, connection_spec, run_module
 
@@ -137,7 +150,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Read the token from the discovery service, and return its size and registrations as the module's result."""
     params, connection = module.params, connection_from_params(module.params)
     with open_discovery_service(params, connection) as registry:
-        return token_result_fields(observe(registry, params["token"]))
+        observed = observe(registry, params["token"])
+        environment = bootstrap_environment(observed, registry.protocol, registry.endpoints, connection)
+        return {**token_result_fields(observed), "environment": environment}
 
 
 def main() -> None:

@@ -54,6 +54,11 @@ class MemberHealth:
         return self.name or self.id
 
     @property
+    def description(self) -> str:
+        """The name and the ID. A member without a name is easier to recognize by its peer URLs."""
+        return f"{self.name} ({self.id})" if self.name else f"{self.id} (at {', '.join(self.peer_urls)})"
+
+    @property
     def unchecked(self) -> bool:
         """Whether the member has been started, but none of the checked endpoints belongs to it."""
         return not self.endpoint and self.role != "unstarted"
@@ -260,7 +265,7 @@ def _find(now: ClusterHealth, wanted: str) -> MemberHealth:
     ]
     if len(matching_rows) == 1:
         return matching_rows[0]
-    all_members = ", ".join(f"{row.name} ({row.id})" for row in now.rows) or "unknown"
+    all_members = ", ".join(row.description for row in now.rows) or "unknown"
     raise InvalidInput(
         f"{'No member' if not matching_rows else 'More than one member'} of the cluster has the name or ID {wanted}.",
         remedy=f"The members are: {all_members}.",
@@ -346,7 +351,7 @@ def _problems(
         yield f"{labels.get(alarm.member_id, alarm.member_id or 'An unknown member')} has the alarm {alarm.kind}."
     for row in now.rows:
         if row.role == "unstarted":
-            yield f"{row.label} has never been started."
+            yield f"{row.name or row.description} has never been started."
         elif row.unchecked:
             yield f"{row.label} was not checked."
     yield from (endpoint.problem for endpoint in observed if endpoint.problem)

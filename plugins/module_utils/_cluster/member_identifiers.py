@@ -72,4 +72,7 @@ def _misspelled_members(desired: DesiredMember, members: t.Sequence[Member]) -> 
 
 def _describe(members: t.Sequence[Member]) -> str:
     """List members with their IDs and peer URLs."""
-    return ", ".join(f"{member.label} (ID {member.id} at {', '.join(member.peer_urls)})" for member in members)
+    return ", ".join(
+        f"{member.name or 'a member without a name'} (ID {member.id} at {', '.join(member.peer_urls)})"
+        for member in members
+    )

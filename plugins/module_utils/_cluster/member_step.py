@@ -68,6 +68,7 @@ class MemberChange:
 
 
 DONE = MemberChange("done")
+_START_REMEDY = "Start its server. If the server fails, read its log."
 
 
 def parse_desired_member(params: t.Mapping[str, t.Any]) -> DesiredMember:
@@ -140,7 +141,7 @@ def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = Fals
     if desired.state == "absent":
         if member is not None and member.healthy and desired.unless_healthy:
             raise Refused(
-                f"{member.label} ({member.id}) was not removed, since its server is healthy at {member.endpoint}.",
+                f"{member.description} was not removed, since its server is healthy at {member.endpoint}.",
                 remedy="Stop that server if it is no longer needed, or name the member in etcd_replace_members.",
             )
         return DONE if member is None else _decide_removal(now, member)
@@ -178,11 +179,21 @@ def awaits_second_voter(desired: DesiredMember, members: t.Sequence[Member]) -> 
 
 def _wait_for_name(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
     """Return ``wait`` if a member may still publish the desired name, and otherwise raise ``Refused``."""
-    reason = f"The cluster has no member with the name {desired.name}. {_members_text(now)}"
-    remedy = "Correct the member's name. A new member must first be added with peer_urls, and started."
-    if all(row.name for row in now.rows):
-        raise Refused(reason, remedy=remedy)
-    return MemberChange("wait", reason=reason, remedy=remedy)
+    nameless = [row for row in now.rows if not row.name]
+    if not nameless:
+        raise Refused(
+            f"The cluster has no member with the name {desired.name}. {_members_text(now)}",
+            remedy="Correct the member's name. A new member must first be added with peer_urls, and started.",
+        )
+    causes = [
+        f"The {'learner' if row.is_learner else 'voter'} {row.description} has never started, so it has no name yet."
+        for row in nameless
+    ]
+    return MemberChange(
+        "wait",
+        reason=" ".join(causes),
+        remedy=f"{_START_REMEDY} If {desired.name} is meant to be another member, correct the name.",
+    )
 
 
 def _decide_addition(desired: DesiredMember, now: ClusterHealth) -> MemberChange:
@@ -231,9 +242,9 @@ def _decide_promotion(now: ClusterHealth, row: MemberHealth, *, confirmed: bool)
         return MemberChange("promote", row.id)
     where = ", ".join(row.client_urls)
     if not where:
-        reason = f"{row.label} has not been started yet."
+        reason = f"{row.name or row.description} has not been started yet."
     elif row.healthy:
-        reason = f"{where} is healthy, but could not be identified as {row.label} ({row.id})."
+        reason = f"{where} is healthy, but could not be identified as {row.description}."
     else:
         reason = f"{row.label} does not answer at {where} as a healthy learner."
     if row.endpoint and row.problem and row.problem not in reason:
@@ -242,7 +253,7 @@ def _decide_promotion(now: ClusterHealth, row: MemberHealth, *, confirmed: bool)
         "wait",
         row.id,
         reason=reason,
-        remedy="Start its server. As a voter that is down, it would reduce the cluster's fault tolerance.",
+        remedy=f"{_START_REMEDY} As a voter that is down, the member would reduce the cluster's fault tolerance.",
         then="promote",
     )
 
@@ -325,7 +336,7 @@ def explain_temporary_rejection(reason: str, desired: DesiredMember, now: Cluste
             _unhealthy_voters_remedy(now) or "Check that the servers can reach each other at their peer URLs.",
         )
     if "too many learner" in reason:
-        learners = ", ".join(f"{row.label} ({row.id})" for row in now.rows if row.is_learner) or "unknown"
+        learners = ", ".join(row.description for row in now.rows if row.is_learner) or "unknown"
         return (
             f"The cluster has the maximum number of learners: {learners}.",
             "Promote or remove a learner first, or raise max-learners on every member (3.6 and newer).",
@@ -369,7 +380,7 @@ def versions_text(rows: t.Sequence[MemberHealth]) -> str:
 
 def _members_text(now: ClusterHealth) -> str:
     """Return a sentence that lists the names and IDs of the cluster's members."""
-    return f"Its members are: {', '.join(f'{row.label} ({row.id})' for row in now.rows)}."
+    return f"Its members are: {', '.join(row.description for row in now.rows)}."
 
 
 def _unhealthy_voters_remedy(now: ClusterHealth, but: MemberHealth | None = None) -> str:
@@ -377,4 +388,5 @@ def _unhealthy_voters_remedy(now: ClusterHealth, but: MemberHealth | None = None
     down = [row for row in now.rows if not row.healthy and not row.is_learner and (but is None or row.id != but.id)]
     if not down:
         return ""
-    return f"Restore or remove these members first: {', '.join(f'{row.label} ({row.role})' for row in down)}."
+    listed = ", ".join(f"{row.name} ({row.role})" if row.name else row.description for row in down)
+    return f"Restore or remove these members first: {listed}."

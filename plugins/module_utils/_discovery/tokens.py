@@ -269,8 +269,15 @@ def refuse_used(observed: ObservedToken) -> None:
     """Raise ``Refused`` if a member has registered with the token."""
     if not observed.registrations:
         return
+    remedy = "Use another token, or omit the token to create a new one."
+    if not observed.full and not observed.problem:
+        remedy = (
+            "To finish that bootstrap, start the missing members with the settings that discovery_token_info returns. "
+            "To start over, stop the registered members first, because they keep waiting with this token. "
+            f"{remedy}"
+        )
     raise Refused(
         f"{describe(observed)}. A token can only be used for one cluster.",
-        remedy="Use another token, or omit the token to create a new one.",
+        remedy=remedy,
         **token_result_fields(observed),
     )

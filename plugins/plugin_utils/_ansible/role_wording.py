@@ -68,6 +68,11 @@ PHRASES_BY_MODULE: t.Mapping[str, Phrases] = {
         "Check the token and the endpoints.": "Check etcd_discovery_token and etcd_discovery_endpoints.",
         "Check the token.": "Check etcd_discovery_token.",
         "Correct the token": "Correct etcd_discovery_token",
+        # The role restarts its own waiting members with the new token.
+        "To finish that bootstrap, start the missing members with the settings that discovery_token_info returns. "
+        "To start over, stop the registered members first, because they keep waiting with this token.": (
+            "That bootstrap has not finished."
+        ),
         "Use another token": "Use another etcd_discovery_token",
         "Omit the token": "Remove etcd_discovery_token",
         "omit the token": "remove that variable",

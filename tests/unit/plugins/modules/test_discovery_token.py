@@ -118,6 +118,7 @@ def test_the_password_is_not_in_the_result(call: Call) -> None:
 def test_discovery_token_info_reports_the_state_of_a_token(cluster: FakeCluster, call: Call) -> None:
     missing = call(discovery_token_info, token="tok")
     assert missing.pop("problem")
+    environment = missing.pop("environment")
     assert missing == {
         "changed": False,
         "token": "tok",
@@ -128,11 +129,12 @@ def test_discovery_token_info_reports_the_state_of_a_token(cluster: FakeCluster,
         "full": False,
         "usable": False,
     }
-    call(token="tok", size=1)
+    assert call(token="tok", size=1)["environment"] == environment
     assert call(discovery_token_info, token="tok")["usable"] is True
     cluster.client("n1").put(b"/_etcd/registry/tok/members/a1", b"n1=http://a:2380")
     observed = call(discovery_token_info, token="tok")
     assert (observed["usable"], observed["full"], observed["problem"]) == (False, True, "")
+    assert observed["environment"] == environment
     for member in cluster.members.values():
         member.up = False
     down = call(discovery_token_info, token="tok")

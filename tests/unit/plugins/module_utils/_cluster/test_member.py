@@ -268,7 +268,7 @@ def test_change_by_another_run_is_not_reported_as_changed() -> None:
 def test_addition_is_refused_at_the_limit_of_learners() -> None:
     cluster = FakeCluster()
     run(cluster, DesiredMember("learner", NEW))
-    with pytest.raises(Refused, match=r"\(a4\)") as refused:
+    with pytest.raises(Refused, match=rf"a4 \(at {NEW[0]}\)") as refused:
         run(cluster, DesiredMember("learner", ("http://other.example:2380",)), timeout=1.0)
     assert "max-learners" in refused.value.remedy
     cluster.max_learners = 2
@@ -757,6 +757,19 @@ def test_promote_and_remove_by_name() -> None:
     outcomes = [run(cluster, absent, dry=dry) for dry in (True, False, False)]
     assert [(outcome.changed, outcome.warnings) for outcome in outcomes] == [(True, ()), (True, ()), (False, ())]
     assert list(cluster.members) == ["n1", "n2", "n3"]
+
+
+def test_a_promotion_by_name_points_to_the_learner_that_has_never_started() -> None:
+    cluster = FakeCluster()
+    run(cluster, DesiredMember("learner", NEW, name="n4"))
+    voter = DesiredMember("voter", name="n4")
+    with pytest.raises(Refused, match=rf"learner a4 \(at {NEW[0]}\) has never started"):
+        run(cluster, voter)
+    tried(
+        lambda: run(cluster, voter),
+        lambda: run(cluster, DesiredMember("voter", name="n3")),
+        lambda: run(cluster, voter, lambda: cluster.start("n4")),
+    )
 
 
 def test_a_removal_by_name_spares_a_replacement_that_joins_meanwhile() -> None:

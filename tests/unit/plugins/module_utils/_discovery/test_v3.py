@@ -69,11 +69,17 @@ def test_a_missing_token_is_created(cluster: FakeCluster, v3: V3DiscoveryService
     with pytest.raises(Refused, match=r"is used by 2 of 3 members: n1 \(http://a:2380 http://b:2380\), n0") as refused:
         ensure_unused_token(v3, TOKEN, 3)
     assert refused.value.details == token_result_fields(found)
+    assert "missing members" in refused.value.remedy
     tried(
         lambda: ensure_unused_token(v3, TOKEN, 3),
         lambda: ensure_unused_token(v3, "another", 3),
         lambda: ensure_unused_token(v3, "", 3),
     )
+    put(cluster, "members/c1", "n2=http://d:2380")
+    with pytest.raises(Refused) as refused:
+        ensure_unused_token(v3, TOKEN, 3)
+    assert "missing members" not in refused.value.remedy
+    tried(lambda: ensure_unused_token(v3, TOKEN, 3), lambda: ensure_unused_token(v3, "another", 3))
     cluster.keys = {key: value for key, value in cluster.keys.items() if f"/{TOKEN}/".encode() in key}
     cluster.client("n1").put(b"/_etcd/registry/token-of-others/_config/size", b"1")
     assert remove(v3, TOKEN).changed

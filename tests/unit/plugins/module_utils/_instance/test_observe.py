@@ -148,6 +148,20 @@ def test_a_damaged_archive_does_not_prevent_a_restore(instance: Instance, tmp_pa
     assert (backup.revision, backup.reached) == (7, 0)
 
 
+def test_the_disk_of_the_backups_is_observed_before_a_schedule_exists(instance: Instance, tmp_path: Path) -> None:
+    place = BackupQuery(str(tmp_path / "backups"), "etcd", "", verifies=False)
+    assert observe(instance, run=no_command, connect=no_server, backup=place).internal.backup_disk is None
+    place = place._replace(schedule_digests={"config": "digest"})
+    disk = observe(instance, run=no_command, connect=no_server, backup=place).internal.backup_disk
+    assert disk is not None
+    assert disk.path == place.directory
+    (tmp_path / "backups/etcd.log").mkdir(parents=True)
+    (tmp_path / "backups/etcd.log/piece").write_bytes(os.urandom(1 << 16))
+    assert (
+        observe(instance, run=no_command, connect=no_server, backup=place).internal.backup_usage.total_bytes == 1 << 16
+    )
+
+
 def test_backups_below_a_missing_mount_are_unknown(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_observe, "unmounted_parent", lambda _path: "/mnt/share")
     place = BackupQuery("/mnt/share/etcd", "etcd", "", verifies=False)

@@ -213,6 +213,15 @@ def test_a_test_restore_outside_a_share_leaves_the_space_of_etcd(
     assert host.take().proven == is_verified
 
 
+@pytest.mark.parametrize(("spare_bytes", "is_verified"), [(-1, False), (0, True)])
+def test_the_copy_for_a_test_restore_without_acls_leaves_the_space_of_etcd(
+    host: Host, monkeypatch: pytest.MonkeyPatch, spare_bytes: int, is_verified: bool
+) -> None:
+    monkeypatch.setattr(room, "probe_scratch", lambda *_arguments: Scratch(host.directory, copies_snapshots=True))
+    host.leave_free(VERIFIED + DATABASE + spare_bytes)
+    assert host.take().proven == is_verified
+
+
 def test_a_repository_on_the_disk_of_the_member_leaves_the_space_of_etcd(
     host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -120,6 +120,8 @@ def test_a_child_drops_all_privileges_before_it_asks_for_the_signal(monkeypatch:
 def test_scratch_data_stays_on_its_disk_if_it_can_be_lent(tmp_path: Path) -> None:
     with unprivileged.scratch_directory(str(tmp_path), (USER, USER)) as scratch:
         assert (Path(scratch).parent, os.listdir(scratch)) == (tmp_path, [])
+    assert unprivileged.probe_scratch(str(tmp_path), (USER, USER)).parent == str(tmp_path)
+    assert os.listdir(tmp_path) == []
 
 
 @pytest.mark.parametrize("fault", ["chown is ignored", "the user cannot write"])
@@ -132,6 +134,8 @@ def test_the_local_disk_needs_space_if_the_share_cannot_be_lent(
     )
     if fault == "chown is ignored":
         monkeypatch.setattr(os, "fchown", lambda *_arguments: None)
+    (tmp_path / "share").mkdir()
+    assert unprivileged.probe_scratch(str(tmp_path / "share"), (USER, USER)).parent == str(tmp_path)
     disk.free = 1 << 20
     with pytest.raises(SnapshotError, match="2 MiB"), unprivileged.scratch_directory(
         str(tmp_path), (USER, USER), 2 << 20
@@ -153,6 +157,7 @@ def test_a_snapshot_only_needs_space_for_a_copy_without_acls(
         pytest.skip("the file system has no ACLs")
     if not has_acls:
         monkeypatch.setattr(os, "setxattr", refuse)
+    assert unprivileged.probe_scratch(str(tmp_path), (USER, USER)).copies_snapshots != has_acls
     disk.free = 0
     sharing = unprivileged.share_for_reading(str(snapshot), (USER, USER), str(tmp_path))
     with contextlib.nullcontext() if has_acls else pytest.raises(SnapshotError), sharing as shared:

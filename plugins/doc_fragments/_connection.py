@@ -16,7 +16,7 @@ options:
     description:
       - The client URLs of one or more members of the cluster, as a list or separated by commas.
       - As with C(etcdctl), V(HOST:PORT) is also accepted. Such an endpoint uses TLS if O(ca_path) or O(client_cert) is
-        set, or if the environment variable E(ETCDCTL_INSECURE_TRANSPORT) is V(false).
+        set, or if the environment variable C(ETCDCTL_INSECURE_TRANSPORT) is V(false).
       - Some modules also connect to the URLs that the members advertise. If the endpoints use HTTPS, the login is never
         sent to an HTTP URL on the network, unless one of the endpoints is such a URL too.
       - If not set, the comma-separated list in the environment variable E(ETCDCTL_ENDPOINTS) is used.

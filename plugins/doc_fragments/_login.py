@@ -17,7 +17,7 @@ options:
       - The etcd user to log in as, if authentication is enabled. The user needs the role V(root).
       - In C(module_defaults) for the action group, use the option names O(login_user) and O(login_password).
       - If not set, the name in the environment variable E(ETCDCTL_USER) is used, which may have the format
-        C(name:password) if E(ETCDCTL_PASSWORD) is unset or empty.
+        C(name:password) if C(ETCDCTL_PASSWORD) is unset or empty.
     type: str
   login_password:
     description:

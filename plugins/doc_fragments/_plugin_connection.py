@@ -16,7 +16,7 @@ options:
     description:
       - Client URLs of members. If a member does not respond, the next URL is used.
       - As with C(etcdctl), V(HOST:PORT) is also accepted. Such an endpoint uses TLS if O(ca_path) or O(client_cert) is
-        set, or if the environment variable E(ETCDCTL_INSECURE_TRANSPORT) is V(false).
+        set, or if the environment variable C(ETCDCTL_INSECURE_TRANSPORT) is V(false).
     type: list
     elements: str
     default: ["http://127.0.0.1:2379"]
@@ -46,7 +46,7 @@ options:
     description:
       - The etcd user, if authentication is enabled.
       - If not set, the name in the environment variable E(ETCDCTL_USER) is used, which may have the format
-        C(name:password) if E(ETCDCTL_PASSWORD) is unset or empty.
+        C(name:password) if C(ETCDCTL_PASSWORD) is unset or empty.
     type: str
     aliases: [login_user]
   password:

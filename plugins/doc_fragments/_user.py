@@ -19,7 +19,7 @@ options:
       - With C(module_defaults) for the action group, use the names O(login_user) and O(login_password), both there and
         in tasks. If both names are set, O(login_user) takes precedence.
       - If not set, the name in the environment variable E(ETCDCTL_USER) is used, which may have the format
-        C(name:password) if E(ETCDCTL_PASSWORD) is unset or empty.
+        C(name:password) if C(ETCDCTL_PASSWORD) is unset or empty.
     type: str
     aliases:
       - login_user

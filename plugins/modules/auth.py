@@ -42,7 +42,7 @@ options:
     description:
       - The user to log in as. Defaults to V(root) if only O(password) is set. Only V(root) can enable authentication.
       - If not set, the name in the environment variable E(ETCDCTL_USER) is used, which may have the format
-        C(name:password) if E(ETCDCTL_PASSWORD) is unset or empty.
+        C(name:password) if C(ETCDCTL_PASSWORD) is unset or empty.
     type: str
     aliases:
       - login_user

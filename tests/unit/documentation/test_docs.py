@@ -21,7 +21,6 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible.module_utils.common.parameters import env_fallback
 
 from ansible_collections.quorum.etcd.plugins.doc_fragments import _connection, _login, _user
 from ansible_collections.quorum.etcd.plugins.module_utils._client.options import login_from_environment
@@ -85,8 +84,8 @@ def environment_variables(option: Json) -> set[str]:
     fallback = option.get("fallback")
     if fallback is None:
         return set()
-    function, names = fallback
-    if function is env_fallback:
+    _function, names = fallback
+    if names[0].startswith("ETCDCTL_"):
         return set(names)
     candidates = re.findall(r'"(ETCDCTL_\w+)"', inspect.getsource(login_from_environment))
     return {variable for variable in candidates if names[0] in login_from_environment({variable: "name:password"})}

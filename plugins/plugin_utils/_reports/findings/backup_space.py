@@ -120,7 +120,7 @@ def note_early_deletions(forecasts: t.Iterable[Forecast]) -> t.Iterator[str]:
         for forecast in forecasts
         if forecast.host.has_repository
         and forecast.fits(forecast.host.keep_seconds, has_repository=True)
-        and not forecast.fits(forecast.host.keep_seconds, has_repository=False)
+        and _count_fitting_snapshots(forecast) < forecast.count_snapshots(forecast.host.keep_seconds)
     ]
     if not crowded:
         return
@@ -134,11 +134,11 @@ def note_early_deletions(forecasts: t.Iterable[Forecast]) -> t.Iterator[str]:
 
 
 def _count_fitting_snapshots(forecast: Forecast) -> int:
-    """Return how many snapshots fit next to the WAL archive and the space for the next snapshot."""
+    """Return how many snapshots the directory holds after a backup, which is at least the new and the previous one."""
     spare_bytes = forecast.available_bytes - forecast.count_needed_bytes(
         forecast.host.keep_seconds, has_repository=True
     )
-    return 1 + spare_bytes // max(forecast.database_bytes, 1)
+    return 2 + spare_bytes // max(forecast.database_bytes, 1)
 
 
 def _describe_demand(forecast: Forecast) -> str:

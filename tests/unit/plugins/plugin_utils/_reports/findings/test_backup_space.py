@@ -184,4 +184,4 @@ def test_site_judges_the_schedule_that_it_installs(
         server.update(backup=encode(observed.backup), schedule=encode(observed.schedule))
     planned = play.observe_all().run_once(plan)[0]
     assert [found["code"] for found in planned["findings"] if found["code"] == CODE] == codes
-    assert (planned["msg"].count(f"[{CODE}]"), " of 168 snapshots" in planned["msg"]) == (len(codes), has_note)
+    assert (planned["msg"].count(f"[{CODE}]"), " 8 of 168 snapshots" in planned["msg"]) == (len(codes), has_note)

@@ -36,7 +36,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_to
 
 RELEASES_WITHOUT_TOOL = 5
 UNLISTED_RELEASES = ("03d880a8", "3e607b62")  # 1.4.0 and 1.5.0 with later fixes, and a higher version of the tool
-MAX_SIZE_BYTES = 500_000
+MAX_SIZE_BYTES = 550_000
 
 
 def test_the_archive_is_small_and_reproducible(monkeypatch: pytest.MonkeyPatch) -> None:

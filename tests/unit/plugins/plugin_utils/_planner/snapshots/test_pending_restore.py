@@ -34,7 +34,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed
 
 Servers = t.Tuple[ServerAtLostAddress, ...]
-RUNS = {
+RUNS: dict[str, tuple[t.Callable[[Servers], Scene], t.Callable[[Scene], dict[str, t.Any]]]] = {
     "first restore": (before_restore, restore_options),
     "repeated restore": (after_failed_restore, restore_options),
     "site": (after_failed_restore, lambda _scene: {}),

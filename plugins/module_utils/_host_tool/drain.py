@@ -10,7 +10,6 @@
 from __future__ import annotations
 
 import argparse
-import glob
 import json
 import math
 import os
@@ -41,7 +40,7 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
     # A systemd unit calls CONFIG/away, and stops only its own member. Under any other name, the command stops all
     # members of the machine.
     is_unit = options.called_as == launcher.COMMAND
-    candidates = [config_dir] if is_unit else [config_dir, *_linked_instances().values()]
+    candidates = [config_dir] if is_unit else [config_dir, *launcher.list_linked_instances().values()]
     instances = sorted(
         directory
         for directory in set(map(os.path.realpath, candidates))
@@ -98,22 +97,13 @@ def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
     return options
 
 
-def _linked_instances() -> dict[str, str]:
-    """Return the configuration directory of each instance by service name, sorted by its ``etcd-away`` link.
-
-    The link ``etcd-away`` belongs to the service ``etcd``, and ``etcd-away-NAME`` to the service ``NAME``.
-    """
-    links = sorted(glob.glob(f"{launcher.LINK}*"))
-    return {link[len(launcher.LINK) + 1 :] or "etcd": os.path.dirname(os.path.realpath(link)) for link in links}
-
-
 def _wait_for_earlier_units(config_dir: str) -> None:
     """Wait, without a timeout, while systemd is stopping an instance whose ``etcd-away`` link sorts earlier.
 
     Without a fixed order, two machines that shut down together could each stop the member that the other waits for.
     """
     earlier = []
-    for service, directory in _linked_instances().items():
+    for service, directory in launcher.list_linked_instances().items():
         if directory == os.path.realpath(config_dir):
             break
         earlier.append(service)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measure the free space that scheduled backups must leave for their member."""
+"""Measure the free space that scheduled backups must leave for the members on their host."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from ..._core.model import ObservedDisk
 from ..._core.settings.data_directories import DataDirectories
 from ..._core.storage import Storage, count_needed_bytes
 from ..._data_directory.disks import observe_disks
+from ..._deployment.host_tool.launcher import list_linked_instances
 from ..._machine.files import require_free_space
 from .binaries import read_variables
 from .files import SnapshotError
@@ -24,19 +25,19 @@ from .stored_note import note_path, read_largest_database
 _UNKNOWN_DISK = ObservedDisk("", "", "", "")
 
 
-class ScheduledMember(t.NamedTuple):
-    """The directories and the settings of the member that a schedule backs up."""
+class LocalMember(t.NamedTuple):
+    """The directories and the settings of a member on this host."""
 
     places: DataDirectories
     environment: t.Mapping[str, str]
 
 
-def read_member(config_dir: str, config: Config) -> ScheduledMember:
-    """Return the member of the schedule with this ``backup.json``. The settings of an unmanaged server are unknown."""
+def read_member(config_dir: str, config: Config) -> LocalMember:
+    """Return the member of an instance, or the unmanaged server in ``backup.json``, whose settings are unknown."""
     if config.get("data_dir"):
-        return ScheduledMember(DataDirectories.of(config["data_dir"], config.get("wal_dir")), {})
+        return LocalMember(DataDirectories.of(config["data_dir"], config.get("wal_dir")), {})
     environment = read_variables(os.path.join(config_dir, "etcd.env"))
-    return ScheduledMember(DataDirectories.from_environment(environment), environment)
+    return LocalMember(DataDirectories.from_environment(environment), environment)
 
 
 def require_room_for_upload(config_dir: str, config: Config, location: str, size_bytes: int) -> None:
@@ -53,18 +54,31 @@ def require_room_for_upload(config_dir: str, config: Config, location: str, size
 
 
 def measure_reserve(config_dir: str, config: Config, directory: str, database_bytes: int = 0) -> int:
-    """Return the bytes that must stay free for the member on the file system of ``directory``.
+    """Return the bytes that must stay free for the host's members on the file system of ``directory``.
 
-    A file system that cannot be identified counts as shared with the member.
-
-    :param database_bytes: the size of the largest database in the cluster. The default is the size at the last
-        snapshot, or the size of the member's database if that is larger.
+    :param database_bytes: the size of the largest database in the schedule's cluster. The default is the size at the
+        last snapshot, or the size of the member's database if that is larger.
     """
-    places, environment = read_member(config_dir, config)
+    own = read_member(config_dir, config)
     if not database_bytes:
-        database_bytes = read_largest_database(note_path(config["directory"], config["cluster"], config_dir))
-        with contextlib.suppress(OSError):
-            database_bytes = max(database_bytes, os.path.getsize(places.database))
+        note = note_path(config["directory"], config["cluster"], config_dir)
+        database_bytes = max(read_largest_database(note), _measure_database(own))
+    managed = (read_member(other_dir, {}) for other_dir in list_linked_instances().values())
+    others = [member for member in managed if member.places.data != own.places.data and _measure_database(member)]
+    other_bytes = sum(_measure_member_reserve(member, directory, _measure_database(member)) for member in others)
+    return _measure_member_reserve(own, directory, database_bytes) + other_bytes
+
+
+def _measure_database(member: LocalMember) -> int:
+    """Return the size of a member's database file, or 0 if there is none."""
+    with contextlib.suppress(OSError):
+        return os.path.getsize(member.places.database)
+    return 0
+
+
+def _measure_member_reserve(member: LocalMember, directory: str, database_bytes: int) -> int:
+    """Return what one member needs on the file system of ``directory``. Unknown file systems count as the same."""
+    places, environment = member
     disks = {disk.path: disk for disk in observe_disks([directory, *places])}
     target = disks.get(os.path.normpath(directory))
     data, wal = (disks.get(path, target) if target else None for path in places)

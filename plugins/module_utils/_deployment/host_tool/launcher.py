@@ -16,6 +16,7 @@ The path is part of the unit, so changing it would restart every member.
 
 from __future__ import annotations
 
+import glob
 import json
 import os
 import re
@@ -47,6 +48,15 @@ exec "$python" -I -B -X utf8 {tool} drain {config_dir} --called-as "${{0##*/}}" 
 __import__("os").execv("/bin/sh", ["sh", *__import__("sys").argv])
 """
 _INTERPRETER = re.compile(r"^python=(.*)$", re.MULTILINE)
+
+
+def list_linked_instances() -> dict[str, str]:
+    """Return the configuration directory of each instance by service name, sorted by its ``etcd-away`` link.
+
+    The link ``etcd-away`` belongs to the service ``etcd``, and ``etcd-away-NAME`` to the service ``NAME``.
+    """
+    links = sorted(glob.glob(f"{LINK}*"))
+    return {link[len(LINK) + 1 :] or "etcd": os.path.dirname(os.path.realpath(link)) for link in links}
 
 
 class DrainCommand:

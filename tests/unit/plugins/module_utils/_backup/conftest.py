@@ -12,12 +12,19 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool import launcher
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import progress
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import PlainRestic
+
+
+@pytest.fixture(autouse=True)
+def _hide_installed_members(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep backups from leaving space for members on the machine that runs the tests."""
+    monkeypatch.setattr(launcher, "LINK", "/nowhere/etcd-away")
 
 
 @pytest.fixture

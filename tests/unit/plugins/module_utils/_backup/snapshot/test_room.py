@@ -31,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive im
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import pieces_to_replay
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, Branch, Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedDisk
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool import launcher
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
@@ -191,6 +192,23 @@ def test_the_reserve_follows_the_settings_and_the_files_of_the_member(host: Host
     assert reserve.measure_reserve(str(host.config_dir), host.config, host.directory, DATABASE) == expected_bytes
     unmanaged = {**host.config, "data_dir": "/nowhere", "wal_dir": str(wal)}
     assert reserve.measure_reserve("/nowhere", unmanaged, host.directory, DATABASE) == expected_bytes - 5 * 64_000_000
+
+
+@pytest.mark.parametrize(("device", "has_data", "member_count"), [("a", True, 2), ("b", True, 1), ("a", False, 1)])
+def test_the_members_of_other_clusters_on_the_disk_keep_their_space_too(
+    host: Host, monkeypatch: pytest.MonkeyPatch, device: str, has_data: bool, member_count: int
+) -> None:
+    other = host.config_dir / "other"
+    for directory, has_database in ((host.config_dir / "data", True), (other / "keys", has_data)):
+        (directory / "member/snap").mkdir(parents=True)
+        if has_database:
+            (directory / "member/snap/db").write_bytes(bytes(DATABASE))
+    (other / "etcd.env").write_text(f'ETCD_DATA_DIR="{other}/keys"\nETCD_WAL_DIR="{other}/log"\n')
+    monkeypatch.setattr(launcher, "LINK", str(host.config_dir / "etcd-away"))
+    os.symlink(host.config_dir / "away", launcher.LINK)
+    os.symlink(other / "away", f"{launcher.LINK}-other")
+    use_devices(monkeypatch, backups="a", data="a", wal="a", keys=device, log=device)
+    assert reserve.measure_reserve(str(host.config_dir), host.config, host.directory) == member_count * RESERVE
 
 
 def test_the_largest_database_of_the_cluster_counts_for_the_archiver_too(host: Host) -> None:

@@ -44,6 +44,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verif
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.replay import apply_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Write
+from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.accounts import Accounts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError, NoSpace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
@@ -158,6 +160,26 @@ class LateRelay(SlowRelay):
     def _carry(self, client: socket.socket) -> None:
         time.sleep(3)
         super()._carry(client)
+
+
+@pytest.mark.skipif(not SOAK, reason="etcdctl waits for the member that is down; runs with SOAK=1")
+@pytest.mark.parametrize("version", ALL_VERSIONS)
+def test_a_snapshot_with_a_login_is_proven_next_to_a_learner_and_a_member_that_is_down(
+    clusters: t.Callable[..., Cluster], tmp_path: Path, version: str
+) -> None:
+    cluster = clusters(version).bootstrap(3, ETCD_STRICT_RECONFIG_CHECK="false")
+    client, learner = cluster.client(), cluster.add_server("n4")
+    client.member_add([learner.peer_url], learner=True)
+    learner.start(ETCD_INITIAL_CLUSTER=cluster.initial_cluster(), ETCD_INITIAL_CLUSTER_STATE="existing")
+    eventually(lambda: all(member.started for member in client.members()), why="the learner has started")
+    first, second, _third = (member.name for member in client.members() if not member.is_learner)
+    client.put(b"key", b"value")
+    Accounts([cluster.client(connection=Connection(user="root", password="secret"))]).enable("secret")
+    cluster.servers[first].stop()
+    cluster.wait_healthy(second)
+    variables = {"ETCDCTL_ENDPOINTS": cluster.servers[second].client_url, "ETCDCTL_USER": "root:secret"}
+    snapshot = take_verified_snapshot(Binaries(str(release(version)), variables), str(tmp_path / "backups"), "etcd")
+    assert (snapshot.proven, snapshot.problem) == (True, "")
 
 
 def test_a_slow_login_does_not_fail_a_snapshot(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:

@@ -43,11 +43,12 @@ def diagnose_pending_restores(
         if serving:
             evidence += f". The previous cluster serves on {describe_members(serving)}"
         found = finding("restore-pending", cluster, evidence)
-        option = format_extra_vars_option("etcd_replace_members", members)
-        keep = (
-            f"To keep the previous cluster, list its members in the inventory, and run quorum.etcd.site with {option}."
-        )
-        yield dataclasses.replace(found, remedy=f"{found.remedy} {keep}")
+        # Only a cluster with a quorum can take these hosts back.
+        if serving or any(host.local is not None and host.local.healthy for host in observed.values()):
+            option = format_extra_vars_option("etcd_replace_members", members)
+            keep = f"list its members in the inventory, and run quorum.etcd.site with {option}"
+            found = dataclasses.replace(found, remedy=f"{found.remedy} To keep the previous cluster, {keep}.")
+        yield found
 
 
 def diagnose_previous_cluster(cluster: str, observed: t.Collection[ObservedHost]) -> t.Iterator[Problem]:

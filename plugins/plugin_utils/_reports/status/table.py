@@ -54,7 +54,7 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
     if status.has_no_data:
         text.append("  run quorum.etcd.restore to get lost data back, or quorum.etcd.site for a new cluster")
     stopped = ", ".join(_find_stopped_voters_for_quorum(status))
-    if stopped:
+    if stopped and not any(found.code == "restore-pending" for found in status.findings):
         text.append(f"  to regain the quorum, start {stopped}: run quorum.etcd.site")
     missing = ", ".join(_find_missing_majority(status))
     if missing:

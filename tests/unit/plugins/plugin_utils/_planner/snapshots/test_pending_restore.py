@@ -131,7 +131,8 @@ def test_the_status_reports_a_pending_restore_and_the_previous_cluster(servers: 
     assert scene.observed["etcd1"].data.cluster_id in found.reason
     assert (PREVIOUS_ID in found.reason) == bool(servers)
 
-    assert "-e etcd_replace_members=etcd1" in found.remedy
+    assert ("-e etcd_replace_members=etcd1" in found.remedy) == bool(servers)
+    assert scene.plan(**restore_options(scene), allow_data_loss=bool(servers)).turns
     list_previous_members(scene)
     assert actions(scene.plan(replace=("etcd1",)))[0] == {"etcd1": "join"}
     note_as_followed(found.remedy, found.code)

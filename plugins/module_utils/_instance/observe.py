@@ -63,6 +63,7 @@ from .._core.settings.data_directories import DataDirectories
 from .._core.settings.exposure import list_open_client_urls
 from .._core.settings.flags import variable_for_flag
 from .._core.settings.named_files import list_needed_directories
+from .._core.settings.server_settings import ServerSettings
 from .._core.settings.unit import has_fencing, is_managed_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
@@ -247,7 +248,8 @@ def observe(
     observes_fence = not os.geteuid() and has_fencing(files.unit, instance.service)  # only root can read the data
     record = read_record(data.path) if observes_fence else read_record_without_fencing(data.path)
     stored = _read_stored_members(data) if stored_members else ()
-    wait_for_lost_addresses = _start_asking_lost_addresses(record, stored, local, uses, on_host)
+    previous = (stored or _list_members_in_backups(backups.own, uses)) if stored_members else ()
+    wait_for_lost_addresses = _start_asking_lost_addresses(record, previous, local, uses, on_host)
     fence = _observe_fence(instance, files, data, process, run) if observes_fence else None
     servers_at_lost_addresses = wait_for_lost_addresses()
     return ObservedHost(
@@ -439,6 +441,13 @@ def _read_stored_members(data: ObservedData) -> tuple[StoredMember, ...]:
     from .._backup.restore.previous_members import read_surviving_members
 
     return read_surviving_members(data)
+
+
+def _list_members_in_backups(backup: ObservedBackup | None, environment: t.Mapping[str, str]) -> list[StoredMember]:
+    """Return the members that a server's own backups list, named by their addresses, in case its data is lost."""
+    schemes = [url.partition(":")[0] for url in ServerSettings(environment).peer_urls]
+    addresses = backup.identity.addresses if backup is not None and schemes else ()
+    return [StoredMember(address, f"{schemes[0]}://{address}") for address in addresses]
 
 
 def _paths_to_verify(

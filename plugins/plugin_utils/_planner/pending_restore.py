@@ -71,10 +71,13 @@ def collect_servers(observed: t.Iterable[ObservedHost]) -> dict[str, ServerAtLos
 
 
 def find_serving_members(
-    left_behind: t.Iterable[LostMember], observed: t.Collection[ObservedHost]
+    left_behind: t.Iterable[LostMember], observed: t.Collection[ObservedHost], replaced_ids: t.Iterable[str] = ()
 ) -> dict[LostMember, str]:
-    """Return the cluster ID of each left-behind member that may accept writes for an incarnation of the cluster."""
-    known_ids = {
+    """Return the cluster ID of each left-behind member that may accept writes under an ID of this cluster.
+
+    :param replaced_ids: further IDs of the cluster, which the hosts no longer have in their data.
+    """
+    known_ids = set(replaced_ids) | {
         cluster_id
         for host in observed
         for cluster_id in (

@@ -48,7 +48,7 @@ from ..step_options import (
     VerifyOptions,
 )
 from ..view import ClusterView
-from .succession import describe_left_behind, find_left_behind, plan_succession
+from .succession import describe_left_behind, find_left_behind, find_members_in_backups, plan_succession
 from .v2_keys import check_v2_keys
 
 # No cluster sustains a higher write rate, so the revisions of a restored cluster are higher than all earlier revisions.
@@ -328,7 +328,8 @@ def _find_displaced_members(view: ClusterView) -> dict[LostMember, str]:
     # Without a pending restore, the hosts may be a former member's machines, on which the user only wants to practise.
     if _list_members_serving_elsewhere(view) and (declared or not find_pending_restores(view.observed)):
         return {}
-    return find_serving_members(find_left_behind(view, plan_succession(view, view)), view.observed.values())
+    left_out = find_left_behind(view, plan_succession(view, view)) or find_members_in_backups(view)
+    return find_serving_members(left_out, view.observed.values(), view.options.source.restore.hosts.identity.ids)
 
 
 def _is_copy_onto_original(view: ClusterView) -> bool:

@@ -102,6 +102,15 @@ def find_left_behind(view: ClusterView, succession: Succession) -> list[LostMemb
     return find_lost(succession.record, succession.names, {*succession.taken, *observed})
 
 
+def find_members_in_backups(view: ClusterView) -> list[LostMember]:
+    """Return the other members in the backups of hosts that have lost their data. Their names are unknown."""
+    hosts = view.observed.values()
+    backups = [host.backup for host in hosts if host.backup is not None and not host.internal.stored_members]
+    addresses = {address for backup in backups for address in backup.identity.addresses}
+    addresses -= {address for host in hosts for address in list_server_addresses(host)}
+    return [LostMember(address, address, address) for address in sorted(addresses)]
+
+
 def describe_left_behind(lost: t.Sequence[LostMember]) -> str:
     """Name the members that a restore leaves behind, and say what to do before they return."""
     return f"{', '.join(map(str, lost))}. {advise_on_lost(lost)}"

@@ -13,7 +13,12 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFence, ServerAtLostAddress
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity, peer_addresses
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedBackup,
+    ObservedFence,
+    ServerAtLostAddress,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.pending_restore import find_pending_restores
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.planned_remedies import (
     PlannedMember,
@@ -22,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, warnings_with
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.snapshots.failed_restore import (
+    MEMBERS,
     PREVIOUS_ID,
     RECORD,
     after_failed_restore,
@@ -74,6 +80,18 @@ def test_other_answers_need_no_consent(run: str, servers: Servers) -> None:
 def test_one_host_that_reaches_the_quorum_is_enough() -> None:
     scene = before_restore((*answers(), *answers(has_quorum=False), *answers("", rejection="no", has_quorum=False)))
     assert scene.refusal_cases(**restore_options(scene)) == {"data-would-be-lost/left-behind"}
+
+
+@pytest.mark.parametrize("servers", [(), answers()], ids=["silent", "serving"])
+def test_a_host_that_has_lost_its_data_asks_the_members_in_its_backups(servers: Servers) -> None:
+    scene = before_restore(servers)
+    options = restore_options(scene, kind="file")
+    backup = ObservedBackup(identity=Identity((PREVIOUS_ID,), peer_addresses(member.url for member in MEMBERS)))
+    scene.change(1, "data", state="absent", cluster_id="", member_id="").change(1, backup=backup)
+    scene.change(1, "internal", stored_members=())
+    if servers:
+        assert scene.refusal_cases(**options) == {"data-would-be-lost/left-behind"}
+    assert scene.plan(**options, allow_data_loss=bool(servers)).turns
 
 
 def test_a_copy_needs_no_consent() -> None:

@@ -28,7 +28,9 @@ def systemd_service(monkeypatch: pytest.MonkeyPatch, outputs: str, unit: str = "
     monkeypatch.setattr(SystemdService, "environment", lambda _self: {"ETCD_LOG_OUTPUTS": outputs})
     monkeypatch.setattr(SystemdService, "unit", lambda _self: unit)
     monkeypatch.setattr(SystemdService, "log", lambda _self, **_options: (FROM_JOURNAL,))
-    return build_service(Instance("etcd", "systemd", "/config", "/data", "/releases"), lambda _command: (1, "", ""))
+    return build_service(
+        Instance("etcd", "systemd", "/config", "/data", "/releases"), lambda *_arguments, **_options: (1, "", "")
+    )
 
 
 @pytest.fixture
@@ -63,7 +65,7 @@ def test_a_procfile_entry_reads_the_log_file_in_its_settings(log: Path) -> None:
     directory = str(log.parent)
     (log.parent / "etcd.env").write_text("QUORUM_CONFIG_DIGEST=1\nETCD_LOG_OUTPUTS=etcd.log\n")
     instance = Instance("m1", "procfile", directory, "/data", "/releases", procfile_dir=directory)
-    service = build_service(instance, lambda _command: (1, "", ""))
+    service = build_service(instance, lambda *_arguments, **_options: (1, "", ""))
     assert fatal_error(service.log(since=SINCE)) == "discovery failed: invalid key"
     assert str(log) in service.log_command
 

@@ -84,7 +84,7 @@ def test_an_installed_engine_may_lack_what_the_unit_needs(
     root = create_files(tmp_path, {path: "", "run/systemd/system/any": ""})
     (tmp_path / path).chmod(0o755)
     monkeypatch.setenv("PATH", str((tmp_path / path).parent))
-    engine = Engine(name, lambda _command: (0, f"LoadState={load_state}", ""))
+    engine = Engine(name, lambda *_arguments, **_options: (0, f"LoadState={load_state}", ""))
     assert engine.find_missing_part(root=root) == missing
 
 

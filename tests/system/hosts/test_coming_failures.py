@@ -19,11 +19,12 @@ from ansible_collections.quorum.etcd.tests.system.steps import MIB, fill
 pytestmark = soak
 
 BACKUP = "quorum.etcd.backup"
+QUOTA_BYTES = 100 * MIB  # below the size from which any database is defragmented
 
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    return make_cluster(etcd_tls=True, etcd_backup_every="1d", etcd_settings={"quota-backend-bytes": 30 * MIB})
+    return make_cluster(etcd_tls=True, etcd_backup_every="1d", etcd_settings={"quota-backend-bytes": QUOTA_BYTES})
 
 
 def read_findings(cluster: Cluster, *, fails: bool = True) -> dict[tuple[str, str], str]:
@@ -79,7 +80,9 @@ def test_a_member_with_other_data_is_replaced_as_printed(cluster: Cluster) -> No
 
 
 def test_unused_space_is_released_before_the_database_is_full(cluster: Cluster) -> None:
-    fill(cluster, 25)
+    fill(cluster, 60)
+    while cluster.etcdctl("endpoint status")[0][0]["Status"]["dbSize"] < 0.85 * QUOTA_BYTES:
+        fill(cluster, 2)
     findings = read_findings(cluster)
     assert set(findings) == {("database-nearly-full", "etcd")}, "the replacement has ended the previous finding"
     assert "Set auto-compaction-retention" in findings["database-nearly-full", "etcd"]

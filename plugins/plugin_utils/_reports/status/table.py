@@ -15,6 +15,7 @@ from ....module_utils._core.duration import duration_text, time_text
 from ....module_utils._core.model import format_size
 from ....module_utils._core.text import format_table
 from ..._planner.hosts.roster import IS_UNREACHABLE
+from ..._planner.maintenance.alarms import CORRUPT_MAJORITY_ADVICE
 from .rows import HIDDEN, NOT_RUNNING, Row
 from .status import ClusterChange, ClusterStatus
 
@@ -50,7 +51,7 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
             *(_format_utc(row.valid_until)[:10] if row.valid_until else "-" for row in status.rows),
         )
         lines = [(*line, cell) for line, cell in zip(lines, expiry_cells)]
-    text = [title, *(f"  {kind}: {_REMEDIES[kind]}" for kind in status.alarms if kind in _REMEDIES)]
+    text = [title, *(f"  {kind}: {_advise_on_alarm(kind, status.rows)}" for kind in status.alarms if kind in _REMEDIES)]
     if status.has_no_data:
         text.append("  run quorum.etcd.restore to get lost data back, or quorum.etcd.site for a new cluster")
     stopped = ", ".join(_find_stopped_voters_for_quorum(status))
@@ -75,6 +76,13 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
     if status.reboots:
         text.append(f"  to reboot with quorum.etcd.reboot: {', '.join(status.reboots)}")
     return "\n".join([*text, *_backup_text(status, now), *_space_text(status), *_changes_text(status.changes)])
+
+
+def _advise_on_alarm(kind: str, rows: t.Sequence[Row]) -> str:
+    """Return the remedy for an alarm, which never stops members that the quorum needs."""
+    voters = [row for row in rows if row.is_member and not (row.stands_by or row.role.startswith("learner"))]
+    remaining_count = sum(kind not in row.alarms for row in voters)
+    return CORRUPT_MAJORITY_ADVICE if kind == "CORRUPT" and remaining_count < quorum(len(voters)) else _REMEDIES[kind]
 
 
 def _format_several_clusters_warning(status: ClusterStatus) -> str:

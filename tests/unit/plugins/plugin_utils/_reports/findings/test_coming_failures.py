@@ -185,6 +185,14 @@ def test_no_member_is_replaced_without_a_majority(groups: list[list[int]], voter
     tried(lambda: check(compared(*groups, voters=voters)), lambda: check(Scene(voters)), mentions=["--limit etcd2"])
 
 
+@pytest.mark.parametrize(("corrupt", "is_replaced"), [([1], True), ([1, 2], False)])
+def test_only_a_minority_with_the_alarm_corrupt_is_replaced(corrupt: list[int], is_replaced: bool) -> None:
+    scene = Scene()
+    scene.change(3, "local", alarms=tuple(Alarm(scene.ids[number], "CORRUPT") for number in corrupt))
+    advice = format_status(status_of(scene.observed)).splitlines()[1]
+    assert all(step in advice for step in ("stop", "aside", "etcd_replace_members", "disarm")) is is_replaced
+
+
 def test_the_latest_comparison_of_any_host_counts() -> None:
     (found,) = list_findings(compared([2, 3], [1], host=3, scene=compared([1], [2])))
     assert found.subject == "etcd1"

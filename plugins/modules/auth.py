@@ -16,6 +16,7 @@ description:
     in as that user.
   - If the module is interrupted, run it again.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

@@ -14,6 +14,7 @@ description:
   - Returns whether authentication is enabled, and all users and roles, in the forms that M(quorum.etcd.user) and
     M(quorum.etcd.role) accept.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
   - quorum.etcd._action_group

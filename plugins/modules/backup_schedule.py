@@ -19,6 +19,7 @@ description:
   - The role P(quorum.etcd.etcd#role) calls this module for its variable
     O(quorum.etcd.etcd#role:main:etcd_backup_every).
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
 attributes:
   check_mode:

@@ -21,6 +21,7 @@ description:
     certificates with the CAs of a cluster.
   - Requires C(openssl) or C(ssh-keygen) on the host.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
 attributes:
   check_mode:

@@ -21,6 +21,7 @@ description:
   - The certificate is only valid for client authentication (mTLS). Members reject it on their peer port.
   - If the application only reads its certificate at startup, notify a handler that restarts the application.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
 attributes:
   check_mode:

@@ -17,6 +17,7 @@ description:
     unknown. If only the member list cannot be read, for example without a login, the module warns.
   - Can wait until the cluster is healthy.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
   - quorum.etcd._action_group

@@ -19,6 +19,7 @@ description:
   - Fails if the disk has no space for the copy of the database that etcd writes, because etcd would exit in that case.
   - Can disarm the C(NOSPACE) alarm, which makes a cluster reject writes with the error C(database space exceeded).
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

@@ -16,6 +16,7 @@ description:
     with the token, even if that cluster never formed. To finish such a bootstrap, start the missing members with
     RV(quorum.etcd.discovery_token_info#module:environment).
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

@@ -15,6 +15,7 @@ description:
     cluster.
   - Does not fail if the token does not exist, but fails if the discovery service is not available.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
   - quorum.etcd._action_group

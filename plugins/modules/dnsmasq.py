@@ -29,6 +29,7 @@ description:
     O(unit), with which the dedicated service also answers these members.
   - Can also make the host itself use this dnsmasq, see O(resolv_conf).
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
 attributes:
   check_mode:

@@ -18,6 +18,7 @@ description:
     in O(path).
   - Use M(quorum.etcd.backup_schedule) to archive the WAL.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
 options:

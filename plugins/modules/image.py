@@ -18,6 +18,7 @@ description:
     digest differs, the name is moved to the new image.
   - Uses the engine's command line, and requires no Python library on the host.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._background
 attributes:

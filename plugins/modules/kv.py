@@ -14,6 +14,7 @@ description:
   - Writes or deletes keys, using the first of the O(endpoints) that is available.
   - If another client writes a key at the same time, the module reads and compares the new value before overwriting it.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

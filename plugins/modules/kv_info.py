@@ -14,6 +14,7 @@ description:
   - Reads one key, or all keys with the same prefix.
   - The lookup plugin P(quorum.etcd.kv#lookup) does the same on the controller.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
   - quorum.etcd._action_group

@@ -14,6 +14,7 @@ description:
   - Transfers leadership to a member or away from a member, and waits for the new leader.
   - Writes pause for a few milliseconds during the transfer.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

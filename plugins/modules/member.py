@@ -18,6 +18,7 @@ description:
     change.
   - A change waits while another run restarts a server of the cluster.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

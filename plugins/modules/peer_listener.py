@@ -16,6 +16,7 @@ description:
   - The process writes no files and ends by itself, so the module never reports a change.
   - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
 attributes:
   check_mode:

@@ -16,6 +16,7 @@ description:
     unless the host is in O(listening). A firewall can refuse connections in the same way as a host without a server.
   - Can also measure the latency of the disk that will hold the WAL. A slow disk causes a warning, not a failure.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
 options:

@@ -17,6 +17,7 @@ description:
   - If the proxy does not start, the previous unit is restored. If no proxy was running before, the service is stopped.
   - If another tool has set up a service with this name, the module fails, and neither replaces nor removes the service.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
 attributes:
   check_mode:

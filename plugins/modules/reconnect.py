@@ -19,6 +19,7 @@ description:
   - The other members must be running at their new addresses, and this member must have the newest Raft log.
   - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

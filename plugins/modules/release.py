@@ -19,6 +19,7 @@ description:
     binary, without contacting a source. If the release is incomplete or was changed, it is replaced.
   - Concurrent runs for the same directory are safe.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._background
 attributes:

@@ -24,6 +24,7 @@ description:
     programs that may overwrite it, a warning explains how to prevent that.
   - The next run completes an interrupted run. Until then, the file C(/etc/resolv.conf.pending) exists.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
 attributes:
   check_mode:

@@ -13,6 +13,7 @@ version_added: 0.1.0
 description:
   - Reads C(/etc/resolv.conf), and determines which program manages it and which upstream nameservers are used.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
 author:

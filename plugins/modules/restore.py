@@ -8,13 +8,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restore
-short_description: (internal) Run one step of a cluster restore on one host
+short_description: (internal) Run one step of a restore. To restore a cluster, use the playbook quorum.etcd.restore
 version_added: 0.1.0
 description:
+  - To restore a cluster or some of its keys, run the playbook C(quorum.etcd.restore) instead of this module.
   - Carries out one step of restoring a cluster on one host. The steps must run in the right order across all hosts, or
     the members would have different data.
   - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

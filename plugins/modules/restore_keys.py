@@ -18,6 +18,7 @@ description:
   - If the module is interrupted, run it again.
   - The collection's own keys below C(/quorum.etcd/) are never written.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

@@ -14,6 +14,7 @@ description:
   - Creates, changes or removes a role for etcd's role-based access control (RBAC), and manages its permissions.
   - Use M(quorum.etcd.user) to grant the role to users.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

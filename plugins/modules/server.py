@@ -20,6 +20,7 @@ description:
     data directory without a WAL is moved aside before a first start.
   - Usually called by the role P(quorum.etcd.etcd#role), which derives the options from a plan for the whole cluster.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

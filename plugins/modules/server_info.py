@@ -21,6 +21,7 @@ extends_documentation_fragment:
   - quorum.etcd._instance
   - quorum.etcd._connection
   - quorum.etcd._user
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
   - quorum.etcd._action_group

@@ -23,6 +23,7 @@ description:
   - The metadata of each snapshot is stored next to it, in a file with the extension C(.json).
     M(quorum.etcd.snapshot_info) reads these files.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

@@ -15,6 +15,7 @@ description:
   - With O(verify=true), the module verifies the checksum of each snapshot. C(etcdutl snapshot status) does not verify
     the checksum, and therefore accepts damaged files.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
 options:

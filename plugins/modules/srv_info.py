@@ -18,6 +18,7 @@ description:
   - Resolves each target twice, as etcd does. It queries DNS directly, and it asks the system resolver, which also reads
     C(/etc/hosts).
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
 requirements:

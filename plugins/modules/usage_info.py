@@ -17,6 +17,7 @@ description:
   - etcd's API only returns the current values of keys. Old revisions often use most of the space. To include them, read
     a O(snapshot) instead.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._info_module
   - quorum.etcd._action_group

@@ -13,6 +13,7 @@ version_added: 0.1.0
 description:
   - Creates, changes or removes an etcd user, and manages its password and roles.
 extends_documentation_fragment:
+  - quorum.etcd._python
   - quorum.etcd._attributes
   - quorum.etcd._action_group
   - quorum.etcd._connection

@@ -143,6 +143,7 @@ def test_module_is_documented(path: Path) -> None:
     assert "_info_module" in fragments(path) or attributes <= set(documented["attributes"])
     assert load(blocks["RETURN"])
     assert path.suffix != ".py" or "remedy" in load(blocks["RETURN"])
+    assert path.suffix != ".py" or "_python" in fragments(path)
     examples = yaml.safe_load(blocks["EXAMPLES"])
     is_called_by_name = path.stem != "run_module"
     assert any(f"quorum.etcd.{path.stem}" in task for task in examples) == is_called_by_name

@@ -46,8 +46,7 @@ def with_checksums(options: Result) -> Result:
 
     The user's checksums take precedence.
 
-    The upstream checksums come from the ``SHA256SUMS`` file of each etcd release: up to 3.5.33 and 3.6.14 as recorded
-    by the kubespray project, and later through ``tests/tools/upstream.py``. Nothing is added for a version that is not
+    ``docs/guides/releases.md`` gives the origin of the upstream checksums. Nothing is added for a version that is not
     listed: the module verifies it with the ``SHA256SUMS`` file next to its archive.
     """
     version = str(Version.parse_or_none(str(options.get("version"))))

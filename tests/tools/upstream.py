@@ -107,7 +107,7 @@ def pin_checksums(versions: t.Iterable[str]) -> None:
     pinned: Checksums = json.loads(CHECKSUMS.read_text())
     published = {version: download_checksums(version) for version in versions}
     for version, checksums in published.items():
-        if pinned.get(version, checksums) != checksums:
+        if not pinned.get(version, {}).items() <= checksums.items():
             raise UpstreamError(
                 f"the published checksums of {version} differ from the pinned checksums. Find out why, and remove the "
                 f"release from {CHECKSUMS.name} only if the etcd project has replaced its archives"
@@ -116,7 +116,7 @@ def pin_checksums(versions: t.Iterable[str]) -> None:
     unfinished.write_text(format_checksums({**pinned, **published}))
     unfinished.replace(CHECKSUMS)
     for version in published:
-        print(f"etcd {version}: {'already pinned' if version in pinned else 'pinned'}")
+        print(f"etcd {version}: {'already pinned' if pinned.get(version) == published[version] else 'pinned'}")
 
 
 def main(arguments: t.Sequence[str]) -> int:

@@ -63,6 +63,15 @@ def test_the_collections_table_has_the_format_that_the_command_writes() -> None:
     assert upstream.format_checksums(json.loads(text)) == text
 
 
+def test_a_release_with_one_pinned_architecture_gets_the_other_architectures(served: Path) -> None:
+    checksums = checksums_of("3.6.0")
+    upstream.CHECKSUMS.write_text(upstream.format_checksums({"3.6.0": {"amd64": checksums["amd64"]}}))
+    publish(served, "3.6.0", checksums)
+
+    assert upstream.main(["checksums", "3.6.0"]) == 0
+    assert json.loads(upstream.CHECKSUMS.read_text()) == {"3.6.0": checksums}
+
+
 def test_the_recommended_releases_are_pinned_and_a_second_run_changes_nothing(served: Path) -> None:
     for version in RECOMMENDED.values():
         publish(served, version, checksums_of(version))

@@ -7,6 +7,8 @@ bugfixes:
     address, if running members of its cluster form a majority with the voter.
   - fencing - keep a restarting voter waiting if another restore of its cluster has served. The first minute after a
     stop now only excuses unidentified servers.
+  - fencing - remember the ID of a restore on the controller even if the restore fails on some hosts. A later restore
+    from other hosts could get a lower ID, so that fencing stopped the later cluster in favour of the earlier cluster.
 minor_changes:
   - etcd role and server module - add the start check ``cluster-maybe-replaced`` to ``etcd_skip_start_checks`` and
     ``skip_start_checks``. Skipping it starts all voters that fencing keeps waiting.

@@ -27,6 +27,7 @@ from ...module_utils._backup.snapshot.files import list_local_snapshots
 from ...module_utils._core.address import url_host
 from ...module_utils._core.errors import InvalidInput, Refused
 from ...module_utils._core.identity import Identity, known_ids
+from ...module_utils._core.lineage import has_successor_id
 from ...module_utils._core.model import decode, encode
 from ...module_utils._instance.tls.lock_file import locked_directory
 from ...module_utils._machine.files import list_directory, read_text, write_atomically
@@ -225,13 +226,25 @@ def record_ids(path: str, cluster: NamedCluster) -> None:
     present = read_owner(path)
     if present is None:
         claim(path, cluster)
-    elif (
-        is_default_directory(path, cluster) and cluster.shares_id(present) and not set(cluster.ids) <= set(present.ids)
-    ):
+        return
+    is_current = known_ids((*cluster.ids, *present.ids)) == present.ids
+    if is_default_directory(path, cluster) and cluster.shares_id(present) and not is_current:
         with contextlib.suppress(OSError), _locked_for_change(path) as directory:
             present = read_owner(directory) or present
             record = dataclasses.replace(present, ids=known_ids((*cluster.ids, *present.ids)))
             write_atomically(os.path.join(directory, OWNER_FILE), render_owner(record), 0o644)
+
+
+def record_successor_id(path: str, name: str, cluster_id: str) -> None:
+    """Add the ID of a restored cluster to the record of its predecessor, if a directory has that record.
+
+    The ID comes last, because the restore may still fail.
+
+    :raises QuorumError: the record is damaged.
+    """
+    owner = read_owner(path)
+    if owner is not None and owner.cluster == name and any(has_successor_id(each, cluster_id) for each in owner.ids):
+        record_ids(path, dataclasses.replace(owner, ids=(*owner.ids, cluster_id)))
 
 
 def record_new_cluster_id(path: str, name: str, cluster_id: str) -> None:

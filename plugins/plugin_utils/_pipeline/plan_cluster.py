@@ -217,7 +217,10 @@ def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Ver
     if cluster.operation == SWITCHOVER:
         raise_if_invalid(cluster, check_switchover(cluster.specs))
     refuse_ambiguous_member_names(cluster, run.hosts)
-    return _plan_with_desired_settings(cluster, run, open_directory)
+    planned = _plan_with_desired_settings(cluster, run, open_directory)
+    if planned.record.kind == RESTORE and not run.check_mode:
+        remember_ids(cluster)  # creates the record to which the turn adds the new ID
+    return planned
 
 
 def without_lost_datacenter(host: PlayHost) -> PlayHost:

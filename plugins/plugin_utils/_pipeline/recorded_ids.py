@@ -6,6 +6,7 @@
 
 Members that are cut off miss the restores of the other members. If the user later restores the cluster from their data,
 the new ID must still follow the IDs of those restores, or fencing would stop the side that the user has chosen last.
+That includes restores that have failed on some hosts, so a restore records its ID before it replaces any data.
 """
 
 from __future__ import annotations
@@ -28,7 +29,8 @@ def list_recorded_ids(cluster: Cluster) -> tuple[str, ...]:
 def remember_ids(cluster: Cluster) -> None:
     """Record the IDs that the hosts report in the cluster's directory for snapshot copies."""
     for path in _list_directories(cluster, [cluster_values(cluster.specs).backup_fetch_dir])[1:]:
-        record_ids(path, cluster.owner)
+        with contextlib.suppress(QuorumError):  # a recovery must not depend on this record
+            record_ids(path, cluster.owner)
 
 
 def _list_directories(cluster: Cluster, copy_directories: t.Iterable[str]) -> list[str]:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import datetime as dt
 import typing as t
@@ -13,10 +14,10 @@ import typing as t
 from ....module_utils._core.errors import QuorumError
 from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import OBSERVED
-from ..._controller_state.ownership import record_new_cluster_id
+from ..._controller_state.ownership import record_new_cluster_id, record_successor_id
 from ..._controller_state.tls.directory import CLIENTS, PEERS, Directory
 from ..._controller_state.tls.secure import make_signer
-from ..._planner.plan import CERTIFY, HostPlan, HostStep
+from ..._planner.plan import CERTIFY, RESTORE, HostPlan, HostStep
 from ..._planner.refusals import Refusals
 from ..._planner.step_options import PrepareOptions
 from ..plan_data import decode_host_plan
@@ -72,6 +73,9 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         message = f"{', '.join(blocking)} failed earlier. {host} skips its remaining steps."
         return {"failed": True, "left": True, "msg": message}
 
+    if step.action == RESTORE and request.phase != "wait" and not request.check_mode:
+        with contextlib.suppress(QuorumError):  # a recovery must not depend on this record, see ``recorded_ids``
+            record_successor_id(plan.spec["backup_fetch_dir"], plan.cluster, plan.member["cluster_id"])
     has_discovery_login = request.discovery_password and plan.spec["discovery_user"]
     calls = generate_step_calls(
         plan,

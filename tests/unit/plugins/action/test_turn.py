@@ -19,7 +19,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import output
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure_digest
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import claim, read_owner
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
+    claim,
+    read_owner,
+    read_recorded_ids,
+    record_ids,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import make_key
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
@@ -35,6 +40,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     BackupOptions,
     DefragmentOptions,
     RestoreKeysOptions,
+    RestoreOptions,
     SnapshotOnHost,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.turns import SNAPSHOT, Turn, variables
@@ -217,6 +223,30 @@ def test_a_bootstrap_records_the_id_only_in_its_own_directory(
     claim(str(tls_dir), NamedCluster(recorded_ids, ("10.0.0.1:2380",), cluster="etcd"))
     assert not bootstrap(tls_dir, **options).get("failed")
     assert read_owner(str(tls_dir)) == NamedCluster(expected_ids, ("10.0.0.1:2380",), cluster="etcd")
+
+
+@pytest.mark.parametrize(
+    ("new_id", "check_mode", "expected_ids"),
+    [("c2", False, ("c1", "c2")), ("c2", True, ("c1",)), ("7000000000000000", False, ("c1",))],
+    ids=["a successor", "check mode", "a copy"],
+)
+def test_a_restore_records_the_id_of_a_successor_even_if_the_start_fails(
+    tmp_path: Path, new_id: str, check_mode: bool, expected_ids: tuple[str, ...]
+) -> None:
+    """Otherwise, a later restore from other hosts could get a lower ID, and fencing would stop that later restore."""
+    directory = str(tmp_path / ".etcd/backups/etcd")
+    previous = NamedCluster(("c1",), ("10.0.0.1:2380",), cluster="etcd")
+    claim(directory, previous)
+    known = variables(Step("etcd1", "restore", "x", bootstrap={}, options=RestoreOptions()))
+    known["planned"]["spec"]["backup_fetch_dir"] = directory
+    known["planned"]["member"] = {"cluster_id": new_id}
+    turn = Turn([{"failed": True, "msg": "The disk is full."}])
+    turn._task.check_mode = check_mode
+    assert turn.run(task_vars=known)["failed"]
+    assert read_recorded_ids(previous, directory) == expected_ids
+
+    record_ids(directory, NamedCluster((new_id, "c1"), cluster="etcd"))
+    assert read_recorded_ids(previous, directory) == (new_id, "c1"), "the ID of a finished restore comes first"
 
 
 def test_a_damaged_record_does_not_fail_a_member_that_has_started(tmp_path: Path) -> None:

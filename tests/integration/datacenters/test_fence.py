@@ -7,6 +7,8 @@
 from __future__ import annotations
 
 import itertools
+import os
+import signal
 import socket
 import subprocess
 import threading
@@ -15,7 +17,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import Answer, LocalMember, Peer
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import (
+    PENDING_RESTORE,
+    Answer,
+    LocalMember,
+    Peer,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import address_of
@@ -25,7 +32,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ServerAtLostAddress,
     StoredMember,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.fence_record import write_record
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import NEEDS_RUN
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import observe_fencing
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.lost_addresses import ask_lost_addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context, query_peers
@@ -63,9 +72,9 @@ def ask(url: str, settings: t.Mapping[str, str], seconds: float = TIMEOUT_SECOND
     return next(query_peers(LocalMember("1"), [Peer("other", url, is_listed=True)], context, seconds))
 
 
-def check_member(server: Server) -> ObservedFence:
+def check_member(server: Server, seconds: float = TIMEOUT_SECONDS) -> ObservedFence:
     places = str(server.data), str(server.data / "member" / "wal")
-    return observe_fencing("test", *places, server.environment, str, is_running=False, seconds=TIMEOUT_SECONDS)
+    return observe_fencing("test", *places, server.environment, str, is_running=False, seconds=seconds)
 
 
 @pytest.mark.parametrize(
@@ -165,6 +174,51 @@ def test_a_restored_member_without_quorum_has_not_served(clusters: Clusters, tmp
     server.start()
     answer = eventually(lambda: [found for found in [ask(server.peer_url, {}, seconds=1)] if found.cluster_id])[0]
     assert (answer.has_served, answer.has_quorum) == (False, False)
+
+
+@pytest.mark.parametrize("version", versions_since(ETCD_3_5))
+def test_a_restore_is_pending_until_its_first_quorum(clusters: Clusters, tmp_path: Path, version: str) -> None:
+    cluster = clusters(version).bootstrap(1)
+    tools, snapshot = release(version), tmp_path / "snapshot.db"
+    subprocess.run([tools / "etcdctl", f"--endpoints={cluster.endpoints[0]}", "snapshot", "save", snapshot], check=True)
+    first, second, late = servers = [configure(cluster.add_server(name), {}) for name in ("first", "second", "late")]
+    members = ",".join(f"{server.name}={server.peer_url}" for server in servers)
+    for server in servers:
+        options = [f"--initial-advertise-peer-urls={server.peer_url}", f"--name={server.name}"]
+        command = [str(tools / "etcdutl"), "snapshot", "restore", str(snapshot), f"--data-dir={server.data}"]
+        subprocess.run([*command, f"--initial-cluster={members}", *options], check=True)
+        mark_restored(str(server.data), [NEEDS_RUN])
+    assert check_member(first).doubt == PENDING_RESTORE
+
+    first.start()
+    second.start()
+    cluster.wait_healthy("first", "second")
+    assert not check_member(late).doubt, "the other members show that the cluster has served"
+    first.stop()
+    second.stop()
+    assert (check_member(first).doubt, check_member(late).doubt) == ("", PENDING_RESTORE)
+
+
+@pytest.mark.parametrize("version", versions_since(ETCD_3_5))
+def test_a_recent_write_lets_a_voter_start_despite_a_stranger(clusters: Clusters, version: str) -> None:
+    cluster = clusters(version).bootstrap(3)
+    rebooting, running, dead = cluster.servers.values()
+
+    def date_data_back() -> None:
+        for path in rebooting.data.rglob("*"):
+            os.utime(path, (0, 0))
+
+    dead.stop()
+    start_alone(cluster, configure(cluster.add_server("stranger"), {}, dead.peer_url))
+    cluster.wait_healthy(rebooting.name, running.name)
+    date_data_back()
+    cluster.client(running.name).alarms()  # the heartbeat of an idle cluster
+    assert any(path.stat().st_mtime for path in rebooting.data.rglob("*.wal"))
+    rebooting.signal(signal.SIGKILL)
+    rebooting.stop()
+    eventually(lambda: not check_member(rebooting, seconds=2).doubt)
+    date_data_back()
+    eventually(lambda: "unknown cluster" in check_member(rebooting, seconds=2).doubt)
 
 
 @pytest.mark.parametrize("scheme", ["http", "https"])

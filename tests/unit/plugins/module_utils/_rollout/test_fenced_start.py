@@ -112,22 +112,23 @@ def test_the_remedy_of_a_lasting_doubt_ends_the_wait(formed: Doubting) -> None:
 def test_only_restored_data_gets_a_permit_which_expires_after_a_killed_run(formed: Doubting) -> None:
     formed.stop()
     start_with_fencing(formed)
-    assert formed.permit is None
+    permits = [formed.permit]
     formed.stop()
     mark_restored(str(formed.root / "data"), [NEEDS_RUN])
     start_with_fencing(formed, "start")
-    assert formed.permit is not None
+    permits.append(formed.permit)
     formed.clock.sleep(start_permit.PERMIT_SECONDS)
-    assert formed.permit is None
+    permits.append(formed.permit)
+    assert [permit is not None for permit in permits] == [False, True, False]
 
 
 def test_the_permit_lasts_as_long_as_the_wait_and_ends_with_a_failure(formed: Doubting) -> None:
     mark_restored(str(formed.root / "data"), [NEEDS_RUN])
     formed.boot(math.inf)
-    permits = []
-    formed.on_sleep = lambda: permits.append(formed.permit)
+    was_valid: list[bool] = []
+    formed.on_sleep = lambda: was_valid.append(formed.permit is not None)
     with pytest.raises(ServerFailed):
         start_with_fencing(formed, start_timeout=3 * start_permit.PERMIT_SECONDS)
-    assert all(permits)
-    assert permits[-1].expires - permits[0].expires > 2 * start_permit.PERMIT_SECONDS
+    assert len(was_valid) > 2 * start_permit.PERMIT_SECONDS, "the wait checks about once a second"
+    assert all(was_valid)
     assert formed.permit is None

@@ -2,18 +2,40 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide whether a member may run, so that a replaced cluster never serves next to its successor.
+"""State the rules for restores and failovers, and decide on each host whether its member may run.
 
-This module does no I/O. The rules are:
+This module does no I/O. ``tests/unit/simulations/test_small_histories.py`` checks these rules in every small case:
 
-1. Before a member starts, and every ten seconds while it runs, it asks all current and previous members of its cluster
-   for their cluster ID.
-2. The member stops, or does not start, if a verified answer comes from a later restore of its cluster that has quorum.
-3. While its own cluster is down, a voter also does not start if it finds another restore of its cluster that may still
-   be in use, or an unknown server at the address of a current member. It keeps asking, and starts when that doubt ends.
+1. A cluster that has acknowledged writes is stopped in favour of another cluster only through a restore whose own run
+   has started a quorum, or with the user's consent. With fencing, a later boot never completes a restore.
+2. With fencing, two clusters that can identify each other never keep serving together. Without fencing, or if the
+   left-behind members know no address of a running member, the status reports both clusters. Copies, and members that
+   the user has dropped from the record, are exempt.
+3. A majority that was never replaced serves again by itself, except for the waits that the manual names.
+4. Repeating a successful ``site`` with the same options changes nothing, including the record.
 
-Only rule 2 can take down a cluster that serves, and it needs a certificate from the peer CA. Rule 3 covers the cases in
-which the two clusters no longer accept each other's certificates.
+The planner obtains the consent (``_planner/pending_restore.py``), and gives each restore a higher ID than all earlier
+restores that the hosts or the controller know. With fencing, each host asks all current and previous members for their
+cluster ID, before its member starts and every ten seconds while the member runs:
+
+* ``reason_to_stop``: the member stops, or does not start, if a later restore has a quorum. Only this decision can take
+  down a cluster that serves, so it needs an answer with a certificate from the peer CA.
+* ``is_restore_pending``: until a restored cluster has had a quorum, its members only run while a run attends them.
+* ``reason_to_wait``: while its own cluster is down, a voter waits if another restore may be in use. It also waits for a
+  stranger at a listed address, which may be a successor with another CA, unless the voter was only briefly away.
+
+The record (``FenceRecord``) has the previous members that hosts must ask and that the status must watch. Only these
+events may change its entries:
+
+* A restore or a failover that replaces a cluster adds that cluster's members, and keeps the entries of that cluster's
+  record (``_planner/snapshots/succession.py``, ``_backup/restore/previous_members.py``). It never drops a left-behind
+  member, in any plan of its run, whatever ``etcd_remove_members`` says.
+* ``site`` gives all members the union of their records (``_planner/changes/fence_record.py``).
+* An entry ends when its machine can no longer have the previous data: a current member has its address, or the run
+  decommissions the machine or makes it a proxy. With fencing, the entry of a current member's address stays until that
+  member leaves, because the left-behind members know that address.
+* ``site`` drops an entry that ``etcd_remove_members`` names, according to the run's first plan with a quorum
+  (``_planner/hosts/removal_targets.py``). Once another host or member has had its name, only its address names it.
 """
 
 from __future__ import annotations

@@ -35,7 +35,8 @@ _ABANDONED_SECONDS = 30 * DAY_SECONDS  # a cluster without a backup for this lon
 _ID_COUNT = 1 << 64
 STEP = 1 << 46
 """The width of the range in which a restore places the new ID. A restore tries 262,144 tokens on average."""
-_RELATED_STEPS = 32  # a restore advances the ID by two steps at most
+# A restore advances the ID by two steps at most. One unrelated ID in 8,192 looks like a successor by chance.
+_RELATED_STEPS = 32
 _COARSE_STEP_DIVISOR = 256
 
 T = t.TypeVar("T")

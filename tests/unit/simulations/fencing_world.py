@@ -31,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedHost,
     ObservedService,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import judge_answers
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import lost_members as planning
@@ -144,12 +145,7 @@ class Fencing:
         member = fencing.LocalMember(machine.cluster.id, machine.record.former_ids, not listed[machine.name])
         names = {*listed, *machine.record.members} - {machine.name}
         answers = [world.ask(machine, fencing.Peer(name, url_of(name), name in listed)) for name in sorted(names)]
-        return ObservedFence(
-            machine.record,
-            stop=fencing.reason_to_stop(member, answers),
-            doubt="" if is_running else fencing.reason_to_wait(member, fencing.Start(1e9), answers),
-            problems=tuple(fencing.find_problems(member, answers)),
-        )
+        return judge_answers(member, machine.record, answers, None if is_running else fencing.Start(1e9))
 
     def find_lost(self, record: FenceRecord, members: t.Sequence[Member]) -> list[str]:
         return [member.label for member in planning.find_lost_in_record(record, members)]

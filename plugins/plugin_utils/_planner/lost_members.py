@@ -4,9 +4,8 @@
 
 """Keep track of the members that a restore or a failover has left behind, and report what prevents fencing.
 
-A lost member stays in the record until it has rejoined, or the user has named it in ``etcd_remove_members``. A member
-has rejoined only if its address is in use again: a replacement with the same name does not keep the old machine from
-returning.
+``module_utils/_cluster/fencing_rules.py`` says what may add or drop an entry of the record. A member has rejoined only
+if its address is in use again: a replacement with the same name does not keep the old machine from returning.
 
 A run cannot change a lost member. With fencing, the member only detects the restore if a server at an address that it
 knows has a certificate that it trusts, so a run keeps such an address and certificate.

@@ -16,6 +16,7 @@ import typing as t
 
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.former_members import LostMember, find_lost
+from ...module_utils._core.lineage import has_successor_id
 from ...module_utils._core.model import ObservedHost, ServerAtLostAddress
 from ...module_utils._core.settings.data_directories import is_staging_path
 from ...module_utils._core.text import escape_unprintable, format_extra_vars_option
@@ -86,10 +87,12 @@ def find_serving_members(
             *(host.fence.related_ids if host.fence else ()),
         )
     }
+    # A host that has only received restored data has no fencing yet that would report the ID of a later restore.
     serving_ids = {
         address: server.cluster_id
         for address, server in collect_servers(observed).items()
-        if server.cluster_id and server.cluster_id in known_ids and server.has_quorum is not False
+        if server.cluster_id and server.has_quorum is not False
+        if any(server.cluster_id == each or has_successor_id(each, server.cluster_id) for each in known_ids)
     }
     return {member: serving_ids[member.address] for member in left_behind if member.address in serving_ids}
 
@@ -105,10 +108,17 @@ def warn_of_unidentified_servers(view: ClusterView, left_behind: t.Iterable[Lost
     servers = collect_servers(view.observed.values())
     for member in left_behind:
         server = servers.get(member.address)
-        if server is not None and not server.cluster_id:
+        if server is None:
+            continue
+        if not server.cluster_id:
             yield PlanWarning(
                 f"the server at the address of {member} cannot be identified ({escape_unprintable(server.rejection)}). "
                 "If that server is the member and serves clients, their writes are lost"
+            )
+        elif server.has_quorum is not False and not find_serving_members([member], view.observed.values()):
+            yield PlanWarning(
+                f"the server at the address of {member} serves the unknown cluster "
+                f"{escape_unprintable(server.cluster_id)}. If that cluster is another restore, its writes are lost"
             )
 
 

@@ -40,6 +40,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed
 
 Servers = t.Tuple[ServerAtLostAddress, ...]
+UNRELATED_ID = f"{int(PREVIOUS_ID, 16) ^ 1 << 63:x}"
 RUNS: dict[str, tuple[t.Callable[[Servers], Scene], t.Callable[[Scene], dict[str, t.Any]]]] = {
     "first restore": (before_restore, restore_options),
     "repeated restore": (after_failed_restore, restore_options),
@@ -66,7 +67,7 @@ def test_members_that_serve_are_named_and_need_consent(run: str, has_quorum: boo
 @pytest.mark.parametrize("run", RUNS)
 @pytest.mark.parametrize(
     "servers",
-    [(), answers(has_quorum=False), answers("abc"), answers("", rejection="no TLS", has_quorum=False)],
+    [(), answers(has_quorum=False), answers(UNRELATED_ID), answers("", rejection="no TLS", has_quorum=False)],
     ids=["silent", "without a quorum", "unrelated", "unidentified"],
 )
 def test_other_answers_need_no_consent(run: str, servers: Servers) -> None:
@@ -75,6 +76,12 @@ def test_other_answers_need_no_consent(run: str, servers: Servers) -> None:
     made = scene.plan(**make_options(scene))
     assert made.turns
     assert bool(warnings_with(made, "no TLS")) == any(server.rejection for server in servers)
+    assert bool(warnings_with(made, UNRELATED_ID)) == any(server.cluster_id == UNRELATED_ID for server in servers)
+
+
+def test_a_later_restore_that_no_host_knows_needs_consent() -> None:
+    scene = after_failed_restore(answers(f"{int(PREVIOUS_ID, 16) + 1000:x}"))
+    assert scene.refusal_cases(**restore_options(scene)) == {"data-would-be-lost/pending"}
 
 
 def test_one_host_that_reaches_the_quorum_is_enough() -> None:

@@ -117,6 +117,7 @@ PARTS = (
             "tests/unit/simulations/test_fencing_histories.py",
             "tests/unit/simulations/test_hidden.py",
             "tests/unit/simulations/test_history_sequences.py",
+            "tests/unit/simulations/test_small_histories.py",
             "tests/unit/plugins/plugin_utils/_planner/datacenters/test_failover.py",
         ),
     ),

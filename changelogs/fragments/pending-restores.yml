@@ -8,12 +8,12 @@ bugfixes:
   - restore, site - a restore, or a run that completes a failed restore, could stop a previous cluster that served
     clients again, and lose its writes. The run now asks the members that the restore leaves out, and needs
     ``etcd_allow_data_loss`` if they serve.
-  - restore, failover - ``survivors@ID`` could choose a later restore of the named cluster. Data with exactly that ID now
-    takes precedence.
+  - restore, failover - ``survivors@ID`` could choose a later restore of the named cluster. Data with exactly that ID
+    now takes precedence.
   - restore - a repeated restore could record members that have fencing as members without fencing.
   - restore - if the old machines returned after a recovery without ``etcd_restore_as``, a drill used their backups
     without asking.
-  - restore - a dry run now ends with ``etcd_allow_data_loss`` whenever the real run needs it, and the summary of a drill
-    no longer advises restarting the applications or erasing the original's members.
+  - restore - a dry run now ends with ``etcd_allow_data_loss`` whenever the real run needs it, and the summary of a
+    drill no longer advises restarting the applications or erasing the original's members.
   - etcd role - the unit that watches a member with fencing now returns after ``SIGTERM``. The next run replaces that
     unit without restarting the member.

@@ -581,8 +581,8 @@ argument_specs:
           - Whether a restore may replace the data of a running cluster or data that may be newer than the backup,
             discard keys of the v2 API, or lose the last writes in damaged data. Only allowed in runs that restore a
             single cluster.
-          - Also lets a restore, or a run of C(quorum.etcd.site) that completes a failed restore, replace a cluster whose
-            left-behind members serve clients.
+          - Also lets a restore, or a run of C(quorum.etcd.site) that completes a failed restore, replace a cluster
+            whose left-behind members serve clients.
         type: bool
         default: false
       etcd_destroy:

@@ -35,6 +35,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.chec
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import lost_members as planning
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.fencing import diagnose_fencing
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_system
 from ansible_collections.quorum.etcd.tests.unit.support import peer_pki
 
@@ -221,7 +222,8 @@ class World:
     def report(self, cluster: Etcd) -> list[str]:
         """Return what the status and the plan show for the hosts of a cluster."""
         observed = {machine.name: self.observe(machine) for machine in self.machines_of(cluster) if not machine.network}
-        return list(planning.describe_problems(observed))
+        findings = diagnose_fencing(observed, {name: name for name in observed})
+        return [*planning.describe_problems(observed), *map(str, findings)]
 
     # --- runs of quorum.etcd.site for the data center that has taken over, which may be killed ---
 

@@ -204,7 +204,7 @@ def _why_down(observed: ObservedHost) -> str:
     if service.away:
         return describe_drain(service)
     if service.fenced:
-        return "its server has not started yet: fencing cannot rule out a failover"
+        return "its server has not started yet: fencing keeps the start waiting"
     if _keeps_exiting(service) and not observed.data.damage:
         cause = f": {service.error}" if service.error else ""
         return f"its server keeps exiting, and systemd has restarted it {service.restarts} times{cause}"

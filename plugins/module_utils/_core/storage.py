@@ -27,7 +27,7 @@ class Storage:
     """The disks of a member's directories, each of which is ``None`` if it is unknown.
 
     :ivar environment: the settings of the server.
-    :ivar database_bytes: the size of the largest database in the cluster, which the leader may send to the member.
+    :ivar database_bytes: the size of the member's database, or of a larger database that a leader may send to it.
     :ivar has_database: whether the disk ``data`` already holds the member's database.
     :ivar wal_bytes: the space that the member's WAL already takes on the disk ``wal``.
     :ivar named_files: the known disks of the files that settings name, each with the names of these settings.

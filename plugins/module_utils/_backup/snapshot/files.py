@@ -193,28 +193,35 @@ def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int 
     return [snapshot.path for snapshot in old]
 
 
-def prune_descriptions(directory: str, newest: Snapshot, keep: float, now: float, least: int = 1) -> None:
+def prune_descriptions(
+    directory: str, newest: Snapshot, keep: float, now: float, least: int = 1, steady_since: float | None = None
+) -> None:
     """Delete the descriptions of ``list_deleted_snapshots`` at the time at which ``prune`` would delete the snapshots.
 
     :param newest: identifies the cluster. It may be a snapshot that is about to be taken.
+    :param steady_since: see ``list_deletable_snapshots``. The default is the time of ``newest``.
     """
     deleted = {snapshot.path for snapshot in list_deleted_snapshots(directory)}
     if not deleted:
         return
     others = [each for each in _read_descriptions(directory) if each.path != newest.path]
     newest_first = _prunable_snapshots(others, newest, keep, now)
-    for snapshot in _select_expired(newest_first, newest, keep, now, least):
+    for snapshot in _select_expired(
+        newest_first, keep, now, newest.time if steady_since is None else steady_since, least
+    ):
         if snapshot.path in deleted:
             remove_file(f"{snapshot.path}.json")
 
 
 def list_deletable_snapshots(
-    directory: str, upcoming: Snapshot, keep: float, now: float
+    directory: str, upcoming: Snapshot, keep: float, now: float, steady_since: float
 ) -> tuple[list[Snapshot], list[Snapshot]]:
     """Return the expired and the unexpired snapshots that may make room for ``upcoming``, each oldest first.
 
     These are the snapshots that the cluster may ``prune``, except for its newest and its newest verified snapshot. A
     snapshot that the guard against jumps of the clock protects counts as unexpired.
+
+    :param steady_since: a time since which the clock has not jumped, so that later gaps are real.
     """
     newest_first = _prunable_snapshots(list_local_snapshots(directory), upcoming, keep, now)
     # Snapshots from a clock that was ahead, or of the cluster's past, must not stand in for the newest snapshots.
@@ -224,7 +231,7 @@ def list_deletable_snapshots(
         for group in (newest_first, [each for each in present if not is_in_future(each.time, now)])
         for snapshot in (*group[:1], *_select_newest_verified(group, upcoming.cluster_id))
     ]
-    expired = _select_expired(newest_first, upcoming, keep, now)
+    expired = _select_expired(newest_first, keep, now, steady_since)
     deletable = [snapshot for snapshot in reversed(newest_first) if snapshot not in kept]
     return [each for each in deletable if each in expired], [each for each in deletable if each not in expired]
 
@@ -236,11 +243,12 @@ def remove_snapshot(snapshot: Snapshot) -> None:
 
 
 def _select_expired(
-    newest_first: t.Sequence[Snapshot], latest: Snapshot, keep: float, now: float, least: int = 1
+    newest_first: t.Sequence[Snapshot], keep: float, now: float, steady_since: float, least: int = 1
 ) -> list[Snapshot]:
-    """Return the snapshots that have expired once ``latest``, which is not among them, is taken."""
-    times = sorted((snapshot.time for snapshot in (latest, *newest_first)), reverse=True)
-    kept_count = minimum_to_keep(times, keep, now, least) - 1
+    """Return the snapshots that have expired once one more snapshot is taken, which counts toward ``least``."""
+    times = [steady_since, *(snapshot.time for snapshot in newest_first if snapshot.time < steady_since)]
+    may_have_jumped = minimum_to_keep(times, keep, now, least=0) > 0
+    kept_count = max(least, len(newest_first) if may_have_jumped else 0) - 1
     return [snapshot for snapshot in newest_first[kept_count:] if now - snapshot.time > keep]
 
 

@@ -31,11 +31,13 @@ from .reserve import measure_reserve
 from .restic import Restic
 from .restic_entries import Entry, stored_numbers, tagged_cluster_ids
 from .restic_program import is_repository_configured
-from .stored_note import note_path, write_largest_database
+from .stored_note import note_path, record_attempt, write_largest_database
 from .unprivileged import Ids, probe_scratch
 from .verification import Cluster
 
 _LISTING_STALL_SECONDS = 60.0  # the backup directory is locked in the meantime
+_MAX_MISSED_TURNS = 3
+CLOCK_REMEDY = "Check the clock. If it is right, delete the oldest snapshots there, or wait for etcd_backup_keep."
 
 
 def make_room(config: Config, owner: Ids | None, seen: Cluster) -> SnapshotNeeds:
@@ -44,17 +46,20 @@ def make_room(config: Config, owner: Ids | None, seen: Cluster) -> SnapshotNeeds
     The caller must hold the lock of the backup directory.
 
     :param owner: the user with which the test restore runs.
+    :raises SnapshotError: only the guard against jumps of the clock keeps the snapshot from getting room.
     """
     directory, database_bytes = config["directory"], seen.find_largest_database_bytes()
+    note, now = note_path(directory, config["cluster"], config["config_dir"]), time.time()
     with contextlib.suppress(OSError):  # the disk may be full
-        write_largest_database(note_path(directory, config["cluster"], config["config_dir"]), database_bytes)
+        write_largest_database(note, database_bytes)
+    steady_since = record_attempt(note, now, max(config["keep"], _MAX_MISSED_TURNS * config["every"] * seen.voters))
     reserved_bytes = measure_reserve(config["config_dir"], config, directory, database_bytes)
     needs = _calculate_needs(config, owner, database_bytes, reserved_bytes)
     if seen.voters == 1:  # there is no second snapshot to compare with
         needs = needs._replace(verified=needs.restored)
     # The archiver deletes no snapshots, so the room must last until this member's next turn.
     with_archive = database_bytes + _calculate_archive_room(config, reserved_bytes, seen.voters)
-    goals = [need for need in reversed(needs) if need != sys.maxsize]
+    goals = sorted({*needs, max(with_archive, needs.unverified)} - {sys.maxsize}, reverse=True)
     upcoming = Snapshot(
         path="",
         cluster=config["cluster"],
@@ -62,16 +67,29 @@ def make_room(config: Config, owner: Ids | None, seen: Cluster) -> SnapshotNeeds
         member=seen.member,
         version=seen.version,
         revision=0,
-        time=time.time(),
+        time=now,
         size=seen.size,
         former_ids=seen.ids[1:],
         members=seen.urls,
         branches=seen.branches,
     )
-    if not _delete_for_first_goal(config, upcoming, [max(goals[0], with_archive), *goals]):
+    if not _delete_for_first_goal(config, upcoming, goals, steady_since):
         # Otherwise the WAL archive could never shrink, because only new snapshots make these descriptions expire.
-        prune_descriptions(directory, upcoming, config["keep"], upcoming.time)
+        prune_descriptions(directory, upcoming, config["keep"], now, steady_since=steady_since)
+        _refuse_if_clock_is_in_doubt(config, upcoming, needs.unverified)
     return needs
+
+
+def _refuse_if_clock_is_in_doubt(config: Config, upcoming: Snapshot, needed_bytes: int) -> None:
+    """Raise ``SnapshotError`` if the snapshots that were just spared would make room, were the clock trusted."""
+    directory = config["directory"]
+    old = list_deletable_snapshots(directory, upcoming, config["keep"], upcoming.time, steady_since=-math.inf)[0]
+    if shutil.disk_usage(directory).free + sum(measure_file(snapshot.path) for snapshot in old) >= needed_bytes:
+        raise SnapshotError(
+            f"{directory} has no room for a snapshot. Its old snapshots are not deleted yet, because the clock may "
+            "have jumped: for longer than etcd_backup_keep, no snapshot was attempted.",
+            remedy=CLOCK_REMEDY,
+        )
 
 
 def _calculate_needs(config: Config, owner: Ids | None, database_bytes: int, reserved_bytes: int) -> SnapshotNeeds:
@@ -96,7 +114,7 @@ def _calculate_archive_room(config: Config, reserved_bytes: int, voters: int) ->
     return calculate_archive_need(reserved_bytes) + growth_bytes
 
 
-def _delete_for_first_goal(config: Config, upcoming: Snapshot, goals: t.Sequence[int]) -> bool:
+def _delete_for_first_goal(config: Config, upcoming: Snapshot, goals: t.Sequence[int], steady_since: float) -> bool:
     """Delete the fewest snapshots that reach the first reachable goal, and return whether any goal is reached.
 
     :param goals: amounts of free space in bytes, the largest first.
@@ -104,7 +122,7 @@ def _delete_for_first_goal(config: Config, upcoming: Snapshot, goals: t.Sequence
     directory = config["directory"]
     if shutil.disk_usage(directory).free >= goals[0]:
         return True
-    expired, unexpired = list_deletable_snapshots(directory, upcoming, config["keep"], upcoming.time)
+    expired, unexpired = list_deletable_snapshots(directory, upcoming, config["keep"], upcoming.time, steady_since)
     candidates = expired
     if sum(measure_file(snapshot.path) for snapshot in expired) < goals[0] - shutil.disk_usage(directory).free:
         candidates = [*expired, *_select_stored(config["cluster"], unexpired)]

@@ -26,7 +26,7 @@ from .repository import record_stored_snapshot, verify_and_record_store
 from .reserve import require_room_for_upload
 from .restic import Restic
 from .restic_program import is_repository_configured
-from .room import make_room
+from .room import CLOCK_REMEDY, make_room
 from .stored_note import note_path
 from .unprivileged import set_user_and_parent_death_signal
 from .verification import NO_SPACE_REMEDY, Cluster, MakeRoom, take_verified_snapshot
@@ -213,7 +213,7 @@ def take_and_prune(
     try:
         snapshot = take()
     except SnapshotError as error:
-        if keep and error.remedy == NO_SPACE_REMEDY:
+        if keep and error.remedy in (NO_SPACE_REMEDY, CLOCK_REMEDY):
             own_id = Cluster.known_ids(programs)[:1]
             previous = next((each for each in list_local_snapshots(directory, cluster) if each.ids[:1] == own_id), None)
             removed = prune(directory, previous, keep, time.time(), least) if previous else []

@@ -96,6 +96,21 @@ def write_largest_database(note: str, size_bytes: int) -> None:
     write_atomically(_hidden_path(note, "size"), str(size_bytes), 0o600)
 
 
+def record_attempt(note: str, now: float, max_gap_seconds: float) -> float:
+    """Record a scheduled snapshot, which may fail, and return since when the attempts have followed without a gap.
+
+    The clock has not jumped far since that time, even if no snapshot has succeeded.
+    """
+    path, steady_since = _hidden_path(note, "attempts"), now
+    with contextlib.suppress(ValueError, TypeError):
+        first, last = map(float, json.loads(read_text(path)))
+        if first <= last <= now <= last + max_gap_seconds:
+            steady_since = first
+    with contextlib.suppress(OSError):  # the disk may be full
+        write_atomically(path, json.dumps([steady_since, now]), 0o600)
+    return steady_since
+
+
 def _hidden_path(note: str, suffix: str) -> str:
     """Return the path of a further record. Each record has its own file, as earlier releases reject a longer note."""
     directory, name = os.path.split(note)

@@ -85,6 +85,8 @@ _POLL_SECONDS = 0.05  # how often the WAL is read; a restored point in time may 
 _LATE_READ_SECONDS = 0.1  # entries that are read this long after the previous read get the times of both reads
 _JOURNAL_SECONDS = 1.0  # how often the time journal is written; a power cut loses the times since then
 _MAX_RETRY_SECONDS = 5.0  # the longest pause between attempts while the WAL cannot be archived
+# How long a piece waits for space, which a test restore or an old WAL file only takes for a short time.
+_MAX_SPACE_WAIT_SECONDS = 120.0
 _INITIAL_PERIOD_SECONDS = 60.0  # the longest archiving period while a chain has no base snapshot
 _PRUNE_INTERVAL_SECONDS = 3600.0  # how often old pieces are removed
 _KEEP_REPLACED_SECONDS = 3600.0  # how long a replaced piece stays, because a restore may still be reading it
@@ -399,6 +401,7 @@ def archive(config: Config, stopping: threading.Event) -> None:
     due, every, running = 0.0, _INITIAL_PERIOD_SECONDS, True
     journal_written = time.monotonic()
     chain_without_base: Chain | None = None
+    space = _SpaceWatch(config)
 
     def write() -> list[Chain]:
         """Check the free space, write a piece and the metrics, and return the member's chains."""
@@ -424,6 +427,9 @@ def archive(config: Config, stopping: threading.Event) -> None:
                 due = min(due, now + 1)  # the names of pieces have whole seconds
             chain_without_base = None
         is_due = not now < due <= now + every  # also true if the clock was set back
+        may_wait = running and 0 <= now - due < _MAX_SPACE_WAIT_SECONDS and current.size < PIECE_BYTES
+        if may_wait and current.read_during(space.is_lacking):
+            continue  # an error would end the reading, and the next writes would have no exact times
         own = current.read_during(write) if is_due or current.size >= PIECE_BYTES or not running else []
         if is_due and running:
             if not own or not is_replayable(own[-1].pieces):
@@ -490,6 +496,26 @@ def _verify_space(config: Config) -> None:
     make_directory(directory)
     needed_bytes = calculate_archive_need(measure_reserve(os.path.dirname(config.path), config.values, directory))
     require_free_space(directory, needed_bytes, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
+
+
+class _SpaceWatch:
+    """Tells whether the next piece lacks space, and measures a full disk only every few seconds."""
+
+    def __init__(self, config: Config) -> None:
+        """Store the configuration. Nothing is measured yet."""
+        self._config = config
+        self._lacked_at = -math.inf
+
+    def is_lacking(self) -> bool:
+        """Return whether ``_verify_space`` fails, or has just failed."""
+        if time.monotonic() - self._lacked_at < _MAX_RETRY_SECONDS:
+            return True
+        try:
+            _verify_space(self._config)
+        except SnapshotError:
+            self._lacked_at = time.monotonic()
+            return True
+        return False
 
 
 def _remove_partial_files(directory: str, member_id: str) -> None:

@@ -23,12 +23,13 @@ def warn_of_unfit_storage(view: ClusterView, steps: t.Sequence[Step]) -> t.Itera
     if view.options.operation not in (CONVERGE, RESTORE) or view.options.keys:
         return
     replaced = {step.host for step in steps if step.decommission}
-    sizes = [view.observed[desired.host].db_size for desired in view.desired if desired.host not in replaced]
-    database_bytes = max([view.options.source.size, *sizes])
+    voters = [desired.host for desired in view.desired if desired.host not in replaced and not desired.stands_by]
+    voter_bytes = max([view.options.source.size, *(view.observed[host].db_size for host in voters)])
     hosts: dict[Problem, list[str]] = {}
     for desired in view.desired:
         observed = view.observed[desired.host]
         keeps_data = observed.data.initialised and desired.host not in replaced
+        database_bytes = max(voter_bytes, observed.db_size if keeps_data else 0)
         for found in diagnose_storage("", _forecast_storage(desired, observed, database_bytes, keeps_data=keeps_data)):
             hosts.setdefault(found, []).append(desired.host)
     for found, names in hosts.items():

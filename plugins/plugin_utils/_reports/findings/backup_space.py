@@ -20,6 +20,8 @@ from ....module_utils._core.storage import count_needed_bytes
 from .hosts import describe_present_storage
 
 CODE = "backup-disk-too-small"
+# The newest and the newest verified snapshot. With room for only one, no snapshot is verified after an unverified one.
+_UNDELETABLE_SNAPSHOTS = 2
 
 
 class ScheduledHost(t.NamedTuple):
@@ -54,6 +56,11 @@ class Forecast:
         """Return how many snapshots the directory holds with this retention."""
         return math.ceil(keep_seconds / self.turn_seconds)
 
+    def count_kept_snapshots(self, keep_seconds: int, *, has_repository: bool) -> int:
+        """Return how many snapshots cannot be deleted to make room."""
+        count = self.count_snapshots(keep_seconds)
+        return min(count, _UNDELETABLE_SNAPSHOTS) if has_repository else count
+
     def predict_archive_bytes(self, keep_seconds: int) -> int:
         """Return the size of the WAL archive with this retention."""
         size_bytes, age_seconds = self.archive.size_bytes, self.archive.age_seconds
@@ -64,8 +71,8 @@ class Forecast:
         return size_bytes + round(self.archive.hourly_bytes * (keep_seconds - age_seconds) / HOUR_SECONDS)
 
     def count_needed_bytes(self, keep_seconds: int, *, has_repository: bool) -> int:
-        """Return the space that the schedule needs. With a repository, only the newest snapshot must stay."""
-        count = 1 if has_repository else self.count_snapshots(keep_seconds)
+        """Return the space that the schedule needs."""
+        count = self.count_kept_snapshots(keep_seconds, has_repository=has_repository)
         return count * self.database_bytes + self.predict_archive_bytes(keep_seconds) + self.working_bytes
 
     def fits(self, keep_seconds: int, *, has_repository: bool) -> bool:
@@ -134,17 +141,17 @@ def note_early_deletions(forecasts: t.Iterable[Forecast]) -> t.Iterator[str]:
 
 
 def _count_fitting_snapshots(forecast: Forecast) -> int:
-    """Return how many snapshots the directory holds after a backup, which is at least the new and the previous one."""
+    """Return how many snapshots the directory holds after a backup, including the new snapshot."""
     spare_bytes = forecast.available_bytes - forecast.count_needed_bytes(
         forecast.host.keep_seconds, has_repository=True
     )
-    return 2 + spare_bytes // max(forecast.database_bytes, 1)
+    return _UNDELETABLE_SNAPSHOTS + 1 + spare_bytes // max(forecast.database_bytes, 1)
 
 
 def _describe_demand(forecast: Forecast) -> str:
     """Return the available and the needed space, with the parts of the needed space."""
     host = forecast.host
-    count = 1 if host.has_repository else forecast.count_snapshots(host.keep_seconds)
+    count = forecast.count_kept_snapshots(host.keep_seconds, has_repository=host.has_repository)
     archive_bytes = forecast.predict_archive_bytes(host.keep_seconds)
     needed_bytes = forecast.count_needed_bytes(host.keep_seconds, has_repository=host.has_repository)
     parts = [

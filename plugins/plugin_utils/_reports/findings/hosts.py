@@ -15,6 +15,7 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.container_mappings import containing_volume
+from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ....module_utils._core.settings.unit import parse_managed_unit
 from ....module_utils._core.storage import Storage, diagnose_storage, locate_named_files
@@ -24,7 +25,7 @@ from ..._planner.hosts.majority import are_needed_for_quorum
 
 def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
     """Yield the findings for the hosts of a cluster, each of which is given with the name of its member."""
-    database_bytes = max((host.db_size for _name, host in hosts), default=0)
+    voter_bytes = max((host.db_size for _name, host in hosts if not _is_learner(host)), default=0)
     needs_restore = _has_quorum_only_with_deleted_files([host for _name, host in hosts])
     for name, host in hosts:
         for obstacle in host.obstacles:
@@ -38,7 +39,7 @@ def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Pr
             else:
                 yield dataclasses.replace(found, remedy=f"{obstacle.remedy} {found.remedy}")
         if host.data.initialised:
-            yield from diagnose_storage(name, describe_present_storage(host, database_bytes))
+            yield from diagnose_storage(name, describe_present_storage(host, max(voter_bytes, host.db_size)))
             volume = containing_volume(host.data.path)
             if volume:
                 yield finding("data-in-volume", name, f"`volume prune` deletes {volume}")
@@ -57,6 +58,12 @@ def _has_quorum_only_with_deleted_files(hosts: t.Sequence[ObservedHost]) -> bool
     # Without a WAL, only the server knows its member ID.
     member_ids = {host.local.status.member_id for host in affected if host.local and host.local.status}
     return are_needed_for_quorum(members, member_ids)
+
+
+def _is_learner(host: ObservedHost) -> bool:
+    """Return whether a host runs a learner, whose database is never sent to another member."""
+    status = host.local.status if host.local is not None else None
+    return STANDS_BY in (host.environment or {}) or (status is not None and status.is_learner)
 
 
 def _diagnose_source_addresses(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:

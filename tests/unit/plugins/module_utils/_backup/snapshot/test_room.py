@@ -38,6 +38,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
 from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import FakePrograms
 
 MIB, HOUR, DAY = 1 << 20, 3600, 86400
 NOW = 100 * DAY
@@ -220,6 +221,15 @@ def test_the_largest_database_of_the_cluster_counts_for_the_archiver_too(host: H
     assert reserve.measure_reserve(str(host.config_dir), host.config, host.directory) == RESERVE + 8 * MIB
 
 
+def test_the_database_of_a_standby_member_does_not_count() -> None:
+    programs = FakePrograms(1, {})
+    seen = Cluster(programs)
+    seen._members[-1]["clientURLs"] = ["standby"]
+    with mock.patch.object(programs, "run_etcdctl", return_value=[]) as etcdctl:
+        seen.find_largest_database_bytes()
+    assert sorted(etcdctl.call_args.kwargs["endpoint"].split(",")) == ["u1", "u2", "u3"]
+
+
 @pytest.mark.parametrize(("spare_bytes", "is_verified"), [(-1, False), (0, True)])
 def test_a_test_restore_outside_a_share_leaves_the_space_of_etcd(
     host: Host, monkeypatch: pytest.MonkeyPatch, spare_bytes: int, is_verified: bool
@@ -326,6 +336,21 @@ def test_room_is_left_for_the_wal_archive(host: Host, repository: PlainRestic, m
     assert host.ages == [0, 1, 2]
 
 
+def test_unverified_snapshots_do_not_take_the_room_of_the_wal_archive(host: Host, repository: PlainRestic) -> None:
+    host.config["log_every"] = 60
+    host.add(3, 2, 1, is_stored=True)
+    host.leave_free(UNVERIFIED + 16 * MIB, less_snapshots=1)
+    assert (host.take().proven, host.ages) == (False, [0, 1, 2])
+
+
+def test_snapshots_are_verified_again_after_a_late_upload(host: Host, repository: PlainRestic) -> None:
+    """The forecast asks for this much room: two snapshots, and the next snapshot with its verification."""
+    host.add(5, is_stored=True)
+    host.add(4, 3, 2, 1, is_stored=True, proven=False)
+    host.leave_free(VERIFIED, less_snapshots=3)
+    assert (host.take().proven, host.ages) == (True, [0, 1, 5])
+
+
 @pytest.mark.parametrize("future_ages", [(), (-50,)], ids=["steady clock", "clock was ahead"])
 def test_the_newest_and_the_newest_verified_snapshot_stay(
     host: Host, repository: PlainRestic, future_ages: tuple[int, ...]
@@ -386,12 +411,49 @@ def test_expired_snapshots_make_room_while_the_repository_is_down(
 
 def test_after_a_jump_of_the_clock_only_the_oldest_snapshot_counts_as_expired(host: Host) -> None:
     host.add(4, 3, 2, 1)
+    host.leave_free(0)
+    assert host.try_to_take() is None  # an attempt before the jump does not cover the gap
     host.clock.now = NOW + 365 * DAY
     host.leave_free(UNVERIFIED, less_snapshots=2)
     assert (host.try_to_take(), host.ages) == (None, [1, 2, 3, 4])
     host.leave_free(UNVERIFIED, less_snapshots=1)
     host.take()
     assert host.ages == [-365, 1, 2, 3]
+
+
+@pytest.mark.parametrize("keep_days", [7, 1], ids=["same retention", "shortened retention"])
+def test_snapshots_that_have_failed_for_long_are_no_jump_of_the_clock(host: Host, keep_days: int) -> None:
+    host.config["every"] = HOUR
+    host.add(0.4, 0.3, 0.2, 0.1)
+    host.leave_free(0)
+    for day in range(keep_days + 2):
+        host.clock.now = NOW + day * DAY
+        assert host.try_to_take() is None
+    host.config["keep"] = keep_days * DAY
+    host.leave_free(UNVERIFIED, less_snapshots=2)
+    host.take()
+    assert host.ages == [-keep_days - 1, 0.1, 0.2]
+
+
+@pytest.mark.parametrize("way", ["delete", "wait"])
+def test_a_host_that_was_stuck_without_a_record_says_why_and_recovers(host: Host, way: str) -> None:
+    oldest = host.add(24, 23, 22, 21)[:2]
+    host.leave_free(UNVERIFIED, less_snapshots=2)
+
+    def delete() -> None:
+        for snapshot in oldest:
+            os.unlink(snapshot.path)
+        host.take()
+
+    def wait() -> None:
+        for _day in range(7):
+            host.clock.now += DAY
+            assert host.try_to_take() is None
+        host.clock.now += DAY
+        host.take()
+
+    tried(host.take, {"delete": delete, "wait": wait}[way], mentions=["clock", "etcd_backup_keep"])
+    assert host.ages[1:] == [21, 22]
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import collections
+import contextlib
 import dataclasses
 import errno
 import json
@@ -778,6 +779,28 @@ def test_a_full_buffer_is_written_before_the_period_ends(
     monkeypatch.setattr(archiver, "PIECE_BYTES", 1000)
     run_archiver(config(member, tmp_path), clock, idle, lambda: member.grow(50), lambda: member.grow(1))
     assert [piece.last for piece in member.chains()[0].pieces] == [3, 53, 54]
+
+
+@pytest.mark.usefixtures("helpers")
+@pytest.mark.parametrize("full_seconds", [100, 200])
+def test_a_short_lack_of_space_only_delays_a_piece(
+    member: Member, tmp_path: Path, clock: FakeClock, disk: FakeDisk, full_seconds: int
+) -> None:
+    def fill() -> None:
+        disk.free = 0
+        member.grow(1)
+
+    def skip() -> None:
+        clock.now += 9
+
+    def free() -> None:
+        assert [piece.last for piece in member.chains()[0].pieces] == [3]
+        disk.free = FakeDisk().free
+
+    steps = (idle, fill, *(full_seconds // 10) * [skip], free, skip, lambda: member.grow(1))
+    with pytest.raises(SnapshotError) if full_seconds > 120 else contextlib.nullcontext():
+        run_archiver(config(member, tmp_path), clock, *steps)
+    assert [piece.last for piece in member.chains()[0].pieces] == ([3] if full_seconds > 120 else [3, 4, 5])
 
 
 def test_a_clock_that_is_set_back_ends_the_period_but_starts_no_second_helper(

@@ -99,7 +99,7 @@ def with_archive(*values: t.Any) -> BackupUsage:
 NEEDS = {
     "the tutorial's schedule": (Case(), NEEDED),
     "a disk of its own": (Case(disk=SECOND), NEEDED - RESERVE),
-    "a repository": (Case(variables=RESTIC), NEEDED - 55 * GIB),
+    "a repository": (Case(variables=RESTIC), NEEDED - 54 * GIB),
     "present snapshots": (Case(usage=BackupUsage(snapshot_bytes=50 * GIB)), NEEDED - 50 * GIB),
     "snapshots of another cluster": (Case(usage=BackupUsage(other_snapshot_bytes=50 * GIB)), NEEDED),
     "a shared directory": (Case(usage=BackupUsage(members=("etcd1", "etcd2", "etcd3"))), NEEDED + 112 * GIB),
@@ -147,6 +147,18 @@ def test_a_wal_archive_that_does_not_fit_is_a_finding_despite_a_repository() -> 
     case = Case(10 * GIB, variables=RESTIC, usage=with_archive(3 * GIB, DAY, 128 * MIB))
     shorter = dataclasses.replace(case, keep_seconds=2 * DAY)
     tried(case.check, shorter.check, mentions=["etcd_backup_keep to 2d"])
+
+
+def test_a_large_standby_member_only_needs_more_space_itself() -> None:
+    """Otherwise the backups, which leave the voters' space, would not stop before the finding."""
+    voter, learner = Case(RESERVE).observe(1), host(2, learner=True)
+    assert learner.local is not None
+    assert learner.local.status is not None
+    local = dataclasses.replace(learner.local, status=dataclasses.replace(learner.local.status, db_size=2 * GIB))
+    findings = status_of(
+        {"etcd1": voter, "etcd2": dataclasses.replace(learner, local=local, disks=voter.disks)}
+    ).findings
+    assert [found.subject for found in findings if found.code == "disk-space-low"] == ["etcd2"]
 
 
 def test_low_disk_space_names_the_backups_on_that_disk() -> None:

@@ -95,9 +95,12 @@ class Cluster:
         return healthy[period % len(healthy)] == self._own
 
     def find_largest_database_bytes(self) -> int:
-        """Return the size of the largest database among the members that answer."""
+        """Return the size of the largest database among the voters that answer. No learner sends its database."""
+        urls = dict.fromkeys(
+            url for each in self._members if not each.get("isLearner") for url in self._client_urls(each)
+        )
         try:
-            answers = self._ask_members("status") or ()
+            answers = self._programs.run_etcdctl("endpoint", "status", endpoint=",".join(urls)) or ()
         except SnapshotError:  # with a login, etcdctl gives up at the first member that is down
             answers = ()
         return max([self.size, *(int(answer["Status"].get("dbSize", 0)) for answer in answers)])

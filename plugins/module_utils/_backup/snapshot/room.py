@@ -109,7 +109,7 @@ def _calculate_archive_room(config: Config, reserved_bytes: int, voters: int) ->
     """Return the free bytes with which the WAL archive can grow as usual until this member's next snapshot."""
     if not config.get("log_every"):
         return 0
-    hours = config["every"] * voters / HOUR_SECONDS
+    hours: float = config["every"] * voters / HOUR_SECONDS
     growth_bytes = math.ceil(hours * measure_archive(config["directory"], config["cluster"]).hourly_bytes)
     return calculate_archive_need(reserved_bytes) + growth_bytes
 

@@ -11,6 +11,9 @@ minor_changes:
     kept if most of the compared members agree with it.
 bugfixes:
   - backup, snapshot - name the login if etcd rejects the user, or requires a user.
+  - >-
+    backup, defragment, usage, restore - a wrong ``etcd_auth_password`` is refused as ``members-not-observable``, with
+    the login as its remedy. The refusal ``no-healthy-member`` used to advise starting or restoring the cluster.
   - defragment playbook - also defragment a database that only its unused space keeps at 80 % of the quota or more.
   - status - a server in a restart loop is no longer described as waiting for its start, and its error is shown.
   - status - a snapshot that a member has contradicted is no longer described as not compared with the members.

@@ -124,6 +124,14 @@ def check_servers_are_observable(view: ClusterView) -> t.Iterator[Problem]:
             yield make_refusal(code, desired.host, problem=problem, endpoint=local.endpoint)
 
 
+def prefer_denied_access(view: ClusterView, outage: Problem) -> list[Problem]:
+    """Return the refusal ``outage``, or the refusals for denied access if that is why no member seems healthy."""
+    answers = (observed.local for observed in view.observed.values())
+    is_denied = any(local is not None and local.healthy and local.denied for local in answers)
+    refusals = list(check_servers_are_observable(view)) if is_denied else []
+    return refusals or [outage]
+
+
 def _is_stopped_member(view: ClusterView, observed: ObservedHost) -> bool:
     """Return whether a host has the data of a listed member, and no process uses that data."""
     is_listed = observed.data.member_id in {member.id for member in view.known_members}

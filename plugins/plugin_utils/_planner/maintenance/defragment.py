@@ -10,6 +10,7 @@ import dataclasses
 
 from ....module_utils._core.defragmentation import is_worth_defragmenting
 from ....module_utils._core.model import NOSPACE, Space, format_size
+from ..checks.preflight import prefer_denied_access
 from ..draft import Draft
 from ..hosts.data_directory import move_aside_hint
 from ..hosts.matching import replace_option
@@ -30,7 +31,8 @@ def draft_defragmentation(view: ClusterView) -> Draft:
     :raises PlanRefused: the cluster has no quorum.
     """
     if view.members is None:
-        raise make_refusal_error(view, make_refusal("no-healthy-member/defragment", view.options.cluster))
+        outage = make_refusal("no-healthy-member/defragment", view.options.cluster)
+        raise make_refusal_error(view, *prefer_denied_access(view, outage))
     messages = warn_of_absent_hosts(view)
     corrupt_ids = {alarm.member_id for alarm in view.alarms() if alarm.kind != NOSPACE}
     is_full = any(alarm.kind == NOSPACE for alarm in view.alarms())

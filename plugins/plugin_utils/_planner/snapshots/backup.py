@@ -10,6 +10,7 @@ import dataclasses
 
 from ....module_utils._core.model import Desired, Status
 from ....module_utils._core.version import Version
+from ..checks.preflight import prefer_denied_access
 from ..draft import Draft
 from ..messages import PlanWarning, make_refusal_error
 from ..plan import BACKUP, CONVERGE, Plan, Step, Turn
@@ -26,7 +27,8 @@ def draft_backup(view: ClusterView) -> Draft:
     """
     voters = view.healthy_voters()
     if not voters:
-        raise make_refusal_error(view, make_refusal("no-healthy-member/backup", view.options.cluster))
+        outage = make_refusal("no-healthy-member/backup", view.options.cluster)
+        raise make_refusal_error(view, *prefer_denied_access(view, outage))
     writers = _find_snapshot_writers(view)
     if not writers:
         hosts = ", ".join(desired.host for desired, _status in voters)

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+from ..checks.preflight import prefer_denied_access
 from ..draft import Draft
 from ..messages import Message, PlanNote, PlanWarning, make_refusal_error, raise_if_refused
 from ..plan import RESTORE_KEYS, USAGE, Step, Turn
@@ -29,7 +30,8 @@ def draft_usage(view: ClusterView) -> Draft:
     """
     voters = view.healthy_voters()
     if not voters:
-        raise make_refusal_error(view, make_refusal("no-healthy-member/usage", view.options.cluster))
+        outage = make_refusal("no-healthy-member/usage", view.options.cluster)
+        raise make_refusal_error(view, *prefer_denied_access(view, outage))
     host = view.choose_follower(voters)
     local = view.observed[host].local
     options = UsageOptions((local.endpoint,) if local is not None else ())
@@ -44,7 +46,8 @@ def draft_key_restore(view: ClusterView) -> Draft:
     source, voters = view.options.source, view.healthy_voters()
     raise_if_refused(view, check_source(view))
     if not voters:
-        raise make_refusal_error(view, make_refusal("no-healthy-member/keys", view.options.cluster))
+        outage = make_refusal("no-healthy-member/keys", view.options.cluster)
+        raise make_refusal_error(view, *prefer_denied_access(view, outage))
     if source.kind == "data":
         raise make_refusal_error(view, refuse_needless_recovery(view))
     host = view.choose_follower(voters, source.host)

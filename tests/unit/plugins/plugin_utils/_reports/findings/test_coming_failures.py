@@ -26,8 +26,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedHistory,
     Supervisor,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DEFRAGMENT
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, DEFRAGMENT, USAGE
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange, encode_changes
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.planned_remedies import (
     PlannedMember,
     PlannedRemedies,
@@ -272,6 +273,16 @@ def test_remedies_for_a_rejected_login_of_backups() -> None:
         lambda: check(unmanaged(scheduled(""))),
         mentions=["quorum.etcd.backup_schedule"],
     )
+
+
+@pytest.mark.parametrize("operation", [BACKUP, DEFRAGMENT, USAGE])
+def test_an_outdated_password_is_not_taken_for_an_outage(operation: str) -> None:
+    scene = Scene()
+    for number in (1, 2, 3):
+        scene.change(number, "local", denied=True, status=None, members=None)
+    with pytest.raises(PlanRefused, match="etcd_auth_password") as raised:
+        scene.plan(operation=operation)
+    assert "no-healthy-member" not in str(raised.value)
 
 
 def test_only_a_new_login_that_works_hides_the_finding() -> None:

@@ -10,3 +10,6 @@ bugfixes:
     modules, kv lookup, members inventory plugin - read the ``ETCDCTL_*`` variables as ``etcdctl`` does. Empty variables
     count as unset, ``ETCDCTL_USER`` is not split at a colon if ``ETCDCTL_PASSWORD`` has another password, and
     ``ETCDCTL_INSECURE_TRANSPORT=false`` selects TLS for ``HOST:PORT``.
+  - >-
+    etcd role - a change of ``etcd_tls`` from ``true`` directly to ``false``, with ``etcd_allow_downtime``, no longer
+    fails because of an untrusted certificate.

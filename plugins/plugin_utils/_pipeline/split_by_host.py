@@ -16,7 +16,7 @@ from ...module_utils._core.address import parse_url, unreachable_reason, url_hos
 from ...module_utils._core.model import Desired, Member, ObservedHost, ValidationError, encode
 from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
-from ...module_utils._core.settings.server_settings import ServerSettings
+from ...module_utils._core.settings.server_settings import ServerSettings, url_schemes
 from ...module_utils._core.version import Version
 from .._ansible.inventory_dir import existing_path
 from .._controller_state.ownership_evidence import NamedCluster
@@ -195,6 +195,7 @@ def build_host_plan(
             or any(own.step.action not in ("remove", DESTROY, CERTIFY) for own in steps if own is not None),
         },
         member={
+            **_tls_options_until_restart(desired, observed),
             **login,
             "cluster_id": cluster_plan.cluster_id,
             # A member that is about to move still answers at its current URL.
@@ -224,6 +225,19 @@ def build_host_plan(
             }
             for spec in staying
         ),
+    )
+
+
+def _tls_options_until_restart(desired: Desired, observed: ObservedHost) -> dict[str, str]:
+    """Return the TLS options for a server that serves only HTTPS now, and only HTTP after its restart.
+
+    The member's peer URLs change before that restart, when the desired settings no longer name any certificate.
+    """
+    urls = ServerSettings(observed.running).client_urls
+    if url_schemes(urls) != {"https"} or "https" in url_schemes(desired.client_urls):
+        return {}
+    return client_tls_options(
+        dataclasses.replace(desired, environment=observed.running, unit=observed.files.unit or "", client_urls=urls)
     )
 
 

@@ -133,3 +133,22 @@ def test_a_host_with_only_tls_gets_the_http_url_of_a_member_only_as_a_last_resor
     cluster = Cluster("etcd", (spec(1),), {}, (), ())
     peers = list_other_voters_client_urls(desired, Plan("etcd", "nothing", ()), cluster, members)
     assert tuple(peers) == urls(expected, 2)
+
+
+@pytest.mark.parametrize(("schemes", "ca_path"), [(["https"], "/pki/ca.crt"), (["http", "https"], None)])
+def test_a_member_that_loses_tls_changes_its_peer_urls_with_its_current_certificates(
+    schemes: list[str], ca_path: str | None
+) -> None:
+    world = World(1, random.Random(1))
+    run(world, [make_desired(1)], PlanOptions("etcd"))
+    observed = world.observe(world.hosts[0])
+    assert observed.process is not None
+    environment = {
+        "ETCD_ADVERTISE_CLIENT_URLS": ",".join(f"{scheme}://10.0.0.1:2379" for scheme in schemes),
+        "ETCD_TRUSTED_CA_FILE": "/pki/ca.crt",
+        "ETCD_CERT_FILE": "/pki/server.crt",
+        "ETCD_KEY_FILE": "/pki/server.key",
+    }
+    observed = dataclasses.replace(observed, process=dataclasses.replace(observed.process, environment=environment))
+    planned = only_host_plan(Plan("etcd", "nothing", ()), Cluster("etcd", (spec(1),), {"etcd1": observed}, (), ()))
+    assert planned.member.get("ca_path") == ca_path

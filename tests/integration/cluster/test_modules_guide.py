@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import http.server
+import json
 import os
 import re
 import subprocess
@@ -20,7 +21,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.module_calls import run
-from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, free_port
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
 pytestmark = pytest.mark.skipif(not os.environ.get("SOAK"), reason="slow; runs with SOAK=1")
@@ -49,6 +50,7 @@ class ServiceManager(http.server.HTTPServer):
         self.directory = directory
         self.servers: dict[str, Server] = {}
         self.restarted: list[str] = []
+        self.ignored: set[str] = set()  # the servers that exit at once, or whose hosts shut down before the start
 
     def add(self, server: Server) -> None:
         self.servers[server.name] = server
@@ -59,7 +61,7 @@ class ServiceManager(http.server.HTTPServer):
         if state == "restarted":
             server.stop()
             self.restarted.append(name)
-        if not server.running:
+        if not server.running and name not in self.ignored:
             settings = (self.directory / f"{name}.env").read_text()
             server.start(**dict(re.findall(r"^(\w+)=(.*)$", settings, re.MULTILINE)))
 
@@ -86,6 +88,7 @@ def write_project(services: ServiceManager, ca_path: str) -> None:
     replacements = {
         **{f"https://192.0.2.1{number}:2379": services.servers[f"etcd{number}"].client_url for number in (1, 2, 3)},
         "https://192.0.2.14:2380": services.servers["etcd4"].peer_url,
+        "http://192.0.2.21:2379": services.servers["new1"].client_url,
         "/etc/ssl/etcd/ca.crt": ca_path,
         "/etc/default/etcd": f"{services.directory}/{{{{ inventory_hostname }}}}.env",
     }
@@ -101,7 +104,7 @@ def write_project(services: ServiceManager, ca_path: str) -> None:
         (services.directory / name).write_text(content)
 
 
-def run_playbook(directory: Path, *arguments: str, succeeds: bool = True) -> str:
+def run_playbook(directory: Path, *arguments: str, succeeds: bool = True, may_warn: bool = False) -> str:
     settings = {"ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".cache"), "ANSIBLE_GATHERING": "explicit"}
     done = subprocess.run(
         [str(Path(sys.executable).with_name("ansible-playbook")), "-i", "inventory", "--diff", *arguments],
@@ -115,8 +118,19 @@ def run_playbook(directory: Path, *arguments: str, succeeds: bool = True) -> str
     output = done.stdout + done.stderr
     assert (done.returncode == 0) == succeeds, output
     assert "-secret" not in output
-    assert "--check" in arguments or "WARNING" not in output, output
+    assert may_warn or "--check" in arguments or "WARNING" not in output, output
     return output
+
+
+def run_with_unreachable_host(directory: Path, playbook: str, host: str) -> None:
+    """Run a playbook while the SSH port of a host refuses connections."""
+    variables = directory / "host_vars" / f"{host}.yml"
+    variables.parent.mkdir(exist_ok=True)
+    variables.write_text(
+        json.dumps({"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": free_port()})
+    )
+    assert "UNREACHABLE" in run_playbook(directory, playbook, succeeds=False)
+    variables.unlink()
 
 
 def test_the_playbooks_of_the_guide(
@@ -140,10 +154,25 @@ def test_the_playbooks_of_the_guide(
         services.add(new_cluster.add_server(name))
     write_project(services, authority.path)
 
-    run_playbook(tmp_path, "keys.yml", "restart.yml", "discover.yml")
-    assert services.restarted == ["etcd1", "etcd2", "etcd3"]
-    new_cluster.wait_healthy()
+    run_with_unreachable_host(tmp_path, "keys.yml", "etcd1")
+    run_with_unreachable_host(tmp_path, "restart.yml", "etcd2")
+    run_playbook(tmp_path, "keys.yml", "restart.yml")
+    assert services.restarted == ["etcd1", "etcd1", "etcd2", "etcd3"]
+
+    run_playbook(tmp_path, "discover.yml", "--check")
+    run_with_unreachable_host(tmp_path, "discover.yml", "new2")
+    assert not services.servers["new1"].running
+    services.ignored = {"new2"}
+    run_playbook(tmp_path, "discover.yml", succeeds=False)
+    finder_options = {"ca_path": authority.path, "user": "finder", "password": "finder-secret", "token": "new-cluster"}
+    refused = run("discovery_token", *cluster.endpoints, size=2, **finder_options)
+    assert [registration["name"] for registration in refused["registrations"]] == ["new1"]
+    services.ignored = set()
+    run_playbook(tmp_path, "discover.yml")
     assert len(new_cluster.client("new1").members()) == 2
+    assert not re.search("changed=[1-9]", run_playbook(tmp_path, "discover.yml"))
+    (tmp_path / "inventory").write_text(INVENTORY.replace("new[1:2]", "new1"))
+    assert "Write the settings" not in run_playbook(tmp_path, "discover.yml", succeeds=False), "new2 is a stranger"
 
     services.restarted.clear()
     cluster.servers["etcd3"].kill()
@@ -151,7 +180,11 @@ def test_the_playbooks_of_the_guide(
     assert services.restarted == []
 
     run_playbook(tmp_path, "replace.yml", "--check")
-    run_playbook(tmp_path, "replace.yml")
+    run_with_unreachable_host(tmp_path, "replace.yml", "etcd4")
+    services.ignored = {"etcd4"}
+    assert f"(at {services.servers['etcd4'].peer_url})" in run_playbook(tmp_path, "replace.yml", succeeds=False)
+    services.ignored = set()
+    run_playbook(tmp_path, "replace.yml", may_warn=True)  # the removal cannot know the name of the learner yet
     assert "changed=0" in run_playbook(tmp_path, "replace.yml")
     client = cluster.client("etcd4", root)
     assert sorted(member.name for member in client.members() if not member.is_learner) == ["etcd1", "etcd2", "etcd4"]

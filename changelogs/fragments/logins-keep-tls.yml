@@ -4,7 +4,7 @@ security_fixes:
     cluster_info, defragment, leader, member, snapshot, etcd role - if a task uses HTTPS, its password and token are no
     longer sent in clear text to HTTP URLs that the members advertise. This also applies to scheduled backups and
     ``etcd-away``. Change the password if members have advertised HTTP URLs on a network that you do not trust.
-  - discovery_token - the login is no longer sent to an HTTP token URL that a public service returns over HTTPS.
+  - discovery_token, discovery_token_info - with HTTPS endpoints, the login is no longer sent to a token's HTTP URL.
 bugfixes:
   - >-
     modules, kv lookup, members inventory plugin - read the ``ETCDCTL_*`` variables as ``etcdctl`` does. Empty variables

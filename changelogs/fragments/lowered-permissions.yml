@@ -5,4 +5,4 @@ security_fixes:
     begins with the same key, such as ``/app`` and ``/app*``. Before, the task succeeded, but users kept their access.
     The next run repairs such roles, and ``auth_info`` shows the access that etcd really grants.
 bugfixes:
-  - auth_info - while authentication is disabled, the module no longer causes requests that etcd's alerts count as failed.
+  - auth_info - while authentication is disabled, no longer cause requests that etcd's alerts count as failed.

@@ -33,13 +33,16 @@ def may_send_login(url: str, task_urls: t.Collection[str]) -> bool:
     return _exposure(url) <= max(map(_exposure, task_urls))
 
 
-def choose_member_urls(member_urls: t.Sequence[str], task_urls: t.Collection[str]) -> t.Sequence[str]:
-    """Return the URLs of one member that may receive a login.
+def choose_member_urls(
+    member_urls: t.Sequence[str], task_urls: t.Collection[str], *, is_in_inventory: bool
+) -> t.Sequence[str]:
+    """Return the URLs of one member that a run may name in its tasks, which then log in there.
 
-    If there is no such URL, return all URLs, because a health check needs no login.
+    A member of the inventory that has no secure URL keeps its HTTP URLs, because a run must be able to turn on its TLS.
     """
     allowed = [url for url in member_urls if may_send_login(url, task_urls)]
-    return allowed if any(_has_scheme(url, "http", "https") for url in allowed) else member_urls
+    is_reachable = any(_has_scheme(url, "http", "https") for url in allowed)
+    return member_urls if is_in_inventory and not is_reachable else allowed
 
 
 def _exposure(url: str) -> _Exposure:

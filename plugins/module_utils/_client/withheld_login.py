@@ -13,6 +13,15 @@ from .._core.errors import Unauthenticated
 from .transport import Connection, TransportFactory
 
 
+def withheld_login_error(url: str) -> Unauthenticated:
+    """Build the error for a server that requires the login at a URL that must not receive the login."""
+    return Unauthenticated(
+        f"{url} requires a login, which was not sent in clear text because the task uses HTTPS.",
+        remedy="Let that server advertise an HTTPS URL. To allow clear text, use its HTTP URL in endpoints.",
+        endpoint=url,
+    )
+
+
 class WithheldLoginTransport:
     """A ``transport.Transport`` that makes anonymous calls, and says why if the server requires a login."""
 
@@ -29,11 +38,7 @@ class WithheldLoginTransport:
         try:
             return self._transport.call(rpc, request, timeout=timeout)
         except Unauthenticated as error:
-            raise Unauthenticated(
-                f"{self.endpoint} requires a login, which was not sent in clear text because the task uses HTTPS.",
-                remedy="Let that member advertise an HTTPS URL. To allow clear text, add its HTTP URL to endpoints.",
-                **error.details,
-            ) from error
+            raise withheld_login_error(self.endpoint) from error
 
     def get(self, path: str, *, timeout: float | None = None) -> tuple[int, str]:
         """Fetch an HTTP page such as ``/health``, and return the HTTP status and the body."""

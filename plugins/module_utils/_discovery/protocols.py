@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import typing as t
 
 from ansible.module_utils.urls import open_url
@@ -116,8 +115,6 @@ def open_discovery_service(params: t.Mapping[str, t.Any], connection: Connection
     require_endpoints(endpoints)
     if connection.cluster_id and protocol != "v3":
         raise InvalidInput(f"cluster_id cannot be verified with the protocol {protocol}.", remedy="Remove cluster_id.")
-    if protocol != "v3" and "://" in (params.get("token") or ""):
-        connection = dataclasses.replace(connection, task_urls=(params["token"],))
     if protocol == "v3":
         with open_clients(endpoints, connection, params["transport"]) as clients:
             yield V3DiscoveryService(clients)

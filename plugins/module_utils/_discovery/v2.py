@@ -16,6 +16,7 @@ import urllib.parse
 from .._client.gateway import error_class, parse_json_object
 from .._client.login_security import may_send_login
 from .._client.transport import Connection
+from .._client.withheld_login import withheld_login_error
 from .._core.address import check_token, check_url
 from .._core.errors import (
     ClientError,
@@ -66,7 +67,9 @@ class UrlHttp:
     def _ask(self, method: str, url: str, form: t.Mapping[str, str] | None) -> tuple[int, str]:
         """Send a request, and return the status and up to 1 MiB of the body, even for an error status."""
         connection = self._connection
-        if not may_send_login(url, connection.task_urls):  # a public service chooses the URLs of its tokens
+        # A public service chooses the URLs of its tokens.
+        withholds_login = connection.user is not None and not may_send_login(url, connection.task_urls)
+        if withholds_login:
             connection = dataclasses.replace(connection, user=None, password=None)
         try:
             answer = self._open(
@@ -89,6 +92,8 @@ class UrlHttp:
         except urllib.error.HTTPError as error:
             answer = error
         with contextlib.closing(answer):
+            if withholds_login and answer.code == http.client.UNAUTHORIZED:
+                raise withheld_login_error(url)
             return int(answer.code), answer.read(self._LIMIT).decode("utf-8", "replace")
 
 

@@ -238,12 +238,18 @@ def build_connect_function(
 def _list_task_urls(
     endpoint: str, instance: Instance, run: RunCommand, desired: DesiredServer | None, peers: t.Sequence[str]
 ) -> tuple[str, ...]:
-    """Return the URLs that limit the login at an endpoint. The login at the instance's own server is not limited."""
-    planned = [desired.environment] if desired is not None else []
+    """Return the URLs that limit the login at an endpoint.
+
+    The login is not limited at the instance's own server and at the ``peers``. A peer's HTTP URL allows no other URL.
+    """
+    if endpoint in peers:
+        return ()
+    planned = [desired.environment] if desired is not None and desired.environment else []
     current = [server.environment for server in _read_current_server(instance, run)]
     # Without peers, only the member's current URLs tell what the other members may still serve.
-    environments = planned if peers else [*planned, *current]
-    urls = (*peers, *(url for environment in environments for url in ServerSettings(environment).client_urls))
+    environments = planned if planned and peers else [*planned, *current]
+    secure_peers = [url for url in peers if url.startswith("https:")]
+    urls = (*secure_peers, *(url for environment in environments for url in ServerSettings(environment).client_urls))
     if may_send_login(endpoint, urls):
         return urls
     own_urls = map(local_url, filter(None, [*planned, *current, _process_settings(instance, run)]))

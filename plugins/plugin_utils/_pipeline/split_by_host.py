@@ -560,11 +560,16 @@ def list_other_voters_client_urls(
         if spec.host not in (desired.host, *cluster_plan.proxies) and spec.name not in leaving and not spec.stands_by
         for url in members.desired[spec.host].client_urls
     ]
+    task_urls = [*desired.client_urls, *desired_urls]
+    names = {*(spec.name for spec in cluster.specs), *(host.name for host in cluster.absent)}
+    ids = {observed.data.member_id for observed in cluster.observed.values()}
     listed = [
         url
         for member in members.listed
         if not member.is_learner and member.name not in leaving and member.id not in leaving
-        for url in choose_member_urls(member.client_urls, [*desired.client_urls, *desired_urls])
+        for url in choose_member_urls(
+            member.client_urls, task_urls, is_in_inventory=member.name in names or member.id in ids
+        )
     ]
     usable = [url for url in listed if not unreachable_reason(url_host(url), alone=alone)]
     return [url for url in dict.fromkeys([*desired_urls, *usable]) if url not in desired.client_urls]

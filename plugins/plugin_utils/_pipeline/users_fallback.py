@@ -50,7 +50,11 @@ def choose_users_fallback(members: t.Sequence[PlayHost], run: Run, rounds: int) 
         return {manager: {"endpoints": [], "with_passwords": True}}
     alone = len({spec.machine for spec in specs}) <= 1
     own_urls = ServerSettings(server_environment(own[manager])).client_urls if manager in own else ()
-    urls = [url for state in serving.values() for url in choose_member_urls(_advertised_client_urls(state), own_urls)]
+    urls = [
+        url
+        for state in serving.values()
+        for url in choose_member_urls(_advertised_client_urls(state), own_urls, is_in_inventory=True)
+    ]
     endpoints = [url for url in urls if not unreachable_reason(url_host(url), alone=alone)]
     if manager in own and endpoints:
         return {manager: {"endpoints": endpoints, "with_passwords": True}}

@@ -359,6 +359,7 @@ def _make_reboot_step(
     clusters = {group for group in place.groups if group.is_cluster}
     own = [other for other in places if clusters.intersection(other.groups)]  # a learner lists no members
     others = [member for member in _list_members(own) if member.id != place.observed.data.member_id]
+    own_ids = {other.observed.data.member_id for other in own}
     own_urls = ServerSettings(place.observed.running).client_urls
     broken = find_broken_links(other.observed for other in own)
     cut_off = list_cut_off_peers(broken, place.observed.data.member_id)
@@ -370,7 +371,11 @@ def _make_reboot_step(
         together=tuple(other.host for other in machine.acting),
         after=tuple(other.host for each in before for other in each.places),
         boot_id=place.observed.system.boot_id,
-        peers=tuple(url for member in others for url in choose_member_urls(member.client_urls, own_urls)),
+        peers=tuple(
+            url
+            for member in others
+            for url in choose_member_urls(member.client_urls, own_urls, is_in_inventory=member.id in own_ids)
+        ),
         transfer_to=tuple(member.name for member in others if member.id not in later),
         stays=bool(machine.by_hand),
         excused_peers=tuple(sorted(peer for peer in excess if peer in later and excess[peer] >= 0)),

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.login_security
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
-from ansible_collections.quorum.etcd.plugins.module_utils._discovery.v2 import UrlHttp
+from ansible_collections.quorum.etcd.plugins.module_utils._discovery import protocols
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
     DesiredServer,
     Instance,
@@ -33,6 +33,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 LOOPBACK = "http://127.0.0.1:2379"
 OWN_HTTP, OWN_HTTPS = "http://192.0.2.1:2379", "https://192.0.2.1:2379"
 PEER_HTTP, PEER_HTTPS = "http://192.0.2.2:2379", "https://192.0.2.2:2379"
+OTHER_HTTP = "http://192.0.2.3:2379"
 
 
 def root_login(*task_urls: str) -> Connection:
@@ -64,7 +65,9 @@ def test_a_url_must_be_as_secure_as_the_task(url: str, task_urls: list[str], exp
 )
 def test_http_is_the_last_resort_for_a_member(urls: list[str], expected: list[str]) -> None:
     assert list(create_member_clients(urls, lambda url: connect(url, root_login(OWN_HTTPS)))) == expected
-    assert [url for url in choose_member_urls(urls, [OWN_HTTPS]) if url.startswith("http")] == expected
+    named = choose_member_urls(urls, [OWN_HTTPS], is_in_inventory=True)
+    assert [url for url in named if url.startswith("http")] == expected
+    assert PEER_HTTP not in choose_member_urls(urls, [OWN_HTTPS], is_in_inventory=False)
 
 
 def test_a_task_without_a_login_may_use_every_url() -> None:
@@ -88,11 +91,27 @@ def test_a_server_that_needs_the_withheld_login_works_once_the_task_names_http()
     tried(lambda: write(OWN_HTTPS), lambda: write(OWN_HTTPS, url))
 
 
-@pytest.mark.parametrize(("url", "password"), [("https://service/token", "secret"), ("http://service/token", None)])
-def test_a_discovery_service_cannot_move_the_login_to_http(url: str, password: str | None) -> None:
-    opener = mock.Mock(return_value=mock.Mock(code=200, read=lambda _limit: b""))
-    UrlHttp(opener, root_login("https://service"))("GET", url)
+@pytest.mark.parametrize("protocol", ["public", "v2"])
+@pytest.mark.parametrize(
+    ("endpoint", "token", "password"),
+    [
+        ("https://service", "https://service/token", "secret"),
+        ("https://service", "http://service/token", None),
+        ("http://service", "http://service/token", "secret"),
+    ],
+)
+def test_the_url_of_a_token_cannot_move_the_login_to_http(
+    monkeypatch: pytest.MonkeyPatch, protocol: str, endpoint: str, token: str, password: str | None
+) -> None:
+    opener = mock.Mock(return_value=mock.Mock(code=401, read=lambda _limit: b""))
+    monkeypatch.setattr(protocols, "open_url", opener)
+    params = {"protocol": protocol, "endpoints": [endpoint], "token": token}
+    with protocols.open_discovery_service(params, root_login(endpoint)) as service, pytest.raises(
+        Unauthenticated
+    ) as error:
+        service.observe(token)
     assert opener.call_args.kwargs["url_password"] == password
+    assert ("clear text" in error.value.message) == (password is None)
 
 
 def server_settings(*urls: str) -> dict[str, str]:
@@ -108,6 +127,8 @@ def server_settings(*urls: str) -> dict[str, str]:
         pytest.param([OWN_HTTP], [OWN_HTTPS], [PEER_HTTPS], OWN_HTTP, True, id="own server before its restart"),
         pytest.param([OWN_HTTP], [OWN_HTTPS], [], PEER_HTTP, True, id="HTTP to TLS without peers"),
         pytest.param([OWN_HTTPS], [OWN_HTTPS], [PEER_HTTPS, PEER_HTTP], PEER_HTTP, True, id="peer still has HTTP"),
+        pytest.param([OWN_HTTPS], [OWN_HTTPS], [OTHER_HTTP, PEER_HTTPS], PEER_HTTP, False, id="another peer has HTTP"),
+        pytest.param([OWN_HTTPS], [], [OTHER_HTTP], PEER_HTTP, False, id="another peer has HTTP, and no plan"),
         pytest.param([OWN_HTTPS], [OWN_HTTP], [PEER_HTTPS], PEER_HTTP, True, id="TLS to HTTP"),
         pytest.param([OWN_HTTPS], [], None, PEER_HTTP, True, id="caller follows no member list"),
     ],

@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     DESTROY,
     SWITCHOVER,
     USAGE,
+    AbsentHost,
     Step,
     Turn,
 )
@@ -130,9 +131,13 @@ def test_a_host_with_only_tls_gets_the_http_url_of_a_member_only_as_a_last_resor
 
     desired = dataclasses.replace(desired_member(spec(1)), client_urls=urls(desired_schemes, 1))
     members = Members({"etcd1": desired}, (Member("b2", "etcd2", (), urls(listed_schemes, 2)),))
-    cluster = Cluster("etcd", (spec(1),), {}, (), ())
-    peers = list_other_voters_client_urls(desired, Plan("etcd", "nothing", ()), cluster, members)
-    assert tuple(peers) == urls(expected, 2)
+
+    def list_peers(*absent: AbsentHost) -> tuple[str, ...]:
+        cluster = Cluster("etcd", (spec(1),), {}, absent, ())
+        return tuple(list_other_voters_client_urls(desired, Plan("etcd", "nothing", ()), cluster, members))
+
+    assert list_peers(AbsentHost("etcd2", "etcd2", "is unreachable")) == urls(expected, 2)
+    assert list_peers() == urls([scheme for scheme in expected if scheme in ("https", *desired_schemes)], 2)
 
 
 @pytest.mark.parametrize(("schemes", "ca_path"), [(["https"], "/pki/ca.crt"), (["http", "https"], None)])

@@ -190,6 +190,8 @@ def write_or_remove(path: Path, *, there: bool) -> None:
 class Server:
     """A fake client that answers a module's requests from the state of the simulated server."""
 
+    withholds_login = False
+
     def __init__(self, machines: Machines, url: str) -> None:
         self.machines, self.endpoint = machines, url
 

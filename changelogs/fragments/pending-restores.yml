@@ -7,7 +7,7 @@ minor_changes:
 bugfixes:
   - restore, site - a restore, or a run that completes a failed restore, could stop a previous cluster that served
     clients again, and lose its writes. The run now asks the members that the restore leaves out, and needs
-    ``etcd_allow_data_loss`` if they serve.
+    ``etcd_allow_data_loss`` if they serve. ``etcd_restore_as=replacement`` is no consent while a restore is pending.
   - restore, failover - ``survivors@ID`` could choose a later restore of the named cluster. Data with exactly that ID
     now takes precedence.
   - restore - a repeated restore could record members that have fencing as members without fencing.

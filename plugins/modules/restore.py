@@ -311,6 +311,7 @@ from ..module_utils._core.former_members import Succession
 from ..module_utils._core.lineage import Restore, WantedCluster
 from ..module_utils._core.model import dataclass_from_mapping, decode
 from ..module_utils._deployment.files import Files
+from ..module_utils._instance.fencing.lost_addresses import ask_previous_members
 from ..module_utils._instance.instance import build_service, instance_from_params, owner_from_params, stop
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._module_support.argspec import (
@@ -396,7 +397,7 @@ def act(module: AnsibleModule) -> Result:
         if params["state"] == "provided":
             return provide_snapshot(request, run)
         if params["state"] == "prepared":
-            return prepare_data(request, run)
+            return prepare_data(request, run, ask_previous_members)
         if params["state"] == "placed":
             return place_data(
                 request,

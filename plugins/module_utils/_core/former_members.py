@@ -60,6 +60,8 @@ class Succession:
     :ivar relation: ``COPY`` or ``REPLACEMENT`` if it is known what the restored cluster is to the snapshot's cluster.
     :ivar overwrites_cluster: whether the hosts have a cluster's data. That need not be the snapshot's cluster: a
         repeated drill replaces the previous drill.
+    :ivar asks_members: whether the host refuses the restore if members in the snapshot serve.
+    :ivar peer_settings: the ``ETCD_PEER_*`` settings with which the host asks, with paths on the host.
     """
 
     record: FenceRecord = dataclasses.field(default_factory=FenceRecord)
@@ -69,6 +71,8 @@ class Succession:
     reads_snapshot: bool = False
     relation: str = ""
     overwrites_cluster: bool = False
+    asks_members: bool = False
+    peer_settings: t.Dict[str, str] = dataclasses.field(default_factory=dict)
 
     def record_members(self, members: t.Sequence[StoredMember]) -> FenceRecord:
         """Return a record of previous members, with the IP addresses of the machines that are left behind."""

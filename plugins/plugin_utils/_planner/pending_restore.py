@@ -14,6 +14,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...module_utils._cluster.fencing_rules import PENDING_RESTORE
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.former_members import LostMember, find_lost
 from ...module_utils._core.lineage import has_successor_id
@@ -43,17 +44,21 @@ class PendingRestore:
 
 def find_pending_ids(observed: t.Collection[ObservedHost]) -> set[str]:
     """Return the IDs of the restored clusters that have never had a quorum."""
-    restored_ids = {host.data.cluster_id for host in observed if is_unused_restore(host.data)}
-    return restored_ids - {host.data.cluster_id for host in observed if _has_served(host)}
+    restored_ids = {host.data.cluster_id for host in observed if is_unused_restore(host.data) or _is_held_back(host)}
+    served_ids = {host.data.cluster_id for host in observed if _has_served(host)}
+    serving_ids = {server.cluster_id for server in collect_servers(observed).values() if server.has_quorum}
+    return restored_ids - served_ids - serving_ids
 
 
 def find_pending_restores(observed: t.Mapping[str, ObservedHost]) -> list[PendingRestore]:
     """Return the pending restores on the hosts. Interrupted attempts can leave several."""
     placed = {host: each for host, each in observed.items() if not is_staging_path(each.data.path)}
+    servers = collect_servers(observed.values())
     restores = []
     for cluster_id in sorted(find_pending_ids(placed.values())):
         own = {host: each for host, each in placed.items() if each.data.cluster_id == cluster_id}
-        left_behind = find_lost(merge_records(own.values(), cluster_id), (), ())
+        own_addresses = {address for address, server in servers.items() if server.cluster_id == cluster_id}
+        left_behind = find_lost(merge_records(own.values(), cluster_id), (), own_addresses)
         time = min(each.data.restored for each in own.values() if each.data.restored)
         restores.append(PendingRestore(cluster_id, tuple(own), time, tuple(left_behind)))
     return restores
@@ -61,7 +66,13 @@ def find_pending_restores(observed: t.Mapping[str, ObservedHost]) -> list[Pendin
 
 def _has_served(host: ObservedHost) -> bool:
     """Return whether a host shows that its cluster has had a quorum. The WAL of a healthy server may not be read."""
-    return host.data.last_term > RESTORED_TERM or (host.local is not None and host.local.healthy)
+    has_had_leader = host.data.last_term > RESTORED_TERM and not _is_held_back(host)
+    return has_had_leader or (host.local is not None and host.local.healthy)
+
+
+def _is_held_back(host: ObservedHost) -> bool:
+    """Return whether fencing takes the host's restore for pending, as it does if the first leader committed nothing."""
+    return bool(host.data.restored) and host.fence is not None and host.fence.doubt == PENDING_RESTORE
 
 
 def collect_servers(observed: t.Iterable[ObservedHost]) -> dict[str, ServerAtLostAddress]:
@@ -136,7 +147,7 @@ def check_completion(view: ClusterView) -> t.Iterator[Message]:
     for restore in find_pending_restores(view.observed):
         if restore.cluster_id != view.cluster_id:
             continue
-        yield PlanWarning("this start completes a pending restore")
+        yield PlanWarning("as far as the observed hosts show, this start completes a pending restore")
         yield from warn_of_unidentified_servers(view, restore.left_behind)
         serving = find_serving_members(restore.left_behind, view.observed.values())
         if serving:

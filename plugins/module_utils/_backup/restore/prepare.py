@@ -11,13 +11,13 @@ import os
 import typing as t
 
 from ..._core.errors import InvalidInput
-from ..._core.model import RunCommand, Space, encode
+from ..._core.model import FenceRecord, RunCommand, ServerAtLostAddress, Space, encode
 from ..._machine.service_user import Owner
 from ..snapshot.database import measure_database
 from .base_snapshot import stage_base_snapshot
 from .find_binaries import find_binaries
 from .login import REJECTED_LOGIN_WARNING, rejects_login
-from .previous_members import complete_record
+from .previous_members import complete_record, verify_members_do_not_serve
 from .provided_files import history_path, read_history, remove_kept_snapshot
 from .request import RestoreRequest, Result
 from .staging import (
@@ -29,13 +29,19 @@ from .staging import (
     verify_space,
 )
 
+AskMembers = t.Callable[[FenceRecord, t.Mapping[str, str]], t.Iterable[ServerAtLostAddress]]
 
-def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
+
+def prepare_data(
+    request: RestoreRequest, run: RunCommand, ask_members: AskMembers = lambda _record, _settings: ()
+) -> Result:
     """Restore the snapshot into the staging directory, and return the module's result.
 
     In check mode or after a failure, the staging directory is removed again.
 
-    :raises QuorumError: an option is missing, the snapshot is damaged or exceeds the quota, or the disk is too full.
+    :param ask_members: returns what answers at the addresses in a record, given the server's peer TLS settings.
+    :raises QuorumError: an option is missing, the snapshot is damaged or exceeds the quota, the disk is too full, or
+        members in the snapshot serve.
     """
     data_dir, places = request.data_dir, request.places
     if not request.keep:
@@ -56,6 +62,9 @@ def prepare_data(request: RestoreRequest, run: RunCommand) -> Result:
         verify_quota(Space(measure_database(snapshot), request.quota))
         if request.succession is not None:
             completed = complete_record(request.succession, snapshot, member.former_ids)
+            if request.succession.asks_members:
+                servers = ask_members(completed.in_snapshot, request.succession.peer_settings)
+                verify_members_do_not_serve(completed.others, servers, completed.record.former_ids)
             member = dataclasses.replace(member, record=completed.record)
             key = "lost_members" if completed.records_others else "other_members"
             result[key] = list(map(encode, completed.others))

@@ -14,8 +14,10 @@ from ..._client.name_lookup import look_up
 from ..._cluster.quorum import cluster_id
 from ..._core.address import is_loopback, parse_ip, url_host
 from ..._core.branches import CLUSTER_ID
+from ..._core.errors import Refused
 from ..._core.former_members import LostMember, Succession, combine_records, find_lost, narrow_record, without_fencing
-from ..._core.model import FenceRecord, ObservedData, StoredMember
+from ..._core.lineage import has_successor_id
+from ..._core.model import FenceRecord, ObservedData, ServerAtLostAddress, StoredMember
 from ..._data_directory.bolt import READ_ERRORS
 from ..._data_directory.datadir import read_database_members
 from ..._data_directory.fence_record import PEER_URL
@@ -28,12 +30,14 @@ class CompletedRecord(t.NamedTuple):
     :ivar replaces_cluster: whether the restore replaces any cluster, even if no member is left behind.
     :ivar others: the members in the snapshot that are not in the restored cluster.
     :ivar records_others: whether the record includes ``others``, because the restore replaces their cluster.
+    :ivar in_snapshot: a record of only ``others``.
     """
 
     record: FenceRecord
     replaces_cluster: bool
     others: t.Sequence[LostMember] = ()
     records_others: bool = False
+    in_snapshot: FenceRecord = FenceRecord()
 
 
 def read_surviving_members(data: ObservedData) -> tuple[StoredMember, ...]:
@@ -54,12 +58,34 @@ def complete_record(succession: Succession, snapshot: str, former_ids: t.Sequenc
     others = find_lost(previous, succession.names, succession.taken)
     replaces_cluster = succession.replaces_any_cluster(previous)
     if not others or not succession.replaces(previous):
-        return CompletedRecord(record, replaces_cluster, others)
+        return CompletedRecord(record, replaces_cluster, others, in_snapshot=narrow_record(previous, others))
     if not former_ids:
         # A bare snapshot lacks the cluster ID, which etcd has derived from the cluster's first members.
         previous = dataclasses.replace(previous, former_ids=(cluster_id(members),))
     record = combine_records([narrow_record(previous, others), record])
-    return CompletedRecord(record, replaces_cluster, others, records_others=True)
+    return CompletedRecord(
+        record, replaces_cluster, others, records_others=True, in_snapshot=narrow_record(previous, others)
+    )
+
+
+def verify_members_do_not_serve(
+    members: t.Iterable[LostMember], servers: t.Iterable[ServerAtLostAddress], former_ids: t.Collection[str]
+) -> None:
+    """Raise ``Refused`` if any of the members serves under a previous ID of the cluster, or under a later ID."""
+    serving_addresses = {
+        server.address
+        for server in servers
+        if server.has_quorum is not False
+        if any(server.cluster_id == each or has_successor_id(each, server.cluster_id) for each in former_ids)
+    }
+    serving = ", ".join(str(member) for member in members if member.address in serving_addresses)
+    if serving:
+        raise Refused(
+            f"Members that the restore leaves out serve clients now: {serving}. Their writes would be lost.",
+            code="data-would-be-lost",
+            remedy="To keep that cluster, put its members into the inventory, and run quorum.etcd.site. For a drill, "
+            "add -e etcd_restore_as=copy. To replace the cluster anyway, add -e etcd_allow_data_loss=true.",
+        )
 
 
 def _read_database(path: str) -> dict[str, StoredMember]:

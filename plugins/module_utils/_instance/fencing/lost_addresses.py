@@ -18,6 +18,8 @@ from ..._machine.waiting import map_in_parallel
 from ..tls.peer_connection import peer_connection
 from .probe import ask_quorum, build_context, identify_peer
 
+_RESTORE_TIMEOUT_SECONDS = 2.0
+
 
 def ask_lost_addresses(
     record: FenceRecord,
@@ -42,6 +44,11 @@ def ask_lost_addresses(
     context.check_hostname = False  # The machines are asked by IP address, which their certificates may lack.
     servers = map_in_parallel(lambda peer: _ask_server(peer, context, seconds), peers)
     return tuple(server for server in servers if server.cluster_id or server.rejection)
+
+
+def ask_previous_members(record: FenceRecord, peer_settings: t.Mapping[str, str]) -> tuple[ServerAtLostAddress, ...]:
+    """Ask all recorded members from a host that has no server yet. The settings must have paths on this host."""
+    return ask_lost_addresses(record, (), peer_settings, str, _RESTORE_TIMEOUT_SECONDS)
 
 
 def choose_addresses(record: FenceRecord, listed: t.Iterable[Member], stored: t.Iterable[StoredMember]) -> list[Peer]:

@@ -48,7 +48,13 @@ from ..step_options import (
     VerifyOptions,
 )
 from ..view import ClusterView
-from .succession import describe_left_behind, find_left_behind, find_members_in_backups, plan_succession
+from .succession import (
+    describe_left_behind,
+    find_left_behind,
+    find_members_in_backups,
+    plan_succession,
+    with_peer_settings,
+)
 from .v2_keys import check_v2_keys
 
 # No cluster sustains a higher write rate, so the revisions of a restored cluster are higher than all earlier revisions.
@@ -100,6 +106,9 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     restore = dataclasses.replace(view.options.source.restore, cluster_id=new.cluster_id, time=now)
     verify = Step(new.desired[0].host, "verify", "writes and reads a key", options=VerifyOptions())
     succession = plan_succession(view, new)
+    # Empty hosts have had no members to ask, although the new ID would fence the members in the snapshot.
+    if preceding_id and not (succession.overwrites_cluster or restore.declared or view.options.allow_data_loss):
+        succession = dataclasses.replace(succession, asks_members=True)
     left_behind = tuple(find_left_behind(view, succession))
     messages += [PlanWarning(f"the restore leaves out {describe_left_behind(left_behind)}")] if left_behind else []
     messages += warn_of_unidentified_servers(view, left_behind)
@@ -227,7 +236,7 @@ def _make_prepare_turns(
             branches=branches,
             former_end=(source.origin.term, source.origin.index) if source.kind == "data" else (0, 0),
             has_history_file=is_restic,
-            succession=succession,
+            succession=with_peer_settings(succession, desired),
             left_behind=left_behind,
         )
         steps.append(Step(desired.host, "prepare", "next to the current data", options=options))
@@ -305,8 +314,8 @@ def _check_original_is_kept(view: ClusterView) -> t.Iterator[Message]:
     source = view.options.source
     if source.restore.declared == COPY and (source.kind == "data" or _is_copy_onto_original(view)):
         yield make_refusal("copy-onto-original", view.options.cluster, cluster_id=source.restore.hosts.cluster_id)
-    serving = _list_members_serving_elsewhere(view)
-    if serving and not source.restore.declared and not _find_displaced_members(view):
+    serving = [] if _find_displaced_members(view) else _list_members_serving_elsewhere(view)
+    if serving and not source.restore.declared:
         yield make_refusal("cluster-serves-elsewhere", view.options.cluster, members=", ".join(serving))
     elif serving and source.restore.declared == REPLACEMENT:
         yield PlanWarning(f"the cluster still serves on {', '.join(serving)}. The restore stops these members")
@@ -322,11 +331,11 @@ def _list_members_serving_elsewhere(view: ClusterView) -> list[str]:
 
 def _find_displaced_members(view: ClusterView) -> dict[LostMember, str]:
     """Return the serving members that the restore leaves out, unless etcd_restore_as decides about them."""
-    declared = view.options.source.restore.declared
-    if declared == COPY:
+    if view.options.source.restore.declared == COPY:
         return {}
-    # Without a pending restore, the hosts may be a former member's machines, on which the user only wants to practise.
-    if _list_members_serving_elsewhere(view) and (declared or not find_pending_restores(view.observed)):
+    # The hosts may be a former member's machines, on which the user only wants to practise. For a pending restore, the
+    # user has chosen etcd_restore_as before the members returned.
+    if _list_members_serving_elsewhere(view) and not find_pending_restores(view.observed):
         return {}
     left_out = find_left_behind(view, plan_succession(view, view)) or find_members_in_backups(view)
     return find_serving_members(left_out, view.observed.values(), view.options.source.restore.hosts.identity.ids)

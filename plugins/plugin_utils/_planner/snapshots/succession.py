@@ -22,7 +22,8 @@ from ....module_utils._core.former_members import (
     without_fencing,
 )
 from ....module_utils._core.lineage import has_successor_id
-from ....module_utils._core.model import FenceRecord, ObservedHost, StoredMember
+from ....module_utils._core.model import Desired, FenceRecord, ObservedHost, StoredMember
+from ....module_utils._core.settings.unit import path_on_host
 from ..lost_members import (
     advise_on_lost,
     find_members_at_recorded_addresses,
@@ -57,6 +58,15 @@ def plan_succession(old: ClusterView, new: ClusterView) -> Succession:
         relation=source.restore.declared or (REPLACEMENT if source.origin.cluster_id in replaced_ids else ""),
         overwrites_cluster=bool(source.restore.hosts.cluster_id),
     )
+
+
+def with_peer_settings(succession: Succession, desired: Desired) -> Succession:
+    """Return the succession with the TLS settings that a member's host needs if it asks the previous members."""
+    if not succession.asks_members:
+        return succession
+    settings = {name: value for name, value in desired.environment.items() if name.startswith("ETCD_PEER_")}
+    on_host = {name: path_on_host(desired.unit, value) for name, value in settings.items()}
+    return dataclasses.replace(succession, peer_settings=on_host)
 
 
 def _may_be_of_other_cluster(source: Source) -> bool:

@@ -37,7 +37,7 @@ def diagnose_pending_restores(
         members = [names[host] for host in restore.hosts]
         evidence = (
             f"the cluster {restore.cluster_id} on {', '.join(members)} was restored at {time_text(restore.time)}, and "
-            "has never had a quorum"
+            "has never had a quorum, as far as the observed hosts show"
         )
         serving = find_serving_members(restore.left_behind, observed.values())
         if serving:

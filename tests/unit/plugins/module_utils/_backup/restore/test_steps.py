@@ -19,7 +19,11 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import find_binaries, staging
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import (
+    find_binaries,
+    previous_members,
+    staging,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.place import place_data
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.prepare import prepare_data
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.provide import provide_snapshot
@@ -43,7 +47,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import 
     parse_branches,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import Succession
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, WantedCluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ServerAtLostAddress
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner, ensure_parent_directory
@@ -435,3 +441,23 @@ def test_a_backup_is_only_named_if_it_is_clearly_later_and_has_a_lower_revision(
 ) -> None:
     restored = Snapshot("", "etcd", "c1", "n1", "3.6.16", 7, 100, 0)
     assert bool(later_backup_text(restored, [Compared(moment, revision, "1c0ffee")])) == is_named
+
+
+def test_an_empty_host_refuses_to_replace_members_that_serve(
+    asked: RestoreRequest, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    members = {"a2": {"name": "etcd2", "peerURLs": ["https://192.0.2.2:2380"]}}
+    monkeypatch.setattr(previous_members, "read_database_members", lambda _path: members)
+
+    def prepare(cluster_id: str = "c1", *, has_quorum: bool = True, asks_members: bool = True) -> object:
+        def ask_members(record: FenceRecord, _settings: object) -> list[ServerAtLostAddress]:
+            assert list(record.members) == ["etcd2"]
+            return [ServerAtLostAddress("192.0.2.2:2380", cluster_id, has_quorum=has_quorum)] if cluster_id else []
+
+        succession = Succession(reads_snapshot=True, asks_members=asks_members)
+        return prepare_data(dataclasses.replace(asked, former_ids=("c1",), succession=succession), RUN, ask_members)
+
+    tried(prepare, lambda: prepare(asks_members=False), mentions=["etcd_restore_as=copy", "etcd_allow_data_loss=true"])
+    assert prepare(""), "the member is silent"
+    assert prepare(has_quorum=False)
+    assert prepare("7000000000000000"), "an unrelated cluster has the address"

@@ -11,6 +11,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import PENDING_RESTORE
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity, peer_addresses
@@ -20,12 +21,20 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ServerAtLostAddress,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.pending_restore import find_pending_restores
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import PrepareOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.planned_remedies import (
     PlannedMember,
     PlannedRemedies,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, warnings_with
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
+    Scene,
+    actions,
+    options_of,
+    steps_of,
+    warnings_with,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.snapshots.failed_restore import (
     MEMBERS,
     PREVIOUS_ID,
@@ -106,14 +115,51 @@ def test_a_copy_needs_no_consent() -> None:
     assert scene.plan(**restore_options(scene, COPY, kind="file")).turns
 
 
-def test_a_declared_replacement_is_only_a_consent_for_stopped_hosts_with_fencing() -> None:
+def test_a_declared_replacement_is_only_a_consent_for_a_stopped_member_with_fencing() -> None:
     fence = ObservedFence(RECORD, serving_peers=("etcd2", "etcd3"))
-    scene = after_failed_restore()
+    scene = before_restore()
     options = restore_options(scene, REPLACEMENT)
-    assert scene.refusal_cases(**options) == {"data-would-be-lost/pending"}
+    assert scene.refusal_cases(**options) == {"data-would-be-lost/left-behind"}
     assert warnings_with(scene.change(1, fence=fence).plan(**options), "etcd2, etcd3", "serves")
-    scene.change(1, process=Scene(1).observed["etcd1"].process)
-    assert scene.refusal_cases(**options) == {"data-would-be-lost/pending"}
+    pending = after_failed_restore().change(1, fence=fence)
+    assert pending.refusal_cases(**restore_options(pending, REPLACEMENT)) == {"data-would-be-lost/pending"}
+
+
+def test_a_restore_whose_first_leader_has_committed_nothing_is_pending() -> None:
+    scene = after_failed_restore().change(1, "data", last_term=2)
+    scene.change(1, fence=ObservedFence(RECORD, doubt=PENDING_RESTORE))
+    assert scene.refusal_cases() == {"data-would-be-lost/pending"}
+
+
+@pytest.mark.parametrize("has_quorum", [True, None], ids=["quorum", "etcd 3.4"])
+def test_a_member_that_starts_late_does_not_displace_its_own_cluster(has_quorum: bool | None) -> None:
+    own_id = after_failed_restore().observed["etcd1"].data.cluster_id
+    scene = after_failed_restore(answers(own_id, has_quorum=has_quorum))
+    assert scene.plan().kind == "cold-start"
+    assert bool(find_pending_restores(scene.observed)) is not bool(has_quorum)
+
+
+@pytest.mark.parametrize(
+    ("has_absent_host", "declared", "allow_data_loss", "asks"),
+    [
+        (True, "", False, True),
+        (True, "", True, False),
+        (True, COPY, False, False),
+        (True, REPLACEMENT, False, False),
+        (False, "", False, False),
+    ],
+)
+def test_empty_hosts_ask_the_members_in_the_snapshot_if_the_restore_would_fence_them(
+    has_absent_host: bool, declared: str, allow_data_loss: bool, asks: bool
+) -> None:
+    settings = {"ETCD_PEER_TRUSTED_CA_FILE": "/etc/etcd/tls/peer-ca.crt"}
+    scene = Scene(formed=False).set_desired(0, settings=settings)
+    if has_absent_host:
+        scene.leave_out(2)
+    source = Source("restic", cluster=lineage.Trace(Identity((PREVIOUS_ID,))), restore=lineage.Restore(declared))
+    made = scene.plan(operation=RESTORE, source=source, fencing=True, allow_data_loss=allow_data_loss)
+    successions = [options.succession for options in options_of(steps_of(made), PrepareOptions)]
+    assert [(each.asks_members, each.peer_settings) for each in successions[:1]] == [(asks, settings if asks else {})]
 
 
 def test_only_a_pending_restore_lets_consent_to_data_loss_stop_a_fenced_cluster_elsewhere() -> None:

@@ -294,6 +294,34 @@ def test_an_unknown_server_in_place_of_a_standby_makes_the_primary_wait(make_sid
     assert not mentions_fencing(cluster.play(STATUS))
 
 
+def test_only_a_run_completes_a_failed_failover(make_sides: MakeSides, tmp_path: Path) -> None:
+    cluster = make_sides(ams=2)
+    cluster.site()
+    lost, intact, broken = cluster.hosts.values()
+    podman(lost, "kill")
+    drop_in = "/etc/systemd/system/etcd.service.d/broken.conf"
+    broken.write(drop_in, "[Service]\nExecStartPre=/bin/false\n")
+    broken.run("systemctl daemon-reload")
+    cluster.ansible_settings["ANSIBLE_TIMEOUT"] = "15"
+    cluster.play(FAILOVER, etcd_failover_to="ams", etcd_start_timeout=15, fails=True)
+    eventually(lambda: waits_in_doubt(intact), "the watcher ends the start", within=STOP_LIMIT_SECONDS)
+    (record,) = tmp_path.glob("**/backups/*/cluster.json")
+    assert len(json.loads(record.read_text())["ids"]) == 2, "the controller knows the ID of the failed failover"
+
+    broken.run(f"rm {drop_in} && sync")
+    podman(broken, "kill")
+    power_on(broken)
+    assert waits_in_doubt(broken)
+    assert "restore is pending" in journal(broken)
+    assert waits_in_doubt(intact)
+
+    del cluster.members[lost.name]
+    cluster.site()
+    cluster.etcdctl("put who ams", host=intact.name)
+    power_on(lost)
+    assert state(lost) == "inactive"
+
+
 def test_a_broken_watcher_is_reported_and_repaired(make_sides: MakeSides) -> None:
     cluster = make_sides()
     cluster.site()

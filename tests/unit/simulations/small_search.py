@@ -280,9 +280,10 @@ def _is_reported(scenario: Scenario, world: World, older: Quorum, newer: Quorum)
         return True
     if older.cluster_id in _list_ancestors(world, newer.cluster_id):
         return False
-    # Of two independent restores, perhaps only one knows an address of the other, and only notes the unknown ID.
-    is_noted_by_newer = any(older.cluster_id in note for note in status.fencing)
-    return is_noted_by_newer or any(newer.cluster_id in note for note in read_status_of(older).fencing)
+    # Of two independent restores, perhaps only one knows an address of the other. Its status shows the unknown ID.
+    older_status = read_status_of(older)
+    is_shown_by_older = bool(older_status.parts) or any(newer.cluster_id in note for note in older_status.fencing)
+    return is_shown_by_older or any(older.cluster_id in note for note in status.fencing)
 
 
 def _list_members(world: World, serving: Quorum) -> tuple[Listed, ...]:

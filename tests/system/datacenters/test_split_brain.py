@@ -315,8 +315,7 @@ def test_only_a_run_completes_a_failed_failover(make_sides: MakeSides, tmp_path:
     assert "restore is pending" in journal(broken)
     assert waits_in_doubt(intact)
 
-    del cluster.members[lost.name]
-    cluster.site()
+    fail_over(cluster)
     cluster.etcdctl("put who ams", host=intact.name)
     power_on(lost)
     assert state(lost) == "inactive"

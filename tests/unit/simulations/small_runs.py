@@ -266,7 +266,7 @@ def _observe_data(sight: _Sight) -> ObservedData:
     return dataclasses.replace(
         observed,
         last_index=data.last_index,
-        last_term=2 if data.has_served else 1,
+        last_term=2 if data.has_served or data.has_had_leader else 1,
         peer_urls={member.id: (peer_url(member.number),) for member in data.members},
     )
 
@@ -552,6 +552,14 @@ def _restore(world: World, made: Plan, now: int, *, may_be_interrupted: bool) ->
         if stages != complete and stages.count(_CUT_OFF) <= 1 and set(stages) != {_UNTOUCHED}:
             text = ", ".join(f"{number} {stage}" for number, stage in zip(prepared, stages))
             yield Outcome(_replace_data(world, prepared, stages), interruption=f"ends when {text}")
+    # Without fencing, nothing holds such members back, so their restore has taken effect.
+    if may_be_interrupted and world.has_fencing:
+        elected = {
+            number: data._replace(last_index=data.last_index + 1, has_had_leader=True)
+            for number, data in prepared.items()
+        }
+        interruption = "ends when a leader is elected, but no member has published its URLs"
+        yield Outcome(_replace_data(world, elected, (_CONFIGURED,) * len(elected)), interruption=interruption)
     world = _replace_data(world, prepared, complete)
     yield Outcome(world, is_successful=all(map(world.serves, prepared)))
 

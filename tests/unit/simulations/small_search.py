@@ -236,9 +236,9 @@ def _check_event(scenario: Scenario, before: World, event: _Event) -> t.Iterator
     has_new_cluster = after.served_ids != before.served_ids
     if has_new_cluster and command is None and before.has_fencing:
         yield Violation(ONLY_A_RUN_DECIDES, "a restore is completed without a run")
-    if command is not None and not (command.allow_data_loss or command.restore_as or command.replace):
-        serving = [each for each in before.quorums if not (each.is_cut_off or before.dropped.issuperset(each.numbers))]
-        serving_ids = {each.cluster_id for each in serving}
+    if command is not None:
+        reachable = [each for each in before.quorums if not each.is_cut_off]
+        serving_ids = {each.cluster_id for each in reachable if not _has_consent(scenario, before, command, each)}
         # Without fencing, a run stops nothing, and cannot tell an unknown restore from an unrelated cluster.
         is_identified = before.has_fencing or not serving_ids.isdisjoint(_list_ancestors(after, after.served_ids[-1]))
         if serving_ids and has_new_cluster and is_identified:
@@ -251,6 +251,20 @@ def _check_event(scenario: Scenario, before: World, event: _Event) -> t.Iterator
         for repeated in run(scenario.layout, after, command):
             if repeated.world.machines != after.machines:
                 yield Violation(SITE_IS_IDEMPOTENT, "the same command would change something again")
+
+
+def _has_consent(scenario: Scenario, world: World, command: Command, serving: Quorum) -> bool:
+    """Return whether the user has agreed to give up a cluster that serves."""
+    if command.allow_data_loss or world.dropped.issuperset(serving.numbers):
+        return True
+    if command.restore_as:
+        # The user has chosen the option of a pending restore before the previous members returned.
+        machines = [world.machine(number) for number in command.inventory]
+        observed = [
+            each for each in machines if each.data and not each.is_cut_off and each.state not in (OFF, STRANGER)
+        ]
+        return all(machine.data.cluster_id in world.served_ids for machine in observed)
+    return all(scenario.layout.names[number - 1] in command.replace for number in serving.numbers)
 
 
 def _check_state(scenario: Scenario, world: World) -> t.Iterator[Violation]:

@@ -48,7 +48,11 @@ class RestoreNote(t.NamedTuple):
 
 
 class Data(t.NamedTuple):
-    """A member's data. ``record`` is the JSON of a ``FenceRecord``, because that class is not hashable."""
+    """A member's data.
+
+    :ivar record: the JSON of a ``FenceRecord``, because that class is not hashable.
+    :ivar has_had_leader: whether the data has a leader's first entry, although its cluster has never served.
+    """
 
     cluster_id: str
     member_id: str
@@ -56,6 +60,7 @@ class Data(t.NamedTuple):
     last_index: int
     record: str = "{}"
     note: RestoreNote = RestoreNote()
+    has_had_leader: bool = False
 
     def __bool__(self) -> bool:
         return bool(self.cluster_id)
@@ -183,7 +188,9 @@ def replicate(world: World, serving: Quorum, members: t.Sequence[Listed] | None 
     for number in serving.numbers:
         data = world.machine(number).data
         if (data.members, data.last_index) != (listed, last_index):
-            world = world.change(number, data=data._replace(members=listed, last_index=last_index))
+            world = world.change(
+                number, data=data._replace(members=listed, last_index=last_index, has_had_leader=False)
+            )
     for machine in world.machines:
         is_near = machine.state == RUNNING and machine.is_cut_off == serving.is_cut_off
         is_own = is_near and machine.data.cluster_id == serving.cluster_id

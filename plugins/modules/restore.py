@@ -307,11 +307,11 @@ from ..module_utils._backup.restore.request import RestoreRequest, Result
 from ..module_utils._backup.restore.verify import verify_restored_cluster
 from ..module_utils._backup.snapshot.directory import LOCK_TIMEOUT_SECONDS
 from ..module_utils._client.keys import open_clients
-from ..module_utils._core.former_members import Succession
+from ..module_utils._core.left_behind_members import Succession
 from ..module_utils._core.lineage import Restore, WantedCluster
 from ..module_utils._core.model import dataclass_from_mapping, decode
 from ..module_utils._deployment.files import Files
-from ..module_utils._instance.fencing.lost_addresses import ask_previous_members
+from ..module_utils._instance.fencing.left_behind_addresses import ask_previous_members
 from ..module_utils._instance.instance import build_service, instance_from_params, owner_from_params, stop
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._module_support.argspec import (

@@ -1029,12 +1029,12 @@ server:
               elements: str
               sample: [cdf818194e3a8c32]
             resolved:
-              description: The IP addresses and ports that lost members had, keyed by their host names and ports.
+              description: The IP addresses and ports that left-behind members had, keyed by their host names and ports.
               type: dict
               sample: {"fra1.example.com:2380": ["10.0.0.1:2380"]}
               version_added: 1.5.0
             unfenced:
-              description: The peer addresses of the lost members that fencing is not known to stop.
+              description: The peer addresses of the left-behind members that fencing is not known to stop.
               type: list
               elements: str
               sample: []

@@ -28,8 +28,8 @@ The record (``FenceRecord``) has the previous members that hosts must ask and th
 events may change its entries:
 
 * A restore or a failover that replaces a cluster adds that cluster's members, and keeps the entries of that cluster's
-  record (``_planner/snapshots/succession.py``, ``_backup/restore/previous_members.py``). It never drops a left-behind
-  member, in any plan of its run, whatever ``etcd_remove_members`` says.
+  record (``_planner/snapshots/succession.py``, ``_backup/restore/left_behind_members.py``). It never drops a
+  left-behind member, in any plan of its run, whatever ``etcd_remove_members`` says.
 * ``site`` gives all members the union of their records (``_planner/changes/fence_record.py``).
 * An entry ends when its machine can no longer have the previous data: a current member has its address, or the run
   decommissions the machine or makes it a proxy. With fencing, the entry of a current member's address stays until that
@@ -43,7 +43,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from .._core.former_members import address_of
+from .._core.left_behind_members import address_of
 from .._core.lineage import CLOCK_SKEW_SECONDS, is_related, is_successor
 from .quorum import quorum
 from .skipped_checks import FENCING_CHECK

@@ -575,10 +575,10 @@ class ObservedPolicy:
 class FenceRecord:
     """What a cluster remembers about the cluster that a restore has replaced. An address is ``HOST:PORT``.
 
-    :ivar members: the previous members' peer URLs by name. Only fencing needs the members that are not lost.
+    :ivar members: the previous members' peer URLs by name. Without fencing, only the left-behind members.
     :ivar former_ids: the IDs that the cluster had before.
-    :ivar resolved: for each lost member's address that has a host name, what the address meant before the restore.
-    :ivar unfenced: the addresses of the lost members that fencing is not known to stop.
+    :ivar resolved: for each left-behind member's address with a host name, what the address meant before the restore.
+    :ivar unfenced: the addresses of the left-behind members that fencing is not known to stop.
     :ivar replaced: the addresses of the left-behind members whose names another member or host has had since.
     """
 
@@ -599,8 +599,8 @@ class StoredMember:
 
 
 @dataclasses.dataclass(frozen=True)
-class ServerAtLostAddress:
-    """A server that answers where a lost member was. Without a ``cluster_id``, ``rejection`` has the reason.
+class ServerAtLeftBehindAddress:
+    """A server that answers where a left-behind member was. Without a ``cluster_id``, ``rejection`` has the reason.
 
     :ivar has_quorum: ``None`` for etcd 3.4, whose peer port cannot prove a quorum.
     """
@@ -674,7 +674,7 @@ class InternalObservations:
     is_installing_packages: t.Optional[bool] = None  # None if the package manager's locks cannot be read
     runs_dnsmasq: t.Optional[bool] = None  # only observed for the status
     record_without_fencing: t.Optional[FenceRecord] = None
-    servers_at_lost_addresses: t.Tuple[ServerAtLostAddress, ...] = ()
+    servers_at_left_behind_addresses: t.Tuple[ServerAtLeftBehindAddress, ...] = ()
     stored_members: t.Tuple[StoredMember, ...] = ()  # only observed for a restore
     recent_crashes: t.Optional[int] = 0  # None if the journal does not show when systemd has restarted the server
     backup_login_rejection: str = ""  # etcd's reason for rejecting the login of scheduled backups

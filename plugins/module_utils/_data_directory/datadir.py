@@ -18,7 +18,7 @@ import time
 import typing as t
 
 from .._core.errors import DataError
-from .._core.former_members import combine_members
+from .._core.left_behind_members import combine_members
 from .._core.model import Member, ObservedData
 from .._core.settings.data_directories import ASIDE, STAGING_SUFFIX, DataDirectories
 from .._machine.files import list_directory_strict, remove_path, reporting_os_errors, sync, write_atomically

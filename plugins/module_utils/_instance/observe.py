@@ -54,7 +54,7 @@ from .._core.model import (
     ObservedProxy,
     ObservedRelease,
     RunCommand,
-    ServerAtLostAddress,
+    ServerAtLeftBehindAddress,
     StoredMember,
     server_version,
 )
@@ -249,9 +249,9 @@ def observe(
     record = read_record(data.path) if observes_fence else read_record_without_fencing(data.path)
     stored = _read_stored_members(data) if stored_members else ()
     previous = (stored or _list_members_in_backups(backups.own, uses)) if stored_members else ()
-    wait_for_lost_addresses = _start_asking_lost_addresses(record, previous, local, uses, on_host)
+    wait_for_left_behind_addresses = _start_asking_left_behind_addresses(record, previous, local, uses, on_host)
     fence = _observe_fence(instance, files, data, process, run) if observes_fence else None
-    servers_at_lost_addresses = wait_for_lost_addresses()
+    servers_at_left_behind_addresses = wait_for_left_behind_addresses()
     return ObservedHost(
         nonce=secrets.token_hex(8),
         system=_system.observe(peer_urls=[url for urls in data.peer_urls.values() for url in urls]),
@@ -304,7 +304,7 @@ def observe(
             backup_disk=backups.disk,
             backup_usage=backups.usage,
             record_without_fencing=None if fence else record,
-            servers_at_lost_addresses=servers_at_lost_addresses,
+            servers_at_left_behind_addresses=servers_at_left_behind_addresses,
             stored_members=stored,
             data_difference=backups.difference,
             lacks_trust_store=_system.lacks_trust_store("/"),
@@ -414,14 +414,14 @@ def _observe_fence(
     return dataclasses.replace(observed, watcher=observe_watcher(instance.service, files.unit or "", run))
 
 
-def _start_asking_lost_addresses(
+def _start_asking_left_behind_addresses(
     record: FenceRecord | None,
     stored: t.Sequence[StoredMember],
     local: ObservedEndpoint | None,
     environment: t.Mapping[str, str],
     on_host: t.Callable[[str], str],
-) -> t.Callable[[], tuple[ServerAtLostAddress, ...]]:
-    """Start to ask the addresses of lost members, and return a function that waits for the answers.
+) -> t.Callable[[], tuple[ServerAtLeftBehindAddress, ...]]:
+    """Start to ask the addresses of left-behind members, and return a function that waits for the answers.
 
     The fencing check runs meanwhile, so that a silent machine costs only one timeout. The answers of that check cannot
     be reused, because it asks by host name, and a name may lead to another machine by now.
@@ -429,16 +429,18 @@ def _start_asking_lost_addresses(
     record = record or FenceRecord()
     if not record.members and not stored:
         return tuple
-    from .fencing.lost_addresses import ask_lost_addresses
+    from .fencing.left_behind_addresses import ask_left_behind_addresses
 
     listed = (local.members or local.last_known or ()) if local is not None else ()
-    ask = functools.partial(ask_lost_addresses, record, listed, environment, on_host, _FENCE_TIMEOUT_SECONDS, stored)
+    ask = functools.partial(
+        ask_left_behind_addresses, record, listed, environment, on_host, _FENCE_TIMEOUT_SECONDS, stored
+    )
     return start_in_thread(ask).result
 
 
 def _read_stored_members(data: ObservedData) -> tuple[StoredMember, ...]:
     """Observe the members that the data lists, which a restore may leave behind."""
-    from .._backup.restore.previous_members import read_surviving_members
+    from .._backup.restore.left_behind_members import read_surviving_members
 
     return read_surviving_members(data)
 

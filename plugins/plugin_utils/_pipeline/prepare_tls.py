@@ -32,7 +32,7 @@ from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, next_change, 
 from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_upgrade_steps
 from .._planner.hosts.removal_targets import is_forgotten
-from .._planner.lost_members import find_lost_members, list_desired_addresses
+from .._planner.left_behind_members import find_left_behind_members, list_desired_addresses
 from .._planner.plan import CONVERGE, RESTORE, Plan
 from .._planner.refusals import Refusals
 from .gather_clusters import is_fully_observed, list_unreached_members, raise_if_invalid
@@ -66,7 +66,7 @@ class PreparedTls:
             self.now,
             complete=is_fully_observed(cluster),
             new_authority=common.tls_new_authority and not cluster.round,
-            has_lost_members=_has_fenced_lost_members(cluster),
+            has_left_behind_members=_has_fenced_left_behind_members(cluster),
             refusals=Refusals(cluster.name, again=cluster.round > 0),
         )
 
@@ -77,15 +77,15 @@ class PreparedTls:
         self.directory.apply(update, self.now)
 
 
-def _has_fenced_lost_members(cluster: Cluster) -> bool:
-    """Return whether fencing must still stop lost members, which only know the CA that they had before their loss."""
+def _has_fenced_left_behind_members(cluster: Cluster) -> bool:
+    """Return whether fencing must still stop left-behind members, which only know the CA from before the restore."""
     if not any(spec.has_fencing for spec in cluster.specs):
         return False
     joining = list(map(desired_member, cluster.specs))
     taken = list_desired_addresses(joining, cluster.observed)
-    lost = find_lost_members(cluster.observed.values(), joining, taken=taken)
+    left_behind = find_left_behind_members(cluster.observed.values(), joining, taken=taken)
     options = plan_options(cluster, ())
-    return any(member.is_fenced and not is_forgotten(member, options) for member in lost)
+    return any(member.is_fenced and not is_forgotten(member, options) for member in left_behind)
 
 
 def prepare_tls(cluster: Cluster, open_directory: OpenDirectory, now: dt.datetime) -> PreparedTls:
@@ -200,7 +200,7 @@ def advise_on_cas(
             secured,
             directory,
             reaches_all_members=_reaches_all_members(cluster, plan) and not install_only,
-            has_lost_members=_has_fenced_lost_members(cluster),
+            has_left_behind_members=_has_fenced_left_behind_members(cluster),
         ),
         rotation_after_failure=advise_on_rotation(secured, directory, reaches_all_members=False),
     )

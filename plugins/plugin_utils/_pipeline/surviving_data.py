@@ -15,7 +15,7 @@ from ...module_utils._core.lineage import History
 from ...module_utils._core.model import ObservedData, ObservedHost, ObservedSalvage
 from .._desired.errors import make_fatal_error
 from .._desired.variables import ObservedHosts
-from .._planner.lost_members import is_unused_restore
+from .._planner.left_behind_members import is_unused_restore
 from .._planner.plan import Source
 from .cluster_history import member_data_by_host
 

@@ -16,12 +16,12 @@ import typing as t
 
 from ...module_utils._cluster.fencing_rules import PENDING_RESTORE
 from ...module_utils._core.errors import Problem
-from ...module_utils._core.former_members import LostMember, find_lost
+from ...module_utils._core.left_behind_members import LeftBehindMember, select_left_behind
 from ...module_utils._core.lineage import has_successor_id
-from ...module_utils._core.model import ObservedHost, ServerAtLostAddress
+from ...module_utils._core.model import ObservedHost, ServerAtLeftBehindAddress
 from ...module_utils._core.settings.data_directories import is_staging_path
 from ...module_utils._core.text import escape_unprintable, format_extra_vars_option
-from .lost_members import RESTORED_TERM, is_unused_restore, merge_records
+from .left_behind_members import RESTORED_TERM, is_unused_restore, merge_records
 from .messages import Message, PlanWarning
 from .refusals import make_refusal
 from .view import ClusterView
@@ -39,7 +39,7 @@ class PendingRestore:
     cluster_id: str
     hosts: tuple[str, ...]
     time: int
-    left_behind: tuple[LostMember, ...]
+    left_behind: tuple[LeftBehindMember, ...]
 
 
 def find_pending_ids(observed: t.Collection[ObservedHost]) -> set[str]:
@@ -58,7 +58,7 @@ def find_pending_restores(observed: t.Mapping[str, ObservedHost]) -> list[Pendin
     for cluster_id in sorted(find_pending_ids(placed.values())):
         own = {host: each for host, each in placed.items() if each.data.cluster_id == cluster_id}
         own_addresses = {address for address, server in servers.items() if server.cluster_id == cluster_id}
-        left_behind = find_lost(merge_records(own.values(), cluster_id), (), own_addresses)
+        left_behind = select_left_behind(merge_records(own.values(), cluster_id), (), own_addresses)
         time = min(each.data.restored for each in own.values() if each.data.restored)
         restores.append(PendingRestore(cluster_id, tuple(own), time, tuple(left_behind)))
     return restores
@@ -75,16 +75,16 @@ def _is_held_back(host: ObservedHost) -> bool:
     return bool(host.data.restored) and host.fence is not None and host.fence.doubt == PENDING_RESTORE
 
 
-def collect_servers(observed: t.Iterable[ObservedHost]) -> dict[str, ServerAtLostAddress]:
+def collect_servers(observed: t.Iterable[ObservedHost]) -> dict[str, ServerAtLeftBehindAddress]:
     """Return the most informative answer from each address. A server may reject the hosts that it does not know."""
-    servers = [server for host in observed for server in host.internal.servers_at_lost_addresses]
+    servers = [server for host in observed for server in host.internal.servers_at_left_behind_addresses]
     servers.sort(key=lambda server: (server.has_quorum is not False, server.cluster_id))
     return {server.address: server for server in servers}
 
 
 def find_serving_members(
-    left_behind: t.Iterable[LostMember], observed: t.Collection[ObservedHost], replaced_ids: t.Iterable[str] = ()
-) -> dict[LostMember, str]:
+    left_behind: t.Iterable[LeftBehindMember], observed: t.Collection[ObservedHost], replaced_ids: t.Iterable[str] = ()
+) -> dict[LeftBehindMember, str]:
     """Return the cluster ID of each left-behind member that may accept writes under an ID of this cluster.
 
     :param replaced_ids: further IDs of the cluster, which the hosts no longer have in their data.
@@ -108,13 +108,13 @@ def find_serving_members(
     return {member: serving_ids[member.address] for member in left_behind if member.address in serving_ids}
 
 
-def describe_members(cluster_ids: t.Mapping[LostMember, str]) -> str:
+def describe_members(cluster_ids: t.Mapping[LeftBehindMember, str]) -> str:
     """Format members with the cluster IDs that they have answered."""
     distinct_ids = ", ".join(sorted(set(cluster_ids.values())))
     return escape_unprintable(f"{', '.join(map(str, cluster_ids))}, with the cluster ID {distinct_ids}")
 
 
-def warn_of_unidentified_servers(view: ClusterView, left_behind: t.Iterable[LostMember]) -> t.Iterator[Message]:
+def warn_of_unidentified_servers(view: ClusterView, left_behind: t.Iterable[LeftBehindMember]) -> t.Iterator[Message]:
     """Warn of each server at a left-behind member's address that may or may not be that member."""
     servers = collect_servers(view.observed.values())
     for member in left_behind:
@@ -133,7 +133,7 @@ def warn_of_unidentified_servers(view: ClusterView, left_behind: t.Iterable[Lost
             )
 
 
-def refuse_displacement(view: ClusterView, serving: t.Mapping[LostMember, str]) -> Problem:
+def refuse_displacement(view: ClusterView, serving: t.Mapping[LeftBehindMember, str]) -> Problem:
     """Return the refusal to displace a cluster that serves, which etcd_allow_data_loss overrides."""
     pending_hosts = {host for restore in find_pending_restores(view.observed) for host in restore.hosts}
     names = [desired.name for desired in view.desired if desired.host in pending_hosts]

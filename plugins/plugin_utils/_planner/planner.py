@@ -20,7 +20,7 @@ import typing as t
 from ...module_utils._core.model import Desired, Member, ObservedHost
 from .changes.connections import check_links, with_peer_checks
 from .changes.downgrade import plan_downgrade_cancellation
-from .changes.fence_record import check_lost_members_stay_fenced, with_merged_fence_record
+from .changes.fence_record import check_left_behind_members_stay_fenced, with_merged_fence_record
 from .changes.member_changes import find_member_changes
 from .changes.membership_checks import check_foreign_cluster, check_learner_limit, mark_joins_if_unknown_members
 from .changes.order import order_changes
@@ -53,7 +53,7 @@ from .hosts.cluster_identity import (
 from .hosts.matching import check_copies, match_members
 from .hosts.participants import ignore_unused_servers, leave_out_standbys, postpone_renames, select_proxies
 from .hosts.removal_targets import with_removal_targets
-from .lost_members import describe_problems
+from .left_behind_members import describe_problems
 from .maintenance.alarms import plan_alarm_disarming
 from .maintenance.defragment import draft_defragmentation
 from .maintenance.destroy import draft_destruction
@@ -187,7 +187,7 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member], proxies: 
     :raises PlanRefused: a change is not safe, or no order of the changes keeps the quorum.
     """
     view, fence_record = with_merged_fence_record(view, proxies)
-    messages = [*check_lost_members_stay_fenced(view, fence_record), *warn_of_removal_bug(view)]
+    messages = [*check_left_behind_members_stay_fenced(view, fence_record), *warn_of_removal_bug(view)]
 
     # Match hosts to members.
     _named_copies, refusals = check_copies(view, members)

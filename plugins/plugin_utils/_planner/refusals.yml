@@ -951,8 +951,8 @@ Members that join, move or leave:
   lost-members-unfenced:
     page: |
       No member would keep an address that the
-      [lost members](../guides/datacenters.md#if-the-lost-data-center-never-returns) know, so they could cause a split
-      brain.
+      [left-behind members](../guides/datacenters.md#if-the-lost-data-center-never-returns) know, so they could cause a
+      split brain.
     reason: >-
       {subject} did not rejoin after a failover or restore, and nothing would fence them once {witnesses} leave or
       change their addresses

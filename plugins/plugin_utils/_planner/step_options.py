@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._core.former_members import LostMember, Succession
+from ...module_utils._core.left_behind_members import LeftBehindMember, Succession
 from ...module_utils._core.lineage import Restore, WantedCluster
 
 # --- Where a step finds a snapshot ---
@@ -131,7 +131,7 @@ class PrepareOptions:
     former_end: tuple[int, int]
     has_history_file: bool
     succession: Succession = dataclasses.field(default_factory=Succession)
-    left_behind: tuple[LostMember, ...] = ()
+    left_behind: tuple[LeftBehindMember, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)

@@ -25,18 +25,20 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id, member_id
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
-from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import address_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.left_behind_members import address_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     FenceRecord,
     ObservedFence,
-    ServerAtLostAddress,
+    ServerAtLeftBehindAddress,
     StoredMember,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.fence_record import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import NEEDS_RUN
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import observe_fencing
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.lost_addresses import ask_lost_addresses
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.left_behind_addresses import (
+    ask_left_behind_addresses,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context, query_peers
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, free_port, release
@@ -102,19 +104,21 @@ def test_a_member_recognizes_its_successor(
 
 
 @pytest.mark.parametrize("version", [OLDEST_VERSION, NEWEST_VERSION])
-def test_a_lost_member_is_asked_at_its_recorded_ip_address(clusters: Clusters, tmp_path: Path, version: str) -> None:
+def test_a_left_behind_member_is_asked_at_its_recorded_ip_address(
+    clusters: Clusters, tmp_path: Path, version: str
+) -> None:
     ca, cluster = peer_pki.PeerCa(tmp_path, "ca"), clusters(version)
     lost = configure(cluster.add_server("lost"), ca.issue("lost"))
     address, environment = address_of(lost.peer_url), peer_pki.as_environment(ca.issue("survivor"))
     record = FenceRecord({"lost": "https://lost.invalid:2380"}, resolved={"lost.invalid:2380": (address,)})
-    assert ask_lost_addresses(record, (), environment, str, TIMEOUT_SECONDS) == ()
+    assert ask_left_behind_addresses(record, (), environment, str, TIMEOUT_SECONDS) == ()
 
     start_alone(cluster, lost)
     has_quorum = None if version.startswith("3.4.") else True
-    expected = ServerAtLostAddress(address, cluster.client("lost").status().cluster_id, has_quorum=has_quorum)
-    assert ask_lost_addresses(record, (), environment, str, TIMEOUT_SECONDS) == (expected,)
+    expected = ServerAtLeftBehindAddress(address, cluster.client("lost").status().cluster_id, has_quorum=has_quorum)
+    assert ask_left_behind_addresses(record, (), environment, str, TIMEOUT_SECONDS) == (expected,)
     stored = [StoredMember("lost", lost.peer_url)]
-    assert ask_lost_addresses(FenceRecord(), (), environment, str, TIMEOUT_SECONDS, stored) == (expected,)
+    assert ask_left_behind_addresses(FenceRecord(), (), environment, str, TIMEOUT_SECONDS, stored) == (expected,)
 
 
 def test_a_stopped_member_sees_that_its_own_cluster_serves(clusters: Clusters) -> None:

@@ -159,7 +159,7 @@ def hosts(make_cluster: MakeCluster) -> Cluster:
     return made
 
 
-def former_members(cluster: Cluster) -> list[Host]:
+def left_behind_members(cluster: Cluster) -> list[Host]:
     """Return the hosts on which the other tool sets up members."""
     return [cluster.hosts[name] for name in ("etcd1", "etcd2", "etcd3")]
 
@@ -178,8 +178,8 @@ def clear(cluster: Cluster) -> None:
 def set_up(cluster: Cluster, tool: Tool, authority: Authority) -> None:
     """Start a cluster with certificates as the tool would."""
     clear(cluster)
-    peers = ",".join(f"{host.name}=https://{host.address}:2380" for host in former_members(cluster))
-    for host in former_members(cluster):
+    peers = ",".join(f"{host.name}=https://{host.address}:2380" for host in left_behind_members(cluster))
+    for host in left_behind_members(cluster):
         ca, certificate, key = (f"{tool.tls}/{name.format(host.name)}" for name in tool.names)
         pair = authority.issue(host.name, host.name, address=f"{host.address},127.0.0.1")
         for path, source in ((ca, authority.path), (certificate, pair[0]), (key, pair[1])):
@@ -207,7 +207,7 @@ def set_up(cluster: Cluster, tool: Tool, authority: Authority) -> None:
             f" install -d -o {tool.user} -g {tool.user} -m 0700 {data}"
         )
         tool.start(host, settings)
-    starts = [host.start(f"systemctl enable --now {tool.service}") for host in former_members(cluster)]
+    starts = [host.start(f"systemctl enable --now {tool.service}") for host in left_behind_members(cluster)]
     assert [start.wait() for start in starts] == [0, 0, 0]
 
 
@@ -227,7 +227,7 @@ def client_of(tool: Tool, host: Host) -> str:
 
 def adopted(cluster: Cluster, directory: Path) -> dict[str, t.Any]:
     """Run ``quorum.etcd.adopt`` with only the hosts' addresses, and return the inventory that it writes."""
-    addresses = "".join(f"{host.address}," for host in former_members(cluster))
+    addresses = "".join(f"{host.address}," for host in left_behind_members(cluster))
     assert play(cluster, directory, "-i", addresses, "quorum.etcd.adopt").code == 0
     text = (directory / "inventory.yml").read_text()
     print(text)
@@ -275,7 +275,7 @@ def test_a_cluster_of_another_tool_is_adopted_and_unadopted(hosts: Cluster, name
         run_again(tool, hosts.hosts["etcd2"])
         hosts.variables["etcd_settings"] = {**hosts.variables["etcd_settings"], "max-txn-ops": 256}
         hosts.site()
-        servers = [host.server(tool.service) for host in former_members(hosts)]
+        servers = [host.server(tool.service) for host in left_behind_members(hosts)]
         assert {server.environment["ETCD_MAX_TXN_OPS"] for server in servers} == {"256"}
         assert {server.executable for server in servers} == {f"/opt/etcd/{ETCD_3_5}/etcd"}
         hosts.play("quorum.etcd.unadopt")
@@ -285,7 +285,7 @@ def test_a_cluster_of_another_tool_is_adopted_and_unadopted(hosts: Cluster, name
     writer.check()
     assert first.run(f"{client_of(tool, first)} etcdctl member list") == members
     assert first.run(f"{client_of(tool, first)} etcdctl get --print-value-only before") == "adoption\n"
-    for host in former_members(hosts):
+    for host in left_behind_members(hosts):
         assert host.server(tool.service).executable == PROGRAM
         assert host.run("find /etc -name etcdctl.env") == ""
 
@@ -344,8 +344,8 @@ def test_a_cluster_with_separate_server_and_client_cas_is_adopted(hosts: Cluster
     clear(hosts)
     server_ca, client_ca = Authority(tmp_path, "server-ca"), Authority(tmp_path, "client-ca")
     client = client_ca.issue("client", "client")
-    peers = ",".join(f"{host.name}=http://{host.address}:2380" for host in former_members(hosts))
-    for host in former_members(hosts):
+    peers = ",".join(f"{host.name}=http://{host.address}:2380" for host in left_behind_members(hosts))
+    for host in left_behind_members(hosts):
         server = server_ca.issue(host.name, host.name, address=host.address, usages=[ExtendedKeyUsageOID.SERVER_AUTH])
         names = ("server-ca.crt", "client-ca.crt", "client.crt", "client.key", "server.crt", "server.key")
         for name, source in zip(names, (server_ca.path, client_ca.path, *client, *server)):
@@ -363,14 +363,14 @@ def test_a_cluster_with_separate_server_and_client_cas_is_adopted(hosts: Cluster
             "trusted-ca-file": "/srv/tls/client-ca.crt",
         }
         kubespray(host, settings)
-    starts = [host.start("systemctl enable --now etcd") for host in former_members(hosts)]
+    starts = [host.start("systemctl enable --now etcd") for host in left_behind_members(hosts)]
     assert [start.wait() for start in starts] == [0, 0, 0]
-    adopt = ["-i", "".join(f"{host.address}," for host in former_members(hosts)), "quorum.etcd.adopt"]
+    adopt = ["-i", "".join(f"{host.address}," for host in left_behind_members(hosts)), "quorum.etcd.adopt"]
     assert "etcd_connect_ca_path" in play(hosts, tmp_path / "user", *adopt).messages
     files = {"ca_path": "server-ca.crt", "client_cert": "client.crt", "client_key": "client.key"}
     adopt += [f"--extra-vars=etcd_connect_{option}=/srv/tls/{name}" for option, name in files.items()]
     assert "python3-etcd3" in play(hosts, tmp_path / "user", *adopt).messages
-    for host in former_members(hosts):
+    for host in left_behind_members(hosts):
         host.run(f"{APT} python3-etcd3")
     assert play(hosts, tmp_path / "user", *adopt).code == 0
     mirror = hosts.hosts["etcd1"].address.rpartition(".")[0] + ".2"

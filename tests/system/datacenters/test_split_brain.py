@@ -122,7 +122,7 @@ def assert_stops(cluster: Cluster, host: Host) -> None:
     assert read_new_cluster_id(cluster) in journal(host)
 
 
-def test_a_lost_member_is_fenced_after_a_failover_and_a_new_member(make_sides: MakeSides) -> None:
+def test_a_left_behind_member_is_fenced_after_a_failover_and_a_new_member(make_sides: MakeSides) -> None:
     cluster = make_sides(spares=1)
     cluster.site()
     lost = cluster.hosts["etcd1"]
@@ -186,7 +186,7 @@ def test_returning_members_of_the_lost_side_form_no_quorum(make_sides: MakeSides
 def test_fencing_works_with_the_operators_certificates(
     make_sides: MakeSides, tmp_path: Path, kind: str, suite: str
 ) -> None:
-    """The lost member keeps running, so that only a verified answer can stop it."""
+    """The left-behind member keeps running, so that only a verified answer can stop it."""
     cluster = make_sides(suite=suite)
     ca = peer_pki.PeerCa(tmp_path, "company", kind)
     for name, host in cluster.hosts.items():
@@ -240,7 +240,7 @@ def test_fencing_works_after_a_ca_rotation_without_the_lost_hosts(make_sides: Ma
 def test_an_unrelated_cluster_on_the_lost_machines_fences_no_member(
     make_sides: MakeSides, tmp_path: Path, tls: bool
 ) -> None:
-    """The other cluster has the same member name and peer URL as the lost member."""
+    """The other cluster has the same member name and peer URL as the left-behind member."""
     cluster = make_sides(etcd_tls=tls)
     cluster.site()
     lost, primary = cluster.hosts.values()
@@ -258,7 +258,7 @@ def test_an_unrelated_cluster_on_the_lost_machines_fences_no_member(
     power_on(primary)
     eventually(lambda: state(primary) == "active", "the member starts", within=STOP_LIMIT_SECONDS)
     assert state(lost) == "active"
-    # With TLS, the other cluster cannot be told from the lost member until the operator names that member.
+    # With TLS, the other cluster cannot be told from the left-behind member until the operator names that member.
     assert ("fencing is incomplete" in cluster.play(STATUS).output) == tls
     cluster.site(etcd_remove_members=["etcd1"])
     assert not mentions_fencing(cluster.play(STATUS))

@@ -34,7 +34,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import judge_answers
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.probe import build_context
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import lost_members as planning
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import left_behind_members as planning
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.fencing import diagnose_fencing
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_system
 from ansible_collections.quorum.etcd.tests.unit.support import peer_pki
@@ -148,8 +148,8 @@ class Fencing:
         answers = [world.ask(machine, fencing.Peer(name, url_of(name), name in listed)) for name in sorted(names)]
         return judge_answers(member, machine.record, answers, None if is_running else fencing.Start(1e9))
 
-    def find_lost(self, record: FenceRecord, members: t.Sequence[Member]) -> list[str]:
-        return [member.label for member in planning.find_lost_in_record(record, members)]
+    def select_left_behind(self, record: FenceRecord, members: t.Sequence[Member]) -> list[str]:
+        return [member.label for member in planning.find_left_behind_in_record(record, members)]
 
 
 class World:
@@ -230,13 +230,13 @@ class World:
     def run(self, remove: t.Collection[str] = ()) -> tuple[FenceRecord, list[str]]:
         """Simulate a run that may be killed before it has written the fence record to all members.
 
-        Return the record and the names of the lost members.
+        Return the record and the names of the left-behind members.
         """
         machines = self.machines_of(self.new)
         merged = planning.merge_records(map(self.observe, machines), self.new.id)
         staying = [member for member in self.new.listing if member.name not in remove]
         record = planning.prune_record(merged, self.new.listing, staying, remove)
-        lost = self.product.find_lost(record, self.new.listing)
+        lost = self.product.select_left_behind(record, self.new.listing)
         self.plan_has_warned = self.plan_has_warned or bool(lost)
         for machine in machines:
             if self.chance.random() < 0.8:
@@ -264,7 +264,7 @@ class World:
             self.join(machine.name)
 
     def rotate_ca(self) -> None:
-        """Rotate the new cluster's CA. Only a managed CA keeps the previous CA trusted for lost members."""
+        """Rotate the new cluster's CA. Only a managed CA keeps the previous CA trusted for left-behind members."""
         lost = self.run()[1]
         if self.credentials is not None:
             keeps = self.kind == MANAGED and lost

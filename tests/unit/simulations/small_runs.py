@@ -11,7 +11,7 @@ import functools
 import itertools
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.previous_members import complete_record
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.left_behind_members import complete_record
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing_rules as fencing
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import (
     cluster_id,
@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
     parse_initial_cluster,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import address_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.left_behind_members import address_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Desired,
     InternalObservations,
@@ -31,7 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedProcess,
     ObservedRelease,
     ObservedService,
-    ServerAtLostAddress,
+    ServerAtLeftBehindAddress,
     Status,
     StoredMember,
     Versions,
@@ -39,7 +39,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import staging_path
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import judge_answers
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.lost_addresses import choose_addresses
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.left_behind_addresses import (
+    choose_addresses,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import with_standby_roles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.restore_setting import SURVIVORS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, cluster_identity
@@ -158,7 +160,7 @@ class _Sight(t.NamedTuple):
     machine: Machine
     leader_id: str
     answers: tuple[fencing.Answer, ...] | None
-    servers: tuple[ServerAtLostAddress, ...]
+    servers: tuple[ServerAtLeftBehindAddress, ...]
     is_for_restore: bool
 
 
@@ -179,7 +181,7 @@ def _look_at(world: World, machine: Machine, *, is_for_restore: bool) -> _Sight:
     answers = ask_peers(world, machine) if world.has_fencing and machine.has_unit else None
     asked = _choose_addresses(data, is_healthy=bool(leader_id), is_for_restore=is_for_restore)
     servers = tuple(
-        ServerAtLostAddress(address_of(answer.peer.url), answer.cluster_id, answer.rejection, answer.has_quorum)
+        ServerAtLeftBehindAddress(address_of(answer.peer.url), answer.cluster_id, answer.rejection, answer.has_quorum)
         for answer in (ask_peer(world, machine, peer) for peer in asked)
         if answer.cluster_id or answer.rejection
     )
@@ -239,7 +241,7 @@ def _observe(layout: Layout, sight: _Sight) -> ObservedHost:
         fence=fence,
         internal=InternalObservations(
             record_without_fencing=record if fence is None and record.members else None,
-            servers_at_lost_addresses=sight.servers,
+            servers_at_left_behind_addresses=sight.servers,
             stored_members=_list_stored_members(data) if sight.is_for_restore else (),
         ),
     )

@@ -31,7 +31,7 @@ SEEDS = 20_000 if "SOAK" in os.environ else 400
 
 
 def live_through(world: World) -> None:
-    """Run a history, and let some of the lost members return."""
+    """Run a history, and let some of the left-behind members return."""
     chance = world.chance
     for event in chance.choices(EVENTS, k=chance.randint(0, 8)):
         world.history.append(event.__name__)
@@ -71,7 +71,7 @@ def verify_primary(world: World) -> None:
 def verify_exception(world: World, unchecked: list[Machine]) -> None:
     """Check that both data centers serve only in a case that the manual names, and that the case is reported.
 
-    :param unchecked: the lost members that were already running when the link came back.
+    :param unchecked: the left-behind members that were already running when the link came back.
     """
     running = [machine for machine in world.machines_of(world.old) if machine.is_running and not machine.network]
     if any(machine.resolves_names for machine in running):
@@ -85,7 +85,7 @@ def verify_exception(world: World, unchecked: list[Machine]) -> None:
         assert len(unchecked) >= needed, "the lost side has regained quorum although its standby did not accept it"
         assert world.report(world.new), "the status of the new cluster does not show it"
         assert is_expired or world.plan_has_warned, "the plan did not warn before the CA was replaced"
-    assert world.report(world.old), "both serve, and the lost members do not report it"
+    assert world.report(world.old), "both serve, and the left-behind members do not report it"
 
 
 @pytest.mark.long

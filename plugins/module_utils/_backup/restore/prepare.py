@@ -11,13 +11,13 @@ import os
 import typing as t
 
 from ..._core.errors import InvalidInput
-from ..._core.model import FenceRecord, RunCommand, ServerAtLostAddress, Space, encode
+from ..._core.model import FenceRecord, RunCommand, ServerAtLeftBehindAddress, Space, encode
 from ..._machine.service_user import Owner
 from ..snapshot.database import measure_database
 from .base_snapshot import stage_base_snapshot
 from .find_binaries import find_binaries
+from .left_behind_members import complete_record, verify_members_do_not_serve
 from .login import REJECTED_LOGIN_WARNING, rejects_login
-from .previous_members import complete_record, verify_members_do_not_serve
 from .provided_files import history_path, read_history, remove_kept_snapshot
 from .request import RestoreRequest, Result
 from .staging import (
@@ -29,7 +29,7 @@ from .staging import (
     verify_space,
 )
 
-AskMembers = t.Callable[[FenceRecord, t.Mapping[str, str]], t.Iterable[ServerAtLostAddress]]
+AskMembers = t.Callable[[FenceRecord, t.Mapping[str, str]], t.Iterable[ServerAtLeftBehindAddress]]
 
 
 def prepare_data(

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ..._core.former_members import Succession
+from ..._core.left_behind_members import Succession
 from ..._core.lineage import Restore, WantedCluster
 from ..._core.settings.data_directories import DataDirectories
 from ..._machine.service_user import Owner

@@ -37,11 +37,11 @@ def warn_of_ci_job(directory: Directory, environment: t.Mapping[str, str]) -> li
 
 
 def advise_on_rotation(
-    secured: Secured, directory: Directory, *, reaches_all_members: bool, has_lost_members: bool = False
+    secured: Secured, directory: Directory, *, reaches_all_members: bool, has_left_behind_members: bool = False
 ) -> str:
     """Return the step of a CA rotation that follows a run, or an empty string outside a rotation.
 
-    :param has_lost_members: whether fencing still needs the previous peer CA. Otherwise, the run removes that CA.
+    :param has_left_behind_members: whether fencing still needs the previous peer CA, which a run otherwise removes.
     """
     if not secured.trusts:
         return ""
@@ -61,7 +61,7 @@ def advise_on_rotation(
         )
     if not dropped:
         return ""
-    keeps_peer_ca = has_lost_members and secured.trusts[PEERS].previous
+    keeps_peer_ca = has_left_behind_members and secured.trusts[PEERS].previous
     peer_note = " The previous CA for peers is still trusted." if keeps_peer_ca else ""
     return (
         f"Members now reject certificates from {', '.join(map(ascii, dropped))}.{peer_note} Applications trust the "

@@ -76,7 +76,7 @@ def plan_cluster_tls(
     *,
     complete: bool,
     new_authority: bool = False,
-    has_lost_members: bool = False,
+    has_left_behind_members: bool = False,
     refusals: Refusals,
 ) -> Secured:
     """Plan TLS for one cluster: set the specs' connections, and find the CAs and certificates that must change.
@@ -88,7 +88,7 @@ def plan_cluster_tls(
     :param new_authority: whether to rotate the CAs, unless a rotation is already in progress. If the user has named the
         directory for this run and the members do not know its CAs, these CAs become the new CAs. Otherwise new CAs are
         generated.
-    :param has_lost_members: whether members from before a failover may return. They only know the previous CA.
+    :param has_left_behind_members: whether members from before a failover may return. They only know the previous CA.
     :raises PlanRefused: no directory is configured, the members trust CAs that are not in the directory or have
         retired its previous CA, the new certificates would be rejected, or a host's clock is too far off.
     :raises InvalidInput: a file in the directory cannot be used.
@@ -98,7 +98,7 @@ def plan_cluster_tls(
     if not directory.is_named:
         refusals.refuse("variable-invalid/tls-dir", "etcd_tls_dir")
 
-    flags = {"complete": complete, "new_authority": new_authority, "has_lost_members": has_lost_members}
+    flags = {"complete": complete, "new_authority": new_authority, "has_left_behind_members": has_left_behind_members}
     secured = functools.partial(_plan_tls, specs, observed, change, directory, now, refusals, **flags)
     try:
         return secured(renews=True)
@@ -118,7 +118,7 @@ def _plan_tls(
     *,
     complete: bool,
     new_authority: bool,
-    has_lost_members: bool,
+    has_left_behind_members: bool,
     renews: bool,
 ) -> Secured:
     """Plan the CA update, the certificates and the connections of a cluster that has the collection's certificates.
@@ -172,7 +172,7 @@ def _plan_tls(
     _refuse_disallowed_peer_names(specs, observed, certificate_names(specs, observed, trusts), refusals)
     refuse_rejected_certificates(former, trusts, directory.path, refusals)
     _refuse_early_joins(specs, observed, trusts, refusals)
-    may_drop_peer_ca = complete and not has_lost_members
+    may_drop_peer_ca = complete and not has_left_behind_members
     certificates_needed = needed_certificates(specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews)
     if certificates_needed.changed:
         update = dataclasses.replace(update, forget=True)
@@ -185,7 +185,9 @@ def _plan_tls(
     _check_signing(directory_after, certificates_needed, observed, now, refusals)
     is_postponed = new_authority and is_trusted and is_changing
     notes = list(
-        _note_previous_cas(trusts, directory.path, is_postponed=is_postponed, has_lost_members=has_lost_members)
+        _note_previous_cas(
+            trusts, directory.path, is_postponed=is_postponed, has_left_behind_members=has_left_behind_members
+        )
     )
     notes += _note_kept_certificates(certificates_needed, trusts, directory.path)
     notes += _note_expiring_cas(trusts, directory.path, now)
@@ -243,7 +245,9 @@ def _refuse_uncertified_addresses(
     refusals.raise_if_any()
 
 
-def _note_previous_cas(trusts: Trusts, path: str, *, is_postponed: bool, has_lost_members: bool) -> t.Iterator[str]:
+def _note_previous_cas(
+    trusts: Trusts, path: str, *, is_postponed: bool, has_left_behind_members: bool
+) -> t.Iterator[str]:
     """Yield notes about the previous CAs that stay trusted.
 
     :param is_postponed: whether the user has asked for another rotation, which must wait.
@@ -253,7 +257,7 @@ def _note_previous_cas(trusts: Trusts, path: str, *, is_postponed: bool, has_los
             f"the CA is not rotated again yet, because the previous CA is still trusted: remove {path}/"
             f"previous-{CLIENTS}.crt and run, then run with -e etcd_tls_new_authority=true again"
         )
-    if has_lost_members and trusts[PEERS].previous:
+    if has_left_behind_members and trusts[PEERS].previous:
         yield (
             "THE PREVIOUS CA FOR PEERS IS STILL TRUSTED, because fencing needs it for the members that did not rejoin. "
             "It is dropped once they have rejoined, or were named in etcd_remove_members"

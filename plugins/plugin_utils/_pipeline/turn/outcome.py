@@ -10,10 +10,10 @@ import typing as t
 
 from ....module_utils._core.branches import COPY
 from ....module_utils._core.duration import time_text
-from ....module_utils._core.former_members import LostMember
+from ....module_utils._core.left_behind_members import LeftBehindMember
 from ....module_utils._core.model import decode, format_size
 from ..._planner.plan import BACKUP, DEFRAGMENT, RESTORE_KEYS, USAGE, HostPlan, Step
-from ..._planner.snapshots.succession import describe_left_behind
+from ..._planner.snapshots.succession import name_and_advise_on_left_behind
 from ..._planner.step_options import PrepareOptions
 from .module_calls import Result
 from .reports import LEFT_OUT_PREFIX
@@ -57,17 +57,21 @@ def list_reports(step: Step, result: Result, outcome: str, cluster: str) -> list
 
 def _describe_previous_members(options: PrepareOptions, result: Result) -> t.Iterator[str]:
     """Describe the previous members that the plan has known, or that the host has found in the snapshot."""
-    lost = {member.address: member for member in (*_decode_members(result, "lost_members"), *options.left_behind)}
-    if lost and not (options.succession.relation or options.left_behind):
-        members = ", ".join(map(str, sorted(lost.values())))
+    left_behind = {
+        member.address: member for member in (*_decode_members(result, "lost_members"), *options.left_behind)
+    }
+    if left_behind and not (options.succession.relation or options.left_behind):
+        members = ", ".join(map(str, sorted(left_behind.values())))
         yield (
             f"{members}, the members in the backup. The status watches them, because a restored member has a previous "
             "member's address. After a real loss, disable etcd on these machines or erase their data before they "
             "return. After a drill, leave them alone"
         )
-    elif lost:
-        yield describe_left_behind(sorted(lost.values()))
-    others = ", ".join(str(member) for member in _decode_members(result, "other_members") if member.address not in lost)
+    elif left_behind:
+        yield name_and_advise_on_left_behind(sorted(left_behind.values()))
+    others = ", ".join(
+        str(member) for member in _decode_members(result, "other_members") if member.address not in left_behind
+    )
     if others and options.succession.relation == COPY:
         yield f"{others}, the members of the original cluster"
     elif others:
@@ -78,8 +82,8 @@ def _describe_previous_members(options: PrepareOptions, result: Result) -> t.Ite
         )
 
 
-def _decode_members(result: Result, key: str) -> list[LostMember]:
-    return [decode(LostMember, member) for member in result.get(key, ())]
+def _decode_members(result: Result, key: str) -> list[LeftBehindMember]:
+    return [decode(LeftBehindMember, member) for member in result.get(key, ())]
 
 
 def describe_failed_upgrade(plan: HostPlan, step: Step, result: Result) -> str:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the record of lost members for a cluster that has a quorum, and keep these members fenced."""
+"""Plan the record of left-behind members for a cluster that has a quorum, and keep these members fenced."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ import typing as t
 from ....module_utils._core.model import Desired, FenceRecord, Member
 from ..hosts.matching import match_members
 from ..hosts.removal_targets import read_record
-from ..lost_members import (
+from ..left_behind_members import (
     changes_peer_tls,
-    describe_lost,
-    find_lost_in_record,
+    describe_left_behind_members,
+    find_left_behind_in_record,
     find_members_at_recorded_addresses,
     find_taken_addresses,
     list_desired_addresses,
@@ -49,9 +49,11 @@ def with_merged_fence_record(view: ClusterView, proxies: t.Sequence[Desired]) ->
 
 
 def _list_vacated_addresses(view: ClusterView, proxies: t.Sequence[Desired]) -> set[str]:
-    """Return the peer addresses of the proxies' hosts at which no lost member can run after this run."""
+    """Return the peer addresses of the proxies' hosts at which no left-behind member can run after this run."""
     mounted = [proxy for proxy in proxies if not view.observed[proxy.host].data.missing_mounts]
-    answering = {each.address for host in view.observed.values() for each in host.internal.servers_at_lost_addresses}
+    answering = {
+        each.address for host in view.observed.values() for each in host.internal.servers_at_left_behind_addresses
+    }
     # Any other server that answers belongs to another instance, which the run does not decommission.
     decommissioned = {address for proxy in proxies for address in list_server_addresses(view.observed[proxy.host])}
     return list_desired_addresses(mounted, view.observed) - (answering - decommissioned)
@@ -66,26 +68,27 @@ def _list_members_after_run(view: ClusterView) -> list[Member | Desired]:
     return staying
 
 
-def check_lost_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
+def check_left_behind_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
     """Yield warnings and refusals about the members in the fence record that have not rejoined.
 
     Some member must keep an address that the fenced members know, because they learn at these addresses that they have
     to stop.
     """
     members, staying = view.known_members, _list_members_after_run(view)
-    lost = find_lost_in_record(record, [*members, *staying]) if record is not None else []
-    if lost and not view.options.again:
-        yield PlanWarning(describe_lost(lost))
-    labels = [member.label for member in lost if member.is_fenced]
+    left_behind = find_left_behind_in_record(record, [*members, *staying]) if record is not None else []
+    if left_behind and not view.options.again:
+        yield PlanWarning(describe_left_behind_members(left_behind))
+    labels = [member.label for member in left_behind if member.is_fenced]
     if not labels:
         return
-    known_to_lost = merge_records(view.observed.values(), view.cluster_id)
-    witnesses = find_members_at_recorded_addresses(known_to_lost, members)
-    if witnesses and not find_members_at_recorded_addresses(known_to_lost, staying):
+    known_to_left_behind = merge_records(view.observed.values(), view.cluster_id)
+    witnesses = find_members_at_recorded_addresses(known_to_left_behind, members)
+    if witnesses and not find_members_at_recorded_addresses(known_to_left_behind, staying):
         option = format_remove_option(view.options.remove, labels)
         yield make_refusal("lost-members-unfenced", ", ".join(labels), witnesses=", ".join(witnesses), option=option)
     if any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired):
         yield PlanWarning(
             f"the TLS settings for peers change. If {', '.join(labels)} and this cluster no longer accept each "
-            "other's certificates, fencing keeps the lost members from starting, but cannot stop them if they run"
+            "other's certificates, fencing keeps the left-behind members from starting, but cannot stop them if they "
+            "run"
         )

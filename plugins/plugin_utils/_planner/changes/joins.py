@@ -27,10 +27,10 @@ from ..plan import Step, classify_host
 from ..refusals import make_refusal
 from ..upgrades.version_checks import forgets_promotions
 from ..view import ClusterView
-from .lost_data import LostMembers, explain_why_not_replaced, refuse_lost_data
+from .lost_data import ObstaclesByHost, explain_why_not_replaced, refuse_lost_data
 
 
-def make_join_step(view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers) -> Step | None:
+def make_join_step(view: ClusterView, desired: Desired, member: Member | None, lost: ObstaclesByHost) -> Step | None:
     """Return the step of a host that joins, or ``None`` if the host keeps its member or may not join.
 
     :param member: the member that is listed for the host, or ``None``.
@@ -81,7 +81,7 @@ def note_needless_replacement(view: ClusterView, desired: Desired, member: Membe
 
 
 def refuse_unusable_data(
-    view: ClusterView, hosts: t.Sequence[Desired], listed: t.Mapping[str, Member], lost: LostMembers
+    view: ClusterView, hosts: t.Sequence[Desired], listed: t.Mapping[str, Member], lost: ObstaclesByHost
 ) -> dict[str, Problem]:
     """Return the refusals, by host, of hosts that lack the data of a listed member and may not join.
 
@@ -118,7 +118,7 @@ def _is_known_to_be_dead(view: ClusterView, host: str) -> bool:
 
 
 def _refuse_foreign_data(
-    view: ClusterView, desired: Desired, member: Member | None, lost: LostMembers, *, option: str, cleanup: str
+    view: ClusterView, desired: Desired, member: Member | None, lost: ObstaclesByHost, *, option: str, cleanup: str
 ) -> Problem:
     """Return the refusal for a host whose data or configuration does not belong to a listed member on that host.
 

@@ -17,11 +17,11 @@ from ..plan import classify_host
 from ..refusals import make_refusal
 from ..view import ClusterView
 
-# The reasons against replacing each lost member, by host. A member without such reasons is replaced.
-LostMembers = t.Mapping[str, t.Tuple[str, ...]]
+# The reasons against replacing each member that has lost its data, by host. Without reasons, it is replaced.
+ObstaclesByHost = t.Mapping[str, t.Tuple[str, ...]]
 
 
-def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMembers:
+def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> ObstaclesByHost:
     """Return the hosts that have lost their member's data, each with the reasons against replacing it automatically.
 
     A host without reasons may be replaced.
@@ -43,7 +43,9 @@ def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> LostMem
     return lost
 
 
-def refuse_lost_data(view: ClusterView, desired: Desired, member: Member, lost: LostMembers, option: str) -> Problem:
+def refuse_lost_data(
+    view: ClusterView, desired: Desired, member: Member, lost: ObstaclesByHost, option: str
+) -> Problem:
     """Return the refusal for a listed member that has lost its data and may not be replaced.
 
     :param lost: the hosts that have lost their data, each with the reasons against an automatic replacement.
@@ -79,7 +81,7 @@ def _list_replaceable_hosts(view: ClusterView, refused: Desired, lost_ids: t.Con
             yield desired
 
 
-def explain_why_not_replaced(desired: Desired, lost: LostMembers) -> str:
+def explain_why_not_replaced(desired: Desired, lost: ObstaclesByHost) -> str:
     """Return a sentence for a refusal that says why etcd_replace_lost does not apply, or an empty string.
 
     The sentence starts with a period that ends the preceding sentence.

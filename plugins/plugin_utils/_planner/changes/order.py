@@ -90,7 +90,7 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
     forecast = add_healthy_member_restarts(view, forecast, urgent_restarts, leaving_ids)
     forecast = _add_peer_url_turns(view, forecast, urgent_updates)
     forecast = _add_join_turns(view, forecast, changes.joins, _make_join_check(view, listed))
-    forecast = forecast.with_turn(record_updates, "the lost members have rejoined")
+    forecast = forecast.with_turn(record_updates, "the left-behind members have rejoined")
     forecast = _add_peer_url_turns(view, forecast, other_updates)
     forecast = add_healthy_member_restarts(view, forecast, other_restarts, leaving_ids)
     for step in changes.late_removals:

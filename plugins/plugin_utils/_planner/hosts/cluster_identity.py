@@ -12,7 +12,7 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ....module_utils._core.text import format_extra_vars_option
-from ..lost_members import is_unused_restore
+from ..left_behind_members import is_unused_restore
 from ..messages import Message, PlanWarning, make_refusal_error
 from ..plan import CONVERGE
 from ..refusals import make_refusal

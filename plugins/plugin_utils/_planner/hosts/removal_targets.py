@@ -14,10 +14,10 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ....module_utils._core.former_members import LostMember, address_of
+from ....module_utils._core.left_behind_members import LeftBehindMember, address_of
 from ....module_utils._core.model import Desired, FenceRecord, Member
 from ....module_utils._core.text import escape_unprintable
-from ..lost_members import find_lost_in_record, list_desired_addresses, merge_records
+from ..left_behind_members import find_left_behind_in_record, list_desired_addresses, merge_records
 from ..messages import Message, PlanNote, PlanWarning
 from ..plan import RESTORE, PlanOptions, RemovalTargets
 from ..view import ClusterView
@@ -38,7 +38,7 @@ def with_removal_targets(view: ClusterView) -> ClusterView:
     return dataclasses.replace(view, targets=targets)
 
 
-def is_forgotten(member: LostMember, options: PlanOptions) -> bool:
+def is_forgotten(member: LeftBehindMember, options: PlanOptions) -> bool:
     """Return whether the run drops a left-behind member from the record.
 
     A restore or a failover drops no member. Its values name dead machines, which may still return with their data.
@@ -54,7 +54,7 @@ def read_record(view: ClusterView, hosts: t.Sequence[Desired]) -> FenceRecord:
     The name then refers to that host, even before the host has joined, or after its member was removed.
     """
     record = merge_records(view.observed.values(), view.cluster_id)
-    elsewhere = find_lost_in_record(record, hosts, list_desired_addresses(hosts, view.observed))
+    elsewhere = find_left_behind_in_record(record, hosts, list_desired_addresses(hosts, view.observed))
     replaced = {member.peer_address for member in elsewhere if member.is_replaced}
     return dataclasses.replace(record, replaced=tuple(sorted({*record.replaced, *replaced})))
 
@@ -89,7 +89,7 @@ def describe_targets_of_new_cluster(view: ClusterView) -> t.Iterator[Message]:
         if hosts:
             yield _state_meaning(value, f"the host {', '.join(hosts)}, which is left out")
         elif value in previous and value not in names:
-            yield _state_meaning(value, "a previous member; a restore drops no left-behind member from the record")
+            yield _state_meaning(value, "a left-behind member, which a restore keeps in the record")
         elif value not in view.options.elsewhere:
             advice = (
                 f"the member on that host is {names[value]}"
@@ -114,11 +114,11 @@ def _list_previous_labels(view: ClusterView) -> set[str]:
     return {label for name, url in members for label in (name, address_of(url))}
 
 
-def _find_left_behind(view: ClusterView) -> list[LostMember]:
-    return find_lost_in_record(read_record(view, view.desired), view.known_members)
+def _find_left_behind(view: ClusterView) -> list[LeftBehindMember]:
+    return find_left_behind_in_record(read_record(view, view.desired), view.known_members)
 
 
-def _describe_left_behind(view: ClusterView, member: LostMember) -> str:
+def _describe_left_behind(view: ClusterView, member: LeftBehindMember) -> str:
     is_dropped = member.address in view.targets.forgotten_addresses
     fate = "is dropped from the record" if is_dropped else "stays in the record during a failover"
     return f"the left-behind member at {member.address}, which {fate}"

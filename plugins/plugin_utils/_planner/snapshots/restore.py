@@ -13,7 +13,7 @@ from ....module_utils._cluster.quorum import cluster_id, initial_cluster, listed
 from ....module_utils._core.branches import COPY, REPLACEMENT
 from ....module_utils._core.duration import time_text
 from ....module_utils._core.errors import InvalidInput, Problem
-from ....module_utils._core.former_members import LostMember, Succession
+from ....module_utils._core.left_behind_members import LeftBehindMember, Succession
 from ....module_utils._core.lineage import Restore, WantedCluster, choose_token, distance, is_related
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
@@ -49,9 +49,9 @@ from ..step_options import (
 )
 from ..view import ClusterView
 from .succession import (
-    describe_left_behind,
     find_left_behind,
     find_members_in_backups,
+    name_and_advise_on_left_behind,
     plan_succession,
     with_peer_settings,
 )
@@ -67,7 +67,7 @@ CLIENT_ADVICE = (
 )
 _MAY_BE_DRILL = (
     "this restore may be a drill or a recovery. For a recovery, add -e etcd_restore_as=replacement, so that the status "
-    "watches the previous members. For a drill, add -e etcd_restore_as=copy"
+    "watches the left-behind members. For a drill, add -e etcd_restore_as=copy"
 )
 
 
@@ -110,7 +110,9 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     if preceding_id and not (succession.overwrites_cluster or restore.declared or view.options.allow_data_loss):
         succession = dataclasses.replace(succession, asks_members=True)
     left_behind = tuple(find_left_behind(view, succession))
-    messages += [PlanWarning(f"the restore leaves out {describe_left_behind(left_behind)}")] if left_behind else []
+    messages += (
+        [PlanWarning(f"the restore leaves out {name_and_advise_on_left_behind(left_behind)}")] if left_behind else []
+    )
     messages += warn_of_unidentified_servers(view, left_behind)
     messages += [PlanWarning(_MAY_BE_DRILL)] if _may_be_drill(view, succession) else []
     turns = [
@@ -191,7 +193,7 @@ def _make_prepare_turns(
     token: str,
     revision_bump: int,
     succession: Succession,
-    left_behind: tuple[LostMember, ...],
+    left_behind: tuple[LeftBehindMember, ...],
 ) -> t.Iterator[Turn]:
     """Yield an optional turn that reads the snapshot, and a turn in which each member makes its new data from it.
 
@@ -329,7 +331,7 @@ def _list_members_serving_elsewhere(view: ClusterView) -> list[str]:
     return sorted({escape_unprintable(name) for fence in fences for name in fence.serving_peers})
 
 
-def _find_displaced_members(view: ClusterView) -> dict[LostMember, str]:
+def _find_displaced_members(view: ClusterView) -> dict[LeftBehindMember, str]:
     """Return the serving members that the restore leaves out, unless etcd_restore_as decides about them."""
     if view.options.source.restore.declared == COPY:
         return {}

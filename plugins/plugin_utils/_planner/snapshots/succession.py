@@ -13,19 +13,19 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.branches import REPLACEMENT
-from ....module_utils._core.former_members import (
-    LostMember,
+from ....module_utils._core.left_behind_members import (
+    LeftBehindMember,
     Succession,
     combine_records,
-    find_lost,
     narrow_record,
+    select_left_behind,
     without_fencing,
 )
 from ....module_utils._core.lineage import has_successor_id
 from ....module_utils._core.model import Desired, FenceRecord, ObservedHost, StoredMember
 from ....module_utils._core.settings.unit import path_on_host
-from ..lost_members import (
-    advise_on_lost,
+from ..left_behind_members import (
+    advise_on_left_behind,
     find_members_at_recorded_addresses,
     has_only_restored_data,
     list_desired_addresses,
@@ -47,12 +47,12 @@ def plan_succession(old: ClusterView, new: ClusterView) -> Succession:
     replaced_ids = [each for each in (*source.restore.rival_ids, source.restore.hosts.cluster_id) if each]
     records = [_record_cluster(old, new, succession, cluster_id) for cluster_id in replaced_ids]
     record = combine_records(records)
-    lost = find_lost(record, succession.names, succession.taken)
-    record = narrow_record(record, lost, kept=succession.taken if old.options.has_fencing else ())
+    left_behind = select_left_behind(record, succession.names, succession.taken)
+    record = narrow_record(record, left_behind, kept=succession.taken if old.options.has_fencing else ())
     has_member_list = any(_read_newest_members(_find_hosts(old, cluster_id)) for cluster_id in replaced_ids)
     return dataclasses.replace(
         succession,
-        record=record if lost else dataclasses.replace(record, former_ids=()),
+        record=record if left_behind else dataclasses.replace(record, former_ids=()),
         # An older snapshot of the hosts' cluster may list members that were removed normally.
         reads_snapshot=source.kind != "data" and (not has_member_list or _may_be_of_other_cluster(source)),
         relation=source.restore.declared or (REPLACEMENT if source.origin.cluster_id in replaced_ids else ""),
@@ -76,7 +76,7 @@ def _may_be_of_other_cluster(source: Source) -> bool:
 
 
 def _record_cluster(old: ClusterView, new: ClusterView, succession: Succession, cluster_id: str) -> FenceRecord:
-    """Return the members of a replaced cluster, including the members that this cluster has lost earlier."""
+    """Return the members of a replaced cluster, including the members that an earlier restore has left behind."""
     hosts = _find_hosts(old, cluster_id)
     # A host that has only received restored data has no unit yet that could show whether the cluster has fencing.
     had_fencing = all(host.fence for host in hosts if not has_only_restored_data(host))
@@ -106,21 +106,21 @@ def _read_newest_members(hosts: t.Sequence[ObservedHost]) -> list[StoredMember]:
     return [dataclasses.replace(member, ip_addresses=resolved.get(member.url, ())) for member in newest]
 
 
-def find_left_behind(view: ClusterView, succession: Succession) -> list[LostMember]:
+def find_left_behind(view: ClusterView, succession: Succession) -> list[LeftBehindMember]:
     """Return the recorded members whose machines the run has not observed, and can therefore not stop."""
     observed = {address for host in view.observed.values() for address in list_server_addresses(host)}
-    return find_lost(succession.record, succession.names, {*succession.taken, *observed})
+    return select_left_behind(succession.record, succession.names, {*succession.taken, *observed})
 
 
-def find_members_in_backups(view: ClusterView) -> list[LostMember]:
+def find_members_in_backups(view: ClusterView) -> list[LeftBehindMember]:
     """Return the other members in the backups of hosts that have lost their data. Their names are unknown."""
     hosts = view.observed.values()
     backups = [host.backup for host in hosts if host.backup is not None and not host.internal.stored_members]
     addresses = {address for backup in backups for address in backup.identity.addresses}
     addresses -= {address for host in hosts for address in list_server_addresses(host)}
-    return [LostMember(address, address, address) for address in sorted(addresses)]
+    return [LeftBehindMember(address, address, address) for address in sorted(addresses)]
 
 
-def describe_left_behind(lost: t.Sequence[LostMember]) -> str:
+def name_and_advise_on_left_behind(left_behind: t.Sequence[LeftBehindMember]) -> str:
     """Name the members that a restore leaves behind, and say what to do before they return."""
-    return f"{', '.join(map(str, lost))}. {advise_on_lost(lost)}"
+    return f"{', '.join(map(str, left_behind))}. {advise_on_left_behind(left_behind)}"

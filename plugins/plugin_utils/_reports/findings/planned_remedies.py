@@ -13,7 +13,7 @@ from ....module_utils._core.backup_schedule import LOGIN_PASSWORD, LOGIN_USER, v
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost, Space
 from ....module_utils._core.settings.exposure import list_open_client_urls
-from ..._planner.lost_members import list_server_addresses
+from ..._planner.left_behind_members import list_server_addresses
 from ..._planner.pending_restore import find_pending_restores
 from .previous_cluster import find_returned_members
 from .releases import diagnose_releases

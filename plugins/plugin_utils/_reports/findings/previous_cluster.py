@@ -13,10 +13,10 @@ import typing as t
 from ....module_utils._core.duration import time_text
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
-from ....module_utils._core.former_members import LostMember
+from ....module_utils._core.left_behind_members import LeftBehindMember
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
-from ..._planner.lost_members import describe_lost, find_lost_members
+from ..._planner.left_behind_members import describe_left_behind_members, find_left_behind_members
 from ..._planner.pending_restore import (
     collect_servers,
     describe_members,
@@ -52,7 +52,7 @@ def diagnose_pending_restores(
 
 
 def diagnose_previous_cluster(cluster: str, observed: t.Collection[ObservedHost]) -> t.Iterator[Problem]:
-    """Yield one finding for all lost members that answer with a previous ID of the cluster."""
+    """Yield one finding for all left-behind members that answer with a previous ID of the cluster."""
     returned = find_returned_members(observed)
     if not returned:
         return
@@ -61,27 +61,29 @@ def diagnose_previous_cluster(cluster: str, observed: t.Collection[ObservedHost]
     yield dataclasses.replace(found, remedy=f"{found.remedy} {_describe_rejoin(returned)}")
 
 
-def note_lost_members(observed: t.Collection[ObservedHost]) -> t.Iterator[str]:
-    """Yield the notes about the lost members that are not known to have returned."""
+def note_left_behind_members(observed: t.Collection[ObservedHost]) -> t.Iterator[str]:
+    """Yield the notes about the left-behind members that are not known to have returned."""
     returned, servers = find_returned_members(observed), collect_servers(observed)
-    lost = [member for member in find_lost_members(_without_pending_restores(observed)) if member not in returned]
-    if lost:
-        yield describe_lost(lost)
-    for server in (servers[member.address] for member in lost if member.address in servers):
+    left_behind = [
+        member for member in find_left_behind_members(_without_pending_restores(observed)) if member not in returned
+    ]
+    if left_behind:
+        yield describe_left_behind_members(left_behind)
+    for server in (servers[member.address] for member in left_behind if member.address in servers):
         if server.cluster_id:
             text = f"is in the cluster {server.cluster_id}, which is not a recorded ID of this cluster"
         else:
-            text = f"cannot be identified ({server.rejection}). Check whether that server is the lost member"
+            text = f"cannot be identified ({server.rejection}). Check whether that server is the left-behind member"
         yield escape_unprintable(f"the server at {server.address} {text}")
 
 
-def find_returned_members(observed: t.Collection[ObservedHost]) -> dict[LostMember, str]:
-    """Return the cluster ID of each lost member that answers as a member of a previous cluster."""
+def find_returned_members(observed: t.Collection[ObservedHost]) -> dict[LeftBehindMember, str]:
+    """Return the cluster ID of each left-behind member that answers as a member of a previous cluster."""
     former_ids = {former_id for host in observed for former_id in host.fence_record.former_ids}
     answers = {address: server.cluster_id for address, server in collect_servers(observed).items()}
     return {
         member: escape_unprintable(answers[member.address])
-        for member in find_lost_members(_without_pending_restores(observed))
+        for member in find_left_behind_members(_without_pending_restores(observed))
         if answers.get(member.address) in former_ids
     }
 
@@ -92,7 +94,7 @@ def _without_pending_restores(observed: t.Collection[ObservedHost]) -> list[Obse
     return [host for host in observed if host.data.cluster_id not in pending_ids]
 
 
-def _describe_rejoin(returned: t.Iterable[LostMember]) -> str:
+def _describe_rejoin(returned: t.Iterable[LeftBehindMember]) -> str:
     """Return how the machines join the restored cluster. The option never names a current member."""
     names = {member.address: escape_unprintable(_choose_name(member)) for member in returned}
     hosts = ", ".join(f"{escape_unprintable(address.rpartition(':')[0])} as {name}" for address, name in names.items())
@@ -103,7 +105,7 @@ def _describe_rejoin(returned: t.Iterable[LostMember]) -> str:
     )
 
 
-def _choose_name(member: LostMember) -> str:
+def _choose_name(member: LeftBehindMember) -> str:
     """Return the member's name if that name is still recorded and free, and otherwise a new name."""
     if member.name == member.peer_address:
         return f"returned-{re.sub(r'[^a-z0-9]+', '-', member.address).strip('-')}"

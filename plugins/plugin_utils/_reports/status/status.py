@@ -32,7 +32,7 @@ from ..._planner.clients.connected import NameAddresses, name_no_addresses
 from ..._planner.hosts.member_list import find_member_list
 from ..._planner.hosts.roster import InventoryHost, Roster, RosterEntry, build_roster
 from ..._planner.hosts.split import label_clusters
-from ..._planner.lost_members import describe_problems
+from ..._planner.left_behind_members import describe_problems
 from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from ..findings.access import diagnose_access
 from ..findings.backup_login import diagnose_backup_logins
@@ -47,7 +47,7 @@ from ..findings.findings import APPLIED, Server, diagnose_cluster
 from ..findings.hosts import diagnose_hosts
 from ..findings.links import FailedConnection, Peer, diagnose_links, explain_isolation, find_failed_connections
 from ..findings.machines import Machines, diagnose_machines
-from ..findings.previous_cluster import diagnose_pending_restores, diagnose_previous_cluster, note_lost_members
+from ..findings.previous_cluster import diagnose_pending_restores, diagnose_previous_cluster, note_left_behind_members
 from ..findings.releases import diagnose_releases
 from ..findings.services import diagnose_services
 from ..play_roster import RosterVariables
@@ -126,7 +126,7 @@ class ClusterStatus:
     :ivar has_no_data: all hosts were observed, and none has a server or data.
     :ivar changes: the most recent changes, the newest first.
     :ivar reboots: the hosts that need a reboot, each with the reason.
-    :ivar fencing: descriptions of the fenced and the lost members, and of what keeps fencing from working.
+    :ivar fencing: descriptions of the fenced and the left-behind members, and of what keeps fencing from working.
     :ivar unidentified: the hosts that serve but do not show their cluster ID, and so may be in another cluster.
     :ivar parts: the status of each cluster if the hosts are in several clusters. The combined status then has no ID,
         quorum or backup. A last part without an ID may hold the hosts whose cluster is unknown.
@@ -429,7 +429,11 @@ def _single_cluster_status(
         has_no_data=bool(observed) and not absent and all(map(is_empty, observed.values())),
         changes=_recent_changes(observed),
         clients=summarize_clients(observed, absent, name_addresses),
-        fencing=(*describe_problems(observed), *map(str, fencing_findings), *note_lost_members(observed.values())),
+        fencing=(
+            *describe_problems(observed),
+            *map(str, fencing_findings),
+            *note_left_behind_members(observed.values()),
+        ),
         reboots=tuple(
             f"{host} ({'; '.join(each.system.reboot)})" for host, each in observed.items() if each.system.reboot
         ),

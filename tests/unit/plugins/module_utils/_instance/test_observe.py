@@ -37,7 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedProcess,
     ObservedRelease,
     ObservedService,
-    ServerAtLostAddress,
+    ServerAtLeftBehindAddress,
     Supervisor,
     decode,
     encode,
@@ -53,7 +53,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd im
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import diagnosis
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import instance as _instance
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import observe as _observe
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing import check, lost_addresses
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing import check, left_behind_addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import (
     DesiredServer,
     Instance,
@@ -118,7 +118,7 @@ def test_the_disk_for_a_separate_log_may_be_missing_too(instance: Instance, monk
 def test_the_fencing_check_and_the_lost_addresses_share_one_wait(
     instance: Instance, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    record, server = FenceRecord({"lost": "http://127.0.0.1:1"}), ServerAtLostAddress("127.0.0.1:1", "9")
+    record, server = FenceRecord({"lost": "http://127.0.0.1:1"}), ServerAtLeftBehindAddress("127.0.0.1:1", "9")
     both_are_waiting = threading.Barrier(2, timeout=10)
 
     def wait_and_return(answer: object, *_arguments: object, **_options: object) -> object:
@@ -130,9 +130,11 @@ def test_the_fencing_check_and_the_lost_addresses_share_one_wait(
     monkeypatch.setattr(_observe, "os", types.SimpleNamespace(**{**vars(os), "geteuid": lambda: 0}))
     monkeypatch.setattr(_observe, "has_fencing", lambda _unit, _service: True)
     monkeypatch.setattr(check, "observe_fencing", functools.partial(wait_and_return, ObservedFence(record)))
-    monkeypatch.setattr(lost_addresses, "ask_lost_addresses", functools.partial(wait_and_return, (server,)))
+    monkeypatch.setattr(
+        left_behind_addresses, "ask_left_behind_addresses", functools.partial(wait_and_return, (server,))
+    )
     observed = observe(instance, run=no_command, connect=no_server)
-    assert (observed.fence, observed.internal.servers_at_lost_addresses) == (ObservedFence(record), (server,))
+    assert (observed.fence, observed.internal.servers_at_left_behind_addresses) == (ObservedFence(record), (server,))
 
 
 def test_a_damaged_archive_does_not_prevent_a_restore(instance: Instance, tmp_path: Path) -> None:

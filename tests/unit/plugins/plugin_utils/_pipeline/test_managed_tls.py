@@ -154,14 +154,14 @@ def test_a_restore_on_empty_hosts_has_the_tls_mode_of_its_original(variables: Va
 @pytest.mark.parametrize(
     ("fencing", "unfenced", "keeps_ca"), [(True, (), True), (True, ("10.9.0.1:2380",), False), (False, (), False)]
 )
-def test_only_fenced_lost_members_hold_up_a_ca_rotation(
+def test_only_fenced_left_behind_members_hold_up_a_ca_rotation(
     fencing: bool, unfenced: tuple[str, ...], keeps_ca: bool
 ) -> None:
     fence = ObservedFence(FenceRecord({"lost": "https://10.9.0.1:2380"}, unfenced=unfenced))
     observed = {"etcd1": dataclasses.replace(blank_host(), fence=fence)}
     with mock.patch.object(prepare_tls, "plan_cluster_tls", wraps=plan_cluster_tls) as plan_tls:
         plan(empty_cluster(fencing=fencing)._replace(observed=observed))
-    assert plan_tls.call_args.kwargs["has_lost_members"] == keeps_ca
+    assert plan_tls.call_args.kwargs["has_left_behind_members"] == keeps_ca
 
 
 @pytest.mark.parametrize(
@@ -173,4 +173,4 @@ def test_a_restore_keeps_the_ca_of_the_left_behind_members_that_it_names(run: di
     fence = ObservedFence(FenceRecord({"lost": "https://10.9.0.1:2380"}))
     observed = {"etcd1": dataclasses.replace(blank_host(), fence=fence)}
     cluster = empty_cluster(fencing=True, remove=("lost",))._replace(observed=observed, **run)
-    assert prepare_tls._has_fenced_lost_members(cluster) == keeps_ca
+    assert prepare_tls._has_fenced_left_behind_members(cluster) == keeps_ca

@@ -21,7 +21,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import (
     find_binaries,
-    previous_members,
+    left_behind_members,
     staging,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.place import place_data
@@ -47,9 +47,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import 
     parse_branches,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import Succession
+from ansible_collections.quorum.etcd.plugins.module_utils._core.left_behind_members import Succession
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, WantedCluster
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ServerAtLostAddress
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ServerAtLeftBehindAddress
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner, ensure_parent_directory
@@ -447,12 +447,14 @@ def test_an_empty_host_refuses_to_replace_members_that_serve(
     asked: RestoreRequest, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     members = {"a2": {"name": "etcd2", "peerURLs": ["https://192.0.2.2:2380"]}}
-    monkeypatch.setattr(previous_members, "read_database_members", lambda _path: members)
+    monkeypatch.setattr(left_behind_members, "read_database_members", lambda _path: members)
 
     def prepare(cluster_id: str = "c1", *, has_quorum: bool = True, asks_members: bool = True) -> object:
-        def ask_members(record: FenceRecord, _settings: object) -> list[ServerAtLostAddress]:
+        def ask_members(record: FenceRecord, _settings: object) -> list[ServerAtLeftBehindAddress]:
             assert list(record.members) == ["etcd2"]
-            return [ServerAtLostAddress("192.0.2.2:2380", cluster_id, has_quorum=has_quorum)] if cluster_id else []
+            return (
+                [ServerAtLeftBehindAddress("192.0.2.2:2380", cluster_id, has_quorum=has_quorum)] if cluster_id else []
+            )
 
         succession = Succession(reads_snapshot=True, asks_members=asks_members)
         return prepare_data(dataclasses.replace(asked, former_ids=("c1",), succession=succession), RUN, ask_members)

@@ -295,8 +295,10 @@ def test_each_step_names_the_next_step(cluster: Cluster) -> None:
     assert advise() == ""
 
 
-@pytest.mark.parametrize("has_lost_members", [False, True])
-def test_the_previous_peer_ca_is_only_said_to_stay_for_lost_members(cluster: Cluster, has_lost_members: bool) -> None:
+@pytest.mark.parametrize("has_left_behind_members", [False, True])
+def test_the_previous_peer_ca_is_only_said_to_stay_for_lost_members(
+    cluster: Cluster, has_left_behind_members: bool
+) -> None:
     """The first plan keeps that CA for the member that has missed the rotation, and a later plan removes it."""
     cluster.run(new_authority=True, absent=["etcd3"])
     Path(cluster.directory.path, "previous-ca.crt").unlink()
@@ -304,9 +306,9 @@ def test_the_previous_peer_ca_is_only_said_to_stay_for_lost_members(cluster: Clu
     planned = cluster.plan()
     assert planned.trusts[PEERS].previous
     text = advice.advise_on_rotation(
-        planned, cluster.directory, reaches_all_members=True, has_lost_members=has_lost_members
+        planned, cluster.directory, reaches_all_members=True, has_left_behind_members=has_left_behind_members
     )
-    assert ("for peers" in text) == has_lost_members
+    assert ("for peers" in text) == has_left_behind_members
 
 
 @pytest.mark.parametrize(

@@ -105,7 +105,7 @@ def empty(tmp_path: Path) -> Directory:
 
 
 def test_a_converged_member_needs_no_update_and_no_note() -> None:
-    secured = plan(MEMBER, has_lost_members=True)
+    secured = plan(MEMBER, has_left_behind_members=True)
     assert (secured.update, secured.notes, secured.needed.leaves) == (None, (), {})
 
 
@@ -234,7 +234,7 @@ def test_the_previous_peer_ca_stays_for_absent_and_lost_members() -> None:
     assert planned_update(ROTATED, directory=directory).forget
     with_absent_member = plan(ROTATED, directory=directory, complete=False)
     assert (with_absent_member.update, with_absent_member.notes) == (None, ())
-    after_failover = plan(ROTATED, directory=directory, has_lost_members=True)
+    after_failover = plan(ROTATED, directory=directory, has_left_behind_members=True)
     assert after_failover.update is None
     assert ["etcd_remove_members" in note for note in after_failover.notes] == [True]
 

@@ -229,7 +229,7 @@ def test_a_killed_failover_is_run_again(two: TwoDatacenters) -> None:
 
 
 @pytest.mark.parametrize("again", [TwoDatacenters.site, lambda two: two.fail_over("ams")])
-def test_one_data_center_serves_if_the_lost_members_return_during_a_failover(
+def test_one_data_center_serves_if_the_left_behind_members_return_during_a_failover(
     two: TwoDatacenters, again: t.Callable[[TwoDatacenters], str]
 ) -> None:
     """Whatever the runs find, they finish it without further options."""

@@ -11,7 +11,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import address_of
+from ansible_collections.quorum.etcd.plugins.module_utils._core.left_behind_members import address_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, StoredMember, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     RESTORE,

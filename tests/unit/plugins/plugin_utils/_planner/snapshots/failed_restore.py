@@ -9,12 +9,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import address_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.left_behind_members import address_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, Trace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     FenceRecord,
-    ServerAtLostAddress,
+    ServerAtLeftBehindAddress,
     StoredMember,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
@@ -26,24 +26,30 @@ MEMBERS = tuple(StoredMember(f"etcd{number}", peer_url(number)) for number in (1
 RECORD = FenceRecord({"etcd2": peer_url(2), "etcd3": peer_url(3)}, (PREVIOUS_ID,))
 
 
-def answers(cluster_id: str = PREVIOUS_ID, **fields: t.Any) -> tuple[ServerAtLostAddress, ...]:
+def answers(cluster_id: str = PREVIOUS_ID, **fields: t.Any) -> tuple[ServerAtLeftBehindAddress, ...]:
     """Return what etcd2 and etcd3 answer. By default, they serve as the previous cluster."""
     values = {"has_quorum": True, **fields}
-    return tuple(ServerAtLostAddress(address_of(peer_url(number)), cluster_id, **values) for number in (2, 3))
+    return tuple(ServerAtLeftBehindAddress(address_of(peer_url(number)), cluster_id, **values) for number in (2, 3))
 
 
-def before_restore(servers: tuple[ServerAtLostAddress, ...] = answers()) -> Scene:
+def before_restore(servers: tuple[ServerAtLeftBehindAddress, ...] = answers()) -> Scene:
     """Return a cluster of three members, of which only the stopped etcd1 is left in the inventory."""
-    scene = Scene().down(1, 2, 3).change(1, "internal", stored_members=MEMBERS, servers_at_lost_addresses=servers)
+    scene = (
+        Scene().down(1, 2, 3).change(1, "internal", stored_members=MEMBERS, servers_at_left_behind_addresses=servers)
+    )
     del scene.desired[1:], scene.observed["etcd2"], scene.observed["etcd3"]
     return scene
 
 
-def after_failed_restore(servers: tuple[ServerAtLostAddress, ...] = answers()) -> Scene:
+def after_failed_restore(servers: tuple[ServerAtLeftBehindAddress, ...] = answers()) -> Scene:
     """Return an inventory with only etcd1, which has restored data and has never started with that data."""
     scene = Scene(1).down(1).change(1, "data", restored=1000, last_term=1, last_index=1, former_ids=(PREVIOUS_ID,))
     return scene.change(
-        1, "internal", stored_members=MEMBERS[:1], record_without_fencing=RECORD, servers_at_lost_addresses=servers
+        1,
+        "internal",
+        stored_members=MEMBERS[:1],
+        record_without_fencing=RECORD,
+        servers_at_left_behind_addresses=servers,
     )
 
 

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedBackup,
     ObservedFence,
-    ServerAtLostAddress,
+    ServerAtLeftBehindAddress,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.pending_restore import find_pending_restores
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
@@ -48,7 +48,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sn
 from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed
 
-Servers = t.Tuple[ServerAtLostAddress, ...]
+Servers = t.Tuple[ServerAtLeftBehindAddress, ...]
 UNRELATED_ID = f"{int(PREVIOUS_ID, 16) ^ 1 << 63:x}"
 RUNS: dict[str, tuple[t.Callable[[Servers], Scene], t.Callable[[Scene], dict[str, t.Any]]]] = {
     "first restore": (before_restore, restore_options),

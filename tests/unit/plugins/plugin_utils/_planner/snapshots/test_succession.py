@@ -13,16 +13,16 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT
-from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import address_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.left_behind_members import address_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     FenceRecord,
     ObservedFence,
-    ServerAtLostAddress,
+    ServerAtLeftBehindAddress,
     StoredMember,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.outcome import describe_outcome, list_reports
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.lost_members import find_lost_members
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.left_behind_members import find_left_behind_members
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Plan, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import PrepareOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.planned_remedies import (
@@ -77,8 +77,8 @@ def list_left_behind(made: Plan) -> list[tuple[str, str]]:
     return [(member.label, member.address) for member in preparation(made).left_behind]
 
 
-def restored(*servers: ServerAtLostAddress, record: FenceRecord = RECORD) -> Scene:
-    return Scene().change_all("internal", record_without_fencing=record, servers_at_lost_addresses=servers)
+def restored(*servers: ServerAtLeftBehindAddress, record: FenceRecord = RECORD) -> Scene:
+    return Scene().change_all("internal", record_without_fencing=record, servers_at_left_behind_addresses=servers)
 
 
 def status_of(scene: Scene) -> ClusterStatus:
@@ -151,17 +151,21 @@ def test_blank_hosts_leave_the_members_to_the_snapshot(declared: str) -> None:
 
 @pytest.mark.parametrize(
     "servers",
-    [(), (ServerAtLostAddress(LOST_ADDRESS, "abc"),), (ServerAtLostAddress(LOST_ADDRESS, rejection="no TLS"),)],
+    [
+        (),
+        (ServerAtLeftBehindAddress(LOST_ADDRESS, "abc"),),
+        (ServerAtLeftBehindAddress(LOST_ADDRESS, rejection="no TLS"),),
+    ],
     ids=["silence", "unrelated", "unidentified"],
 )
-def test_anything_but_the_previous_cluster_is_only_a_note(servers: tuple[ServerAtLostAddress, ...]) -> None:
+def test_anything_but_the_previous_cluster_is_only_a_note(servers: tuple[ServerAtLeftBehindAddress, ...]) -> None:
     status = status_of(restored(*servers))
     assert CODE not in describe_failure([status])
     assert [LOST_ADDRESS in note for note in status.fencing] == [True] * (1 + len(servers))
 
 
 def test_a_returned_member_is_a_finding_until_it_has_joined() -> None:
-    scene = restored(ServerAtLostAddress(LOST_ADDRESS, PREVIOUS_ID))
+    scene = restored(ServerAtLeftBehindAddress(LOST_ADDRESS, PREVIOUS_ID))
     (found,) = [found for found in status_of(scene).findings if found.code == CODE]
     assert CODE in describe_failure([status_of(scene)])
     assert mentions(found.remedy, "a quorum", "-e etcd_replace_members=etcd4")
@@ -189,8 +193,8 @@ def test_a_returned_machine_that_becomes_a_proxy_is_forgotten(address: str, has_
     assert (made.proxies, made.fence_record) == (("etcd4",), FenceRecord())
 
 
-def test_a_proxy_does_not_hide_a_lost_member_that_may_still_be_on_its_machine() -> None:
-    with_other_instance = restored(ServerAtLostAddress(LOST_ADDRESS, PREVIOUS_ID)).more(4)
+def test_a_proxy_does_not_hide_a_left_behind_member_that_may_still_be_on_its_machine() -> None:
+    with_other_instance = restored(ServerAtLeftBehindAddress(LOST_ADDRESS, PREVIOUS_ID)).more(4)
     without_disk = restored().more(4).change(4, "data", missing_mounts=("/var/lib/etcd",))
     for scene in (with_other_instance, without_disk):
         made = scene.plan(size=3)
@@ -208,13 +212,13 @@ def test_a_survivor_that_the_previous_cluster_still_lists_counts_as_checked() ->
 
 def test_the_remedy_never_replaces_a_current_member() -> None:
     record = dataclasses.replace(RECORD, members={"etcd2": peer_url(4)})
-    found = status_of(restored(ServerAtLostAddress(LOST_ADDRESS, PREVIOUS_ID), record=record)).findings[0]
+    found = status_of(restored(ServerAtLeftBehindAddress(LOST_ADDRESS, PREVIOUS_ID), record=record)).findings[0]
     assert "-e etcd_replace_members=etcd2-returned" in found.remedy
 
 
 def test_an_address_at_which_the_cluster_itself_answers_is_not_lost() -> None:
-    scene = restored(ServerAtLostAddress(LOST_ADDRESS, Scene().observed["etcd1"].data.cluster_id))
-    assert find_lost_members(scene.observed.values()) == []
+    scene = restored(ServerAtLeftBehindAddress(LOST_ADDRESS, Scene().observed["etcd1"].data.cluster_id))
+    assert find_left_behind_members(scene.observed.values()) == []
 
 
 def test_a_named_member_is_forgotten_without_a_restart() -> None:
@@ -229,7 +233,7 @@ def test_a_named_member_is_forgotten_without_a_restart() -> None:
 def test_a_member_that_was_lost_without_fencing_blocks_nothing(fencing: bool) -> None:
     scene = restored(record=dataclasses.replace(RECORD, members={**RECORD.members, "etcd1": peer_url(1)}))
     assert scene.plan(remove=("etcd1",), fencing=fencing).turns
-    assert [member.is_fenced for member in find_lost_members(scene.observed.values())] == [False]
+    assert [member.is_fenced for member in find_left_behind_members(scene.observed.values())] == [False]
 
 
 @pytest.mark.parametrize("rejects_login", [False, True])

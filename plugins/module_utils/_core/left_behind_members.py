@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Identify the members in a fence record by their addresses. This module does no I/O.
+"""Identify the members that a restore has left behind by their addresses. This module does no I/O.
 
 A name does not identify such a member, because the user may give the name to a replacement at another address. Nor does
 a URL, because its scheme changes when the cluster gets TLS.
@@ -20,7 +20,7 @@ from .text import escape_unprintable
 
 
 @dataclasses.dataclass(frozen=True, order=True)
-class LostMember:
+class LeftBehindMember:
     """A member in the fence record whose address no current member has.
 
     :ivar address: the machine's ``IP:PORT`` if that is known, and otherwise ``peer_address``.
@@ -147,10 +147,10 @@ def combine_records(records: t.Sequence[FenceRecord]) -> FenceRecord:
     )
 
 
-def find_lost(record: FenceRecord, names: t.Container[str], taken: t.Container[str]) -> list[LostMember]:
-    """Return the recorded members that are lost, given the names and the addresses of the current members."""
+def select_left_behind(record: FenceRecord, names: t.Container[str], taken: t.Container[str]) -> list[LeftBehindMember]:
+    """Return the recorded members that are left behind, given the names and the addresses of the current members."""
     return [
-        LostMember(
+        LeftBehindMember(
             name,
             address,
             address_of(url),
@@ -163,19 +163,21 @@ def find_lost(record: FenceRecord, names: t.Container[str], taken: t.Container[s
     ]
 
 
-def narrow_record(record: FenceRecord, lost: t.Sequence[LostMember], kept: t.Collection[str] = ()) -> FenceRecord:
-    """Return the record with only these lost members, and the members at the ``kept`` peer addresses."""
-    addresses = {*kept, *(member.peer_address for member in lost)}
+def narrow_record(
+    record: FenceRecord, left_behind: t.Sequence[LeftBehindMember], kept: t.Collection[str] = ()
+) -> FenceRecord:
+    """Return the record with only these left-behind members, and the members at the ``kept`` peer addresses."""
+    addresses = {*kept, *(member.peer_address for member in left_behind)}
     resolved: dict[str, tuple[str, ...]] = {}
-    for member in lost:
+    for member in left_behind:
         if member.address != member.peer_address:
             resolved[member.peer_address] = (*resolved.get(member.peer_address, ()), member.address)
     return FenceRecord(
         {name: url for name, url in record.members.items() if address_of(url) in addresses},
         record.former_ids,
         resolved,
-        tuple(sorted({member.peer_address for member in lost if not member.is_fenced})),
-        tuple(sorted({member.peer_address for member in lost if member.is_replaced})),
+        tuple(sorted({member.peer_address for member in left_behind if not member.is_fenced})),
+        tuple(sorted({member.peer_address for member in left_behind if member.is_replaced})),
     )
 
 

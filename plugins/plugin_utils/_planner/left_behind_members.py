@@ -7,8 +7,8 @@
 ``module_utils/_cluster/fencing_rules.py`` says what may add or drop an entry of the record. A member has rejoined only
 if its address is in use again: a replacement with the same name does not keep the old machine from returning.
 
-A run cannot change a lost member. With fencing, the member only detects the restore if a server at an address that it
-knows has a certificate that it trusts, so a run keeps such an address and certificate.
+A run cannot change a left-behind member. With fencing, the member only detects the restore if a server at an address
+that it knows has a certificate that it trusts, so a run keeps such an address and certificate.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ import typing as t
 from ...module_utils._cluster.fencing_rules import REJOIN_REMEDY, advise_on_wait
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.address import is_loopback, url_host
-from ...module_utils._core.former_members import (
-    LostMember,
+from ...module_utils._core.left_behind_members import (
+    LeftBehindMember,
     address_of,
     combine_records,
-    find_lost,
     narrow_record,
+    select_left_behind,
     with_port_of,
     without_fencing,
 )
@@ -62,7 +62,9 @@ def find_taken_addresses(observed: t.Collection[ObservedHost], cluster_id: str) 
     taken: set[str] = set()
     for host in hosts:
         taken |= _list_host_addresses(host, peer_urls.get(host.data.member_id, ()))
-        taken |= {each.address for each in host.internal.servers_at_lost_addresses if each.cluster_id == cluster_id}
+        taken |= {
+            each.address for each in host.internal.servers_at_left_behind_addresses if each.cluster_id == cluster_id
+        }
     return taken
 
 
@@ -93,7 +95,7 @@ def prune_record(
     *,
     has_fencing: bool = True,
 ) -> FenceRecord:
-    """Return the record without the addresses that a run gives up, and without the lost members that the user names.
+    """Return the record without the addresses that a run gives up, and without the members that the user names.
 
     An address that a current member leaves has no data from before the restore, so there is nothing to fence.
 
@@ -101,43 +103,49 @@ def prune_record(
     :param forgotten: the addresses of the left-behind members to drop.
     :param taken: the addresses of these members, besides the addresses in their peer URLs.
     """
-    lost = [each for each in find_lost_in_record(record, [*listed, *staying], taken) if not each.is_named_in(forgotten)]
+    left_behind = [
+        each
+        for each in find_left_behind_in_record(record, [*listed, *staying], taken)
+        if not each.is_named_in(forgotten)
+    ]
     if has_fencing:
-        return narrow_record(record, lost, kept=_addresses_of(staying))
-    return without_fencing(narrow_record(record, lost)) if lost else FenceRecord()
+        return narrow_record(record, left_behind, kept=_addresses_of(staying))
+    return without_fencing(narrow_record(record, left_behind)) if left_behind else FenceRecord()
 
 
-def find_lost_in_record(
+def find_left_behind_in_record(
     record: FenceRecord, present: t.Sequence[Member | Desired], taken: t.Collection[str] = ()
-) -> list[LostMember]:
+) -> list[LeftBehindMember]:
     """Return the members in the fence record whose addresses are neither ``taken`` nor in a present member's URLs."""
-    return find_lost(record, {member.name for member in present}, {*_addresses_of(present), *taken})
+    return select_left_behind(record, {member.name for member in present}, {*_addresses_of(present), *taken})
 
 
-def find_lost_members(
+def find_left_behind_members(
     observed: t.Collection[ObservedHost],
     joining: t.Sequence[Desired] = (),
     taken: t.Collection[str] = (),
-) -> list[LostMember]:
-    """Return the members that were lost in a failover or a restore, and have not rejoined, sorted by name.
+) -> list[LeftBehindMember]:
+    """Return the members that a failover or a restore has left behind, and that have not rejoined, sorted by name.
 
     :param joining: desired members that count as having rejoined.
     :param taken: the addresses of the joining members' hosts.
     """
     serving = [host for host in observed if host.local is not None and host.local.members is not None]
-    lost: set[LostMember] = set()
+    left_behind: set[LeftBehindMember] = set()
     for cluster_id in {host.data.cluster_id for host in serving or observed}:
-        # Lost members that have returned still list each other.
+        # Left-behind members that have returned still list each other.
         listed = listed_members(host for host in observed if host.data.cluster_id == cluster_id)
         if listed or joining:
             in_use = {*taken, *find_taken_addresses(observed, cluster_id)}
-            lost.update(find_lost_in_record(merge_records(observed, cluster_id), [*listed, *joining], in_use))
-    return sorted(lost)
+            left_behind.update(
+                find_left_behind_in_record(merge_records(observed, cluster_id), [*listed, *joining], in_use)
+            )
+    return sorted(left_behind)
 
 
 def find_members_at_recorded_addresses(record: FenceRecord, members: t.Iterable[Member | Desired]) -> list[str]:
-    """Return the names of the members whose peer addresses are in the fence record, so lost members can reach them."""
-    # A lost machine may still resolve a reused host name to the previous IP address.
+    """Return the names of the members that left-behind members can reach, because the record has their addresses."""
+    # A left-behind member may still resolve a reused host name to the previous IP address.
     known = set(map(address_of, record.members.values())) - set(record.resolved)
     return [member.name for member in members if not known.isdisjoint(_addresses_of([member]))]
 
@@ -152,14 +160,15 @@ def forget_option(labels: t.Sequence[str]) -> str:
     return format_extra_vars_option("etcd_remove_members", list(dict.fromkeys(labels)))
 
 
-def describe_lost(lost: t.Sequence[LostMember]) -> str:
-    """Return the note about lost members: what can happen if they return, and how to end the note."""
-    return f"{', '.join(map(str, lost))} did not rejoin after a restore or failover. {advise_on_lost(lost)}"
+def describe_left_behind_members(left_behind: t.Sequence[LeftBehindMember]) -> str:
+    """Return the note about left-behind members: what can happen if they return, and how to end the note."""
+    members = ", ".join(map(str, left_behind))
+    return f"{members} did not rejoin after a restore or failover. {advise_on_left_behind(left_behind)}"
 
 
-def advise_on_lost(lost: t.Sequence[LostMember]) -> str:
-    """Return what to do before lost members return, and how to drop them from the record."""
-    if all(member.is_fenced for member in lost):
+def advise_on_left_behind(left_behind: t.Sequence[LeftBehindMember]) -> str:
+    """Return what to do before left-behind members return, and how to drop them from the record."""
+    if all(member.is_fenced for member in left_behind):
         precaution = (
             "If such a machine returns, fencing stops its server as soon as it reaches a member that it knows and "
             "trusts. Keep clients away from the machine"
@@ -171,7 +180,7 @@ def advise_on_lost(lost: t.Sequence[LostMember]) -> str:
         )
     return (
         f"{precaution}. To use it again, run quorum.etcd.site with its host in the inventory. If the data is gone for "
-        f"good, run quorum.etcd.site with {forget_option([member.label for member in lost])}"
+        f"good, run quorum.etcd.site with {forget_option([member.label for member in left_behind])}"
     )
 
 

@@ -12,8 +12,8 @@ import typing as t
 from ..._cluster.fencing_rules import Peer
 from ..._core.address import parse_url
 from ..._core.errors import QuorumError
-from ..._core.former_members import address_of, find_lost, with_port_of
-from ..._core.model import FenceRecord, Member, ServerAtLostAddress, StoredMember
+from ..._core.left_behind_members import address_of, select_left_behind, with_port_of
+from ..._core.model import FenceRecord, Member, ServerAtLeftBehindAddress, StoredMember
 from ..._machine.waiting import map_in_parallel
 from ..tls.peer_connection import peer_connection
 from .probe import ask_quorum, build_context, identify_peer
@@ -21,14 +21,14 @@ from .probe import ask_quorum, build_context, identify_peer
 _RESTORE_TIMEOUT_SECONDS = 2.0
 
 
-def ask_lost_addresses(
+def ask_left_behind_addresses(
     record: FenceRecord,
     listed: t.Iterable[Member],
     environment: t.Mapping[str, str],
     on_host: t.Callable[[str], str],
     seconds: float,
     stored: t.Iterable[StoredMember] = (),
-) -> tuple[ServerAtLostAddress, ...]:
+) -> tuple[ServerAtLeftBehindAddress, ...]:
     """Return the servers that answer at the addresses that ``choose_addresses`` selects.
 
     :param environment: the settings of this host's server, which name its peer TLS files.
@@ -40,15 +40,19 @@ def ask_lost_addresses(
     try:
         context = build_context(peer_connection(environment, on_host))
     except QuorumError as error:
-        return tuple(ServerAtLostAddress(address_of(peer.url), rejection=error.message.rstrip(".")) for peer in peers)
+        return tuple(
+            ServerAtLeftBehindAddress(address_of(peer.url), rejection=error.message.rstrip(".")) for peer in peers
+        )
     context.check_hostname = False  # The machines are asked by IP address, which their certificates may lack.
     servers = map_in_parallel(lambda peer: _ask_server(peer, context, seconds), peers)
     return tuple(server for server in servers if server.cluster_id or server.rejection)
 
 
-def ask_previous_members(record: FenceRecord, peer_settings: t.Mapping[str, str]) -> tuple[ServerAtLostAddress, ...]:
+def ask_previous_members(
+    record: FenceRecord, peer_settings: t.Mapping[str, str]
+) -> tuple[ServerAtLeftBehindAddress, ...]:
     """Ask all recorded members from a host that has no server yet. The settings must have paths on this host."""
-    return ask_lost_addresses(record, (), peer_settings, str, _RESTORE_TIMEOUT_SECONDS)
+    return ask_left_behind_addresses(record, (), peer_settings, str, _RESTORE_TIMEOUT_SECONDS)
 
 
 def choose_addresses(record: FenceRecord, listed: t.Iterable[Member], stored: t.Iterable[StoredMember]) -> list[Peer]:
@@ -56,7 +60,7 @@ def choose_addresses(record: FenceRecord, listed: t.Iterable[Member], stored: t.
 
     :param stored: the members in the host's data, if the run is a restore that may leave them behind.
     """
-    left_behind = find_lost(record, (), {address_of(url) for member in listed for url in member.peer_urls})
+    left_behind = select_left_behind(record, (), {address_of(url) for member in listed for url in member.peer_urls})
     places = {member.address: (member.name, record.members[member.name]) for member in left_behind}
     for member in stored:
         addresses = with_port_of(member.url, member.ip_addresses) or (address_of(member.url),)
@@ -66,7 +70,7 @@ def choose_addresses(record: FenceRecord, listed: t.Iterable[Member], stored: t.
     ]
 
 
-def _ask_server(peer: Peer, context: ssl.SSLContext, seconds: float) -> ServerAtLostAddress:
+def _ask_server(peer: Peer, context: ssl.SSLContext, seconds: float) -> ServerAtLeftBehindAddress:
     answer = identify_peer(peer, context, seconds)
     has_quorum = ask_quorum(answer, context, seconds) if answer.cluster_id else False
-    return ServerAtLostAddress(address_of(peer.url), answer.cluster_id, answer.rejection, has_quorum)
+    return ServerAtLeftBehindAddress(address_of(peer.url), answer.cluster_id, answer.rejection, has_quorum)

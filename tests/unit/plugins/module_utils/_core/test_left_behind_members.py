@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import combine_members
+from ansible_collections.quorum.etcd.plugins.module_utils._core.left_behind_members import combine_members
 
 
 def test_an_address_is_kept_when_its_name_passes_to_another_address() -> None:

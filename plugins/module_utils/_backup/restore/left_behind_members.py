@@ -15,9 +15,16 @@ from ..._cluster.quorum import cluster_id
 from ..._core.address import is_loopback, parse_ip, url_host
 from ..._core.branches import CLUSTER_ID
 from ..._core.errors import Refused
-from ..._core.former_members import LostMember, Succession, combine_records, find_lost, narrow_record, without_fencing
+from ..._core.left_behind_members import (
+    LeftBehindMember,
+    Succession,
+    combine_records,
+    narrow_record,
+    select_left_behind,
+    without_fencing,
+)
 from ..._core.lineage import has_successor_id
-from ..._core.model import FenceRecord, ObservedData, ServerAtLostAddress, StoredMember
+from ..._core.model import FenceRecord, ObservedData, ServerAtLeftBehindAddress, StoredMember
 from ..._data_directory.bolt import READ_ERRORS
 from ..._data_directory.datadir import read_database_members
 from ..._data_directory.fence_record import PEER_URL
@@ -35,7 +42,7 @@ class CompletedRecord(t.NamedTuple):
 
     record: FenceRecord
     replaces_cluster: bool
-    others: t.Sequence[LostMember] = ()
+    others: t.Sequence[LeftBehindMember] = ()
     records_others: bool = False
     in_snapshot: FenceRecord = FenceRecord()
 
@@ -55,7 +62,7 @@ def complete_record(succession: Succession, snapshot: str, former_ids: t.Sequenc
     # A snapshot that was recovered from a data directory lists only its temporary server.
     remote = _with_ip_addresses(member for member in members.values() if not is_loopback(url_host(member.url)))
     previous = without_fencing(succession.record_members(remote))
-    others = find_lost(previous, succession.names, succession.taken)
+    others = select_left_behind(previous, succession.names, succession.taken)
     replaces_cluster = succession.replaces_any_cluster(previous)
     if not others or not succession.replaces(previous):
         return CompletedRecord(record, replaces_cluster, others, in_snapshot=narrow_record(previous, others))
@@ -69,7 +76,7 @@ def complete_record(succession: Succession, snapshot: str, former_ids: t.Sequenc
 
 
 def verify_members_do_not_serve(
-    members: t.Iterable[LostMember], servers: t.Iterable[ServerAtLostAddress], former_ids: t.Collection[str]
+    members: t.Iterable[LeftBehindMember], servers: t.Iterable[ServerAtLeftBehindAddress], former_ids: t.Collection[str]
 ) -> None:
     """Raise ``Refused`` if any of the members serves under a previous ID of the cluster, or under a later ID."""
     serving_addresses = {

@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import previous_members
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.previous_members import complete_record
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import left_behind_members
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.left_behind_members import complete_record
 from ansible_collections.quorum.etcd.plugins.module_utils._client.name_lookup import Lookup
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT
-from ansible_collections.quorum.etcd.plugins.module_utils._core.former_members import Succession
+from ansible_collections.quorum.etcd.plugins.module_utils._core.left_behind_members import Succession
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.fence_record import (
     read_record_without_fencing,
@@ -31,8 +31,8 @@ REPLACING = Succession(reads_snapshot=True, relation=REPLACEMENT)
 
 @pytest.fixture(autouse=True)
 def _fake_snapshot_and_names(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(previous_members, "read_database_members", lambda _path: MEMBERS)
-    monkeypatch.setattr(previous_members, "look_up", lambda _name: Lookup(("192.0.2.2",)))
+    monkeypatch.setattr(left_behind_members, "read_database_members", lambda _path: MEMBERS)
+    monkeypatch.setattr(left_behind_members, "look_up", lambda _name: Lookup(("192.0.2.2",)))
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Runs keep lost members fenced, and report what prevents that."""
+"""Runs keep left-behind members fenced, and report what prevents that."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.lost_members import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.left_behind_members import (
     describe_problems,
-    find_lost_members,
+    find_left_behind_members,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.snapshots.restore import find_latest_id
@@ -44,13 +44,13 @@ def status_of(scene: Scene) -> str:
     return format_status(cluster_status("etcd", scene.observed, {}, {host: host for host in scene.observed}))
 
 
-def test_lost_members_are_named_until_they_are_removed() -> None:
+def test_left_behind_members_are_named_until_they_are_removed() -> None:
     scene = after_failover()
     plan = scene.plan(datacenter="ams")
     assert not plan.turns
     assert "-e etcd_remove_members=fra1" in warned(plan)
     assert "-e etcd_remove_members=fra1" in status_of(scene)
-    assert [lost.label for lost in find_lost_members(scene.observed.values())] == ["fra1"]
+    assert [lost.label for lost in find_left_behind_members(scene.observed.values())] == ["fra1"]
     plan = scene.plan(datacenter="ams", remove=("fra1",))
     assert "-e etcd_remove_members" not in warned(plan)
     assert plan.fence_record == FenceRecord({"etcd1": peer_url(1)}, ("9",))
@@ -123,7 +123,7 @@ def test_a_member_without_the_record_gets_it() -> None:
     assert (actions(plan), plan.fence_record) == ([{"etcd3": "sync_files"}], RECORD)
 
 
-def test_the_last_address_that_the_lost_members_know_stays() -> None:
+def test_the_last_address_that_the_left_behind_members_know_stays() -> None:
     assert after_failover().refusal(datacenter="ams", remove=("etcd1",)) == {"lost-members-unfenced": ["fra1"]}
     moved = after_failover().set_desired(1, peer_urls=("http://10.0.7.1:2380",))
     assert moved.refusal(datacenter="ams") == {"lost-members-unfenced": ["fra1"]}
@@ -184,7 +184,7 @@ def test_a_restore_that_removes_every_member_is_invalid() -> None:
         Scene().plan(operation=RESTORE, source=source, allow_data_loss=True, remove=("etcd1", "etcd2", "etcd3"))
 
 
-def test_a_lost_member_can_be_dropped_by_its_address_in_any_case() -> None:
+def test_a_left_behind_member_can_be_dropped_by_its_address_in_any_case() -> None:
     scene = after_failover(FenceRecord({"etcd1": peer_url(1), "fra1": "http://fra1.example.com:2380"}))
     record = scene.plan(datacenter="ams", remove=("FRA1.example.com:2380",)).fence_record
     assert record == FenceRecord({"etcd1": peer_url(1)})
@@ -192,24 +192,24 @@ def test_a_lost_member_can_be_dropped_by_its_address_in_any_case() -> None:
 
 def test_the_record_on_a_host_of_another_cluster_is_ignored() -> None:
     scene = Scene().down(3).change(3, fence=ObservedFence(RECORD)).change(3, "data", cluster_id="f", member_id="abc")
-    assert find_lost_members(scene.observed.values()) == []
+    assert find_left_behind_members(scene.observed.values()) == []
     assert scene.plan(datacenter="ams", replace=("etcd3",)).fence_record == FenceRecord()
-    assert find_lost_members(scene.change(3, local=UNHEALTHY).observed.values()) == []
+    assert find_left_behind_members(scene.change(3, local=UNHEALTHY).observed.values()) == []
 
 
-def test_lost_members_are_found_without_a_quorum() -> None:
+def test_left_behind_members_are_found_without_a_quorum() -> None:
     scene = after_failover().change_all(local=None, process=None)
-    assert [lost.name for lost in find_lost_members(scene.observed.values(), scene.desired)] == ["fra1"]
+    assert [lost.name for lost in find_left_behind_members(scene.observed.values(), scene.desired)] == ["fra1"]
 
 
 def test_a_host_that_joins_at_the_recorded_address_is_not_lost() -> None:
     scene = after_failover(FenceRecord({"etcd1": peer_url(1), "etcd4": peer_url(4)}))
-    assert [lost.name for lost in find_lost_members(scene.observed.values())] == ["etcd4"]
-    assert find_lost_members(scene.observed.values(), [make_desired(4)]) == []
+    assert [lost.name for lost in find_left_behind_members(scene.observed.values())] == ["etcd4"]
+    assert find_left_behind_members(scene.observed.values(), [make_desired(4)]) == []
 
 
 @pytest.mark.parametrize(("scene", "label"), [(after_failover, "fra1"), (after_rebuild, "10.9.0.2:2380")])
-def test_the_warning_names_a_lost_member_before_the_option_that_drops_it(
+def test_the_warning_names_a_left_behind_member_before_the_option_that_drops_it(
     scene: t.Callable[[], Scene], label: str
 ) -> None:
     (warning,) = scene().plan(datacenter="ams").warnings
@@ -218,13 +218,13 @@ def test_the_warning_names_a_lost_member_before_the_option_that_drops_it(
     assert "quorum.etcd.site" in description
 
 
-def test_a_member_on_an_absent_host_keeps_the_lost_members_fenced_until_it_is_removed() -> None:
+def test_a_member_on_an_absent_host_keeps_the_left_behind_members_fenced_until_it_is_removed() -> None:
     scene = after_failover().leave_out(1)
     assert scene.plan(datacenter="ams").kind == "nothing"
     assert scene.refusal(datacenter="ams", remove=("etcd1",)) == {"lost-members-unfenced": ["fra1"]}
 
 
-def test_a_run_is_not_refused_if_the_lost_members_already_know_no_address() -> None:
+def test_a_run_is_not_refused_if_the_left_behind_members_already_know_no_address() -> None:
     made = after_failover(FenceRecord({"fra1": "http://10.9.0.1:2380"})).plan(datacenter="ams")
     assert warnings_with(made, "-e etcd_remove_members=fra1")
 
@@ -259,11 +259,11 @@ def test_a_host_without_data_has_no_record_to_correct() -> None:
     assert not any("fra1" in str(change) for change in step_of(scene.plan(datacenter="ams"), "etcd4").changes)
 
 
-def test_a_cluster_without_fencing_and_without_lost_members_gets_no_record() -> None:
+def test_a_cluster_without_fencing_and_without_left_behind_members_gets_no_record() -> None:
     assert Scene().plan().fence_record is None
 
 
-def test_the_lost_members_stay_recorded_when_fencing_goes_off() -> None:
+def test_the_left_behind_members_stay_recorded_when_fencing_goes_off() -> None:
     record = after_failover().plan().fence_record
     assert record == FenceRecord({"fra1": "http://10.9.0.1:2380"}, ("9",), unfenced=("10.9.0.1:2380",))
 

@@ -115,8 +115,8 @@ def pin_checksums(versions: t.Iterable[str]) -> None:
     unfinished = CHECKSUMS.with_name(f".{CHECKSUMS.name}")
     unfinished.write_text(format_checksums({**pinned, **published}))
     unfinished.replace(CHECKSUMS)
-    for version in published:
-        print(f"etcd {version}: {'already pinned' if pinned.get(version) == published[version] else 'pinned'}")
+    for version, checksums in published.items():
+        print(f"etcd {version}: {'already pinned' if pinned.get(version) == checksums else 'pinned'}")
 
 
 def main(arguments: t.Sequence[str]) -> int:

@@ -236,9 +236,8 @@ def _tls_options_until_restart(desired: Desired, observed: ObservedHost) -> dict
     urls = ServerSettings(observed.running).client_urls
     if url_schemes(urls) != {"https"} or "https" in url_schemes(desired.client_urls):
         return {}
-    return client_tls_options(
-        dataclasses.replace(desired, environment=observed.running, unit=observed.files.unit or "", client_urls=urls)
-    )
+    environment, unit = dict(observed.running), observed.files.unit or ""
+    return client_tls_options(dataclasses.replace(desired, environment=environment, unit=unit, client_urls=urls))
 
 
 def _has_wrong_version(desired: Desired, cluster_plan: Plan) -> bool:

@@ -368,8 +368,9 @@ Hosts:
     page: |
       The playbook cannot query the running servers, usually because it lacks a
       [login](../guides/authentication.md#the-user-that-playbooks-log-in-as) or
-      [suitable certificates](../guides/own-certificates.md#separate-cas-for-servers-and-clients). It restarts nothing, because the
-      cluster may be healthy. If you know that the cluster serves no clients, run `quorum.etcd.stop`, and then
+      [suitable certificates](../guides/own-certificates.md#separate-cas-for-servers-and-clients). It restarts
+      nothing, because the cluster may be healthy. If you know that the cluster serves no clients, run
+      `quorum.etcd.stop`, and then
       `quorum.etcd.site`.
     certificates:
       reason: "{subject} is running and may be healthy, but the run cannot connect to it: {problem}"
@@ -883,8 +884,8 @@ Adopting a cluster:
   unadopt-needs-quorum:
     page: |
       `quorum.etcd.unadopt` does not restart a member that reaches
-      [too few voters for a quorum](../guides/takeover.md#undo-an-adoption-while-members-are-down), because the member could not become
-      healthy with its previous unit.
+      [too few voters for a quorum](../guides/takeover.md#undo-an-adoption-while-members-are-down), because the member
+      could not become healthy with its previous unit.
 
 Members that join, move or leave:
   quorum-would-be-lost:
@@ -1002,7 +1003,8 @@ Members that join, move or leave:
 
   peers-would-lose-tls:
     page: |
-      Enabling or disabling TLS between the members [takes two runs](../guides/own-certificates.md#move-a-running-cluster-to-tls).
+      Enabling or disabling TLS between the members
+      [takes two runs](../guides/own-certificates.md#move-a-running-cluster-to-tls).
     moving:
       reason: >-
         {subject} cannot switch to TLS for peers yet: {blind} run without peer-trusted-ca-file and could not connect to
@@ -1224,8 +1226,8 @@ TLS:
       The controller lacks the cluster's [CA directory](../guides/tls.md#the-ca-directory), so it cannot issue
       certificates that the members trust. Usually, this clone is older than a CA rotation, `previous-ca.crt` was
       deleted before the first step of a rotation had succeeded, the cluster was created from another controller, or
-      [another tool issued its certificates](../guides/own-certificates.md#replace-certificates-of-another-tool). If the directory is
-      lost, [rotate the CA](../guides/tls.md#rotate-the-ca).
+      [another tool issued its certificates](../guides/own-certificates.md#replace-certificates-of-another-tool). If
+      the directory is lost, [rotate the CA](../guides/tls.md#rotate-the-ca).
     directory:
       reason: "{location} a certificate authority that {state} {subject}"
       remedy: >-

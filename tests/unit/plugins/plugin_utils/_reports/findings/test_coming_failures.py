@@ -81,10 +81,14 @@ def is_covered(scene: Scene, change: str, **environment: str) -> bool:
 
 
 def filled(
-    size_mib: int, used_mib: int, history: ObservedHistory | None = None, quota_mib: int = 100, **settings: str
+    size_mib: int,
+    used_mib: int,
+    history: ObservedHistory | None = None,
+    quota_mib: int = 100,
+    settings: dict[str, str] | None = None,
 ) -> Scene:
     scene = Scene().set_status(1, db_size=size_mib * MIB, db_size_in_use=used_mib * MIB)
-    scene.run_with({"ETCD_QUOTA_BACKEND_BYTES": str(quota_mib * MIB), **settings}, 1)
+    scene.run_with({"ETCD_QUOTA_BACKEND_BYTES": str(quota_mib * MIB), **(settings or {})}, 1)
     scene.change(1, "process", started=NOW - 30 * DAY_SECONDS).change(1, "internal", history=history)
     return replace_host(scene, 1, clock=NOW)
 
@@ -107,7 +111,7 @@ def test_unused_space_is_released_even_below_the_usual_limits_of_a_defragmentati
     tried(lambda: check(filled(85, 65)), lambda: check(filled(65, 65)), mentions=["quorum.etcd.defragment"])
     plan = filled(85, 65).plan(operation=DEFRAGMENT)
     assert order(plan) == ["etcd1"]
-    assert dataclasses.asdict(plan.turns[0].steps[0].options).items() >= {("min_size", 1), ("min_free", 1)}
+    assert vars(plan.turns[0].steps[0].options).items() >= {("min_size", 1), ("min_free", 1)}
     assert filled(85, 84).plan(operation=DEFRAGMENT).kind == filled(75, 55).plan(operation=DEFRAGMENT).kind == "nothing"
 
 
@@ -115,7 +119,7 @@ def test_unused_space_is_released_even_below_the_usual_limits_of_a_defragmentati
 def test_remedy_for_a_history_that_nothing_compacts(history: ObservedHistory) -> None:
     tried(
         lambda: check(filled(88, 88, history)),
-        lambda: check(filled(2, 2, **COMPACTING)),
+        lambda: check(filled(2, 2, settings=COMPACTING)),
         mentions=["Set auto-compaction-retention", "etcd_settings", "quorum.etcd.defragment"],
     )
 
@@ -142,7 +146,7 @@ def test_remedy_for_current_keys() -> None:
 )
 def test_remedy_for_a_history_that_may_be_compacted(history: ObservedHistory | None, settings: dict[str, str]) -> None:
     tried(
-        lambda: check(filled(88, 88, history, **settings)),
+        lambda: check(filled(88, 88, history, settings=settings)),
         lambda: check(filled(88, 88, quota_mib=200)),
         lambda: check(filled(30, 30)),
         mentions=["Raise quota-backend-bytes", "shorten auto-compaction-retention"],

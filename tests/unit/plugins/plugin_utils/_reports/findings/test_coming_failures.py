@@ -99,7 +99,7 @@ def test_a_database_is_reported_from_80_percent_of_its_quota() -> None:
 
 
 def test_a_standby_member_has_no_quota() -> None:
-    assert not list_findings(filled(9000, 9000, ETCD_QUOTA_BACKEND_BYTES="-1"))
+    assert not list_findings(filled(9000, 9000, settings={"ETCD_QUOTA_BACKEND_BYTES": "-1"}))
 
 
 def test_the_alarm_of_a_full_database_replaces_the_finding() -> None:

@@ -65,12 +65,12 @@ test-all: test ## "make test", and all other tests except the soak test (as root
 gate: ## the tests that each release must pass (root); resumes after an interruption
 	@$(SOAK_PARTS) --gate
 
-soak: ## the slow tests, which take many hours, or one PART of them; resumes after an interruption
-	@$(SOAK_PARTS) $(PART)
+soak: ## the slow tests, which take many hours, or one PART of them, with a new or a given SEED; resumes after an interruption
+	@$(SOAK_PARTS) $(if $(SEED),--seed=$(SEED)) $(PART)
 
 samples: setup ## run the common tasks of the manual, and rewrite the samples of their output (root)
 	@$(STAGES) releases lab
-	@SOAK=1 REWRITE_SAMPLES=1 .venv/bin/python -m pytest tests/system/guides/test_readme.py tests/system/guides/test_guides.py \
+	@REWRITE_SAMPLES=1 .venv/bin/python -m pytest --soak tests/system/guides/test_readme.py tests/system/guides/test_guides.py \
 		tests/system/guides/test_credentials.py \
 		tests/system/tutorial/test_tutorial.py::test_the_page_shows_the_summary_of_the_first_run
 	@$(PYTHON) -m tests.tools.picture

@@ -44,6 +44,7 @@ jobs:
         env:
           TARGET: ${{ inputs.target }}
           PART: ${{ inputs.part }}
+          SEED: ${{ github.run_id }} # the parts that share a folder need the same seed
       - name: Save the logs
         if: failure()
         uses: actions/upload-artifact@v4

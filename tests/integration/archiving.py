@@ -50,7 +50,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisi
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, release
 from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
 
-SOAK = pytest.mark.skipif("SOAK" not in os.environ, reason="takes a minute")
 EVERY = 1  # seconds between archive files
 
 

@@ -41,8 +41,6 @@ _taken_ports: set[int] = {22379, 22380}
 FRUGAL_GO_RUNTIME = {"GOMAXPROCS": "1", "GOGC": "400"}
 """The environment variables that save a sixth of a server's CPU time."""
 
-soak = pytest.mark.skipif("SOAK" not in os.environ, reason="for make soak")
-"""Marks a slow test that runs only in the soak test."""
 
 _RUNNER = """#!/bin/sh
 [ "$1" = start ] || exit 2

@@ -27,11 +27,11 @@ from ansible_collections.quorum.etcd.tests.lab.machines import (
     machines,
 )
 from ansible_collections.quorum.etcd.tests.machines.witness import Witness
-from ansible_collections.quorum.etcd.tests.system.harness import ROOT, SITE, VERSION, Run, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT, SITE, VERSION, Run, eventually
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6
 from ansible_collections.quorum.etcd.tests.unit.support import pki
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 BACKUP = "quorum.etcd.backup"
 STATUS = "quorum.etcd.status"

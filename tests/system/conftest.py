@@ -33,6 +33,7 @@ from ansible_collections.quorum.etcd.tests.integration.support import skip_if_un
 from ansible_collections.quorum.etcd.tests.system.harness import LAB, VERSION, Cluster, MakeCluster, Writer, lab
 
 _FAILED = pytest.StashKey[bool]()
+_SOAK_WRITER_PAUSE_SECONDS = 0.01
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -54,6 +55,12 @@ def pytest_runtest_makereport(
     if report.failed and item.parent is not None:
         item.parent.stash[_FAILED] = True
     return report
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _write_faster_in_soak_test(*, is_soak: bool) -> None:
+    if is_soak:
+        Writer.default_pause_seconds = _SOAK_WRITER_PAUSE_SECONDS
 
 
 @pytest.fixture(scope="module")

@@ -85,15 +85,6 @@ HIDDEN_LINE_PREFIXES = ("ok: ", "skipping: ", "included: ")
 # A command prefix that terminates a child process when the test process dies, even by SIGKILL.
 DIE_WITH_PARENT = ("setpriv", "--pdeathsig=TERM", "--")
 
-SOAK = "SOAK" in os.environ
-"""Whether to also run the slow tests, with more kill points and more seeds."""
-
-soak = pytest.mark.skipif(not SOAK, reason="for make soak")
-"""Marks a slow test whose faults other tests also find."""
-
-WRITER_PAUSE_SECONDS = 0.01 if SOAK else 0.15
-"""Seconds between writes. Each write costs three members about 6 ms of CPU time."""
-
 T = t.TypeVar("T")
 
 
@@ -730,7 +721,6 @@ class KillPoint(t.NamedTuple):
     times: int = 1
     modules: bool = False
     forks: int = 5
-    soak: bool = True
 
 
 def kill_at(cluster: Cluster, point: KillPoint, playbook: str = SITE, **variables: t.Any) -> None:
@@ -769,8 +759,11 @@ def _count_ended(watchers: t.Iterable[t.Any]) -> int:
 class Writer:
     """A client that writes continuously, see ``tests/lab/writer.py``. Reading any of its results stops it."""
 
-    def __init__(self, cluster: Cluster, directory: Path, pause_seconds: float = WRITER_PAUSE_SECONDS) -> None:
-        self._pause_seconds = pause_seconds
+    default_pause_seconds: t.ClassVar[float] = 0.15
+    """The time between writes. Each write costs three members about 6 ms of CPU time."""
+
+    def __init__(self, cluster: Cluster, directory: Path, pause_seconds: float | None = None) -> None:
+        self._pause_seconds = self.default_pause_seconds if pause_seconds is None else pause_seconds
         self.max_gap_seconds = MAX_WRITE_GAP_SECONDS
         self._file = directory / "writes"
         self._urls = [cluster.client_url(host) for host in cluster.members]

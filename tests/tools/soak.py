@@ -8,13 +8,18 @@
     python -m tests.tools.soak --gate       run the parts that each release must pass
     python -m tests.tools.soak --list       print the name and the subject of each part
 
+Each run draws a new seed for its random cases, unless the option ``--seed`` gives the seed.
 An unfinished run keeps its progress in ``.cache/soak``, and can be resumed as long as the product is the same.
 """
 
 from __future__ import annotations
 
+import argparse
+import contextlib
 import dataclasses
 import hashlib
+import random
+import shlex
 import subprocess
 import sys
 import time
@@ -31,6 +36,11 @@ _PRODUCT_PATHSPECS = ("examples", "extensions", "meta", "playbooks", "plugins", 
 _DIGEST_CHARACTERS = 12
 # The placeholder in commands for the file in which the plugin ``resume`` records the results of a stage's tests.
 _RESULTS_FILE = "{results_file}"
+# The placeholder in commands for the seed of the run.
+_SEED = "{seed}"
+_SEED_FILE_NAME = "seed"
+_SEED_LIMIT = 10**9
+_GATE_SEED = 0
 _DAMAGED_DATA = "tests/integration/damaged_data"
 _RANDOM_FAILURES = "tests/integration/random_failures"
 
@@ -54,7 +64,7 @@ class Part:
 
 def _pytest(*arguments: str, variables: t.Sequence[str] = ()) -> Command:
     plugin = ("-p", "tests.tools.resume", f"--results-file={_RESULTS_FILE}")
-    return ("env", "SOAK=1", *variables, *PYTEST, *plugin, *arguments)
+    return ("env", *variables, *PYTEST, "--soak", f"--seed={_SEED}", *plugin, *arguments)
 
 
 def _part(name: str, subject: str, *commands: Command, **options: t.Any) -> Part:
@@ -104,6 +114,7 @@ PARTS = (
         _pytest(
             "-n2",
             "--dist=worksteal",
+            f"--hypothesis-seed={_SEED}",
             "tests/unit/simulations/test_simulation.py",
             "tests/unit/simulations/test_reports.py",
             variables=["HYPOTHESIS_PROFILE=search"],
@@ -189,13 +200,25 @@ def identify_product(checkout: Path) -> str:
     return digest.hexdigest()[:_DIGEST_CHARACTERS]
 
 
-def run_parts(parts: t.Sequence[Part], progress: Path, checkout: Path) -> dict[str, Outcome]:
+def choose_seed(progress: Path, checkout: Path) -> int:
+    """Return the seed of the unfinished run on this product, or draw and store a new seed."""
+    file = progress / identify_product(checkout) / _SEED_FILE_NAME
+    with contextlib.suppress(FileNotFoundError, ValueError):  # a power cut may have left an empty file
+        return int(file.read_text())
+    seed = random.randrange(_SEED_LIMIT)
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(str(seed))
+    return seed
+
+
+def run_parts(parts: t.Sequence[Part], progress: Path, checkout: Path, seed: int = 0) -> dict[str, Outcome]:
     """Run the stages that have not passed according to the directory ``progress``, and return all outcomes by name.
 
-    Once all stages have passed, their progress is removed, so that the next run tests everything again.
+    Each seed has its own progress. Once all stages have passed, their progress is removed, so that the next run tests
+    everything again.
     """
     product = identify_product(checkout)
-    records = progress / product
+    records = progress / product / str(seed)
     records.mkdir(parents=True, exist_ok=True)
     stage_names = {stage.name for part in parts for stage in part.stages}
 
@@ -216,7 +239,7 @@ def run_parts(parts: t.Sequence[Part], progress: Path, checkout: Path) -> dict[s
         if identify_product(checkout) != product:
             raise SystemExit("soak: the product changed during the run. Run the command again.")
         remaining = [
-            _with_results_file(stage, records / f"{stage.name}.results")
+            _fill_placeholders(stage, records / f"{stage.name}.results", seed)
             for stage in part.stages
             if stage.name not in outcomes
         ]
@@ -224,34 +247,63 @@ def run_parts(parts: t.Sequence[Part], progress: Path, checkout: Path) -> dict[s
         outcomes = runner.Runner([*preparations, *remaining], outcomes).run(record_outcome)
 
     if _have_all_passed(outcomes):
-        for record in records.iterdir():
-            if record.stem in stage_names:
-                record.unlink()
+        _remove_progress(records, stage_names)
     return outcomes
+
+
+def _remove_progress(records: Path, stage_names: t.Container[str]) -> None:
+    """Remove the records of the stages, and the stored seed unless another unfinished run still needs the seed."""
+    for record in records.iterdir():
+        if record.stem in stage_names:
+            record.unlink()
+    seed_file = records.with_name(_SEED_FILE_NAME)
+    if not any(records.iterdir()) and seed_file.exists() and seed_file.read_text() == records.name:
+        seed_file.unlink()
 
 
 def _have_all_passed(outcomes: t.Mapping[str, Outcome]) -> bool:
     return all(outcome.status == PASSED for outcome in outcomes.values())
 
 
-def _with_results_file(stage: Stage, path: Path) -> Stage:
-    commands = tuple(tuple(word.replace(_RESULTS_FILE, str(path)) for word in command) for command in stage.commands)
-    return dataclasses.replace(stage, commands=commands)
+def _fill_placeholders(stage: Stage, results_file: Path, seed: int) -> Stage:
+    def fill(word: str) -> str:
+        return word.replace(_RESULTS_FILE, str(results_file)).replace(_SEED, str(seed))
+
+    return dataclasses.replace(stage, commands=tuple(tuple(map(fill, command)) for command in stage.commands))
+
+
+def _parse_arguments(arguments: t.Sequence[str]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="soak")
+    parser.add_argument("parts", nargs="*", metavar="PART", help="(default: all)")
+    parser.add_argument("--gate", action="store_true", help="run the parts that each release must pass")
+    parser.add_argument("--list", action="store_true", help="print the name and the subject of each part")
+    parser.add_argument("--seed", type=int, help="repeat the random cases of an earlier run")
+    options = parser.parse_args(arguments)
+    if options.gate and (options.parts or options.seed is not None):
+        parser.error("--gate takes no parts and no seed")
+    return options
 
 
 def main(arguments: t.Sequence[str]) -> int:
-    if list(arguments) == ["--list"]:
+    options = _parse_arguments(arguments)
+    if options.list:
         print(*(f"{part.name:16}{part.subject}" for part in PARTS), sep="\n")
         return 0
-    is_gate = list(arguments) == ["--gate"]
     start = time.monotonic()
-    parts = select_gate_parts() if is_gate else select_parts(arguments)
+    parts = select_gate_parts() if options.gate else select_parts(options.parts)
     environment.ensure(MAIN)
     environment.link_collection()
-    outcomes = run_parts(parts, PROGRESS_DIRECTORY, ROOT)
-    target = "gate" if is_gate else " ".join(["soak", *arguments])
+    if options.gate:
+        target, seed = "gate", _GATE_SEED
+    else:
+        seed = choose_seed(PROGRESS_DIRECTORY, ROOT) if options.seed is None else options.seed
+        target = shlex.join(["soak", *([f"PART={' '.join(options.parts)}"] if options.parts else []), f"SEED={seed}"])
+        print(f"soak: the seed is {seed}.", flush=True)
+    outcomes = run_parts(parts, PROGRESS_DIRECTORY, ROOT, seed)
     exit_status = runner.report(target, outcomes, time.monotonic() - start)
-    if is_gate and not _have_all_passed(outcomes):
+    if not options.gate:
+        print(f"soak: to repeat these random cases, run make {target}")
+    elif not _have_all_passed(outcomes):
         print("gate: not passed. Run make gate again to repeat the failed and the skipped stages.")
         return 1
     return exit_status

@@ -32,49 +32,6 @@ TEST_HOSTS = ("releases", "lab")
 # "make test-all" does not run the unit tests with these versions of ansible-core. Its system tests use 2.16 and 2.22.
 OTHER_UNIT_CORES = ("2.16", "2.17", "2.18", "2.20", "2.21", "2.22", "newest")
 
-# These files take too long for "make test-all".
-SYSTEM_TESTS_ONLY_IN_SOAK = (
-    "adopt_clients",
-    "adopt_containers",
-    "adopt_docker_volume",
-    "adopt_refused",
-    "alerts",
-    "become",
-    "ca_replacement",
-    "certificates",
-    "changed_addresses",
-    "chaos",
-    "client_certificate",
-    "clients",
-    "clusters",
-    "concurrent",
-    "connections",
-    "containers",
-    "database_size",
-    "datacenters",
-    "discovery",
-    "disks",
-    "dns",
-    "dns_networks",
-    "dnsmasq",
-    "docker_stops",
-    "firewall",
-    "first_start",
-    "guides",
-    "interrupted",
-    "linearizable",
-    "operations",
-    "package",
-    "partial_runs",
-    "patroni",
-    "plain_molecule",
-    "point_in_time",
-    "proxy",
-    "reboot",
-    "release_fallback",
-    "tutorial",
-)
-
 # These files start first, so that no worker is left alone with a long file at the end.
 _LONGEST_SYSTEM_TESTS = (
     "life_cycle",
@@ -188,9 +145,9 @@ def _quick_unit_stage(name: str, *selection: str) -> Stage:
 
 def _system_stage() -> Stage:
     paths = {path.stem.removeprefix("test_"): path for path in ROOT.glob("tests/system/*/test_*.py")}
-    others = [name for name in sorted(paths) if name not in (*_LONGEST_SYSTEM_TESTS, *SYSTEM_TESTS_ONLY_IN_SOAK)]
+    others = [name for name in sorted(paths) if name not in _LONGEST_SYSTEM_TESTS]
     files = [str(paths[name].relative_to(ROOT)) for name in (*_LONGEST_SYSTEM_TESTS, *others)]
-    options = ("-n2", "--dist=loadfile", "--no-loadscope-reorder", "-p", "tests.tools.playbook_coverage")
+    options = ("-n2", "--dist=loadfile", "--no-loadscope-reorder", "-mnot soak", "-p", "tests.tools.playbook_coverage")
     return Stage("system", ((*PYTEST, *options, *files),), needs=TEST_HOSTS)
 
 

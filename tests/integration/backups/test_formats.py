@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import gzip
-import os
 import shutil
 import tarfile
 import typing as t
@@ -21,8 +20,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verif
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_5, ETCD_3_6, NEWEST_VERSION
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
-VERSIONS = ALL_VERSIONS if "SOAK" in os.environ else (ETCD_3_6,)
+VERSIONS = soak_except(ALL_VERSIONS, [ETCD_3_6])
 
 
 class Crashed(t.NamedTuple):
@@ -66,7 +66,7 @@ def test_etcd_starts_with_the_converted_data(clusters: t.Callable[..., Cluster],
     assert restored_revision(crashed.data) == crashed.stored
 
 
-@pytest.mark.skipif("SOAK" not in os.environ, reason="only in make soak")
+@pytest.mark.soak
 def test_a_newer_etcd_loses_no_write_of_an_older_wal(clusters: t.Callable[..., Cluster], tmp_path: Path) -> None:
     """Before 3.7.4, etcd 3.7 cannot read the v2 requests with which members of etcd 3.5 publish themselves."""
     crashed = crash(clusters(ETCD_3_5).bootstrap(1), tmp_path / "data")

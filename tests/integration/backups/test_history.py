@@ -9,7 +9,6 @@ from __future__ import annotations
 import base64
 import concurrent.futures
 import contextlib
-import os
 import random
 import re
 import statistics
@@ -43,14 +42,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.history.table
 from ansible_collections.quorum.etcd.tests.integration.archiving import Archiver, archivers, history
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
-    ALL_VERSIONS,
     ETCD_3_5,
     ETCD_3_6,
     NEWEST_VERSION,
+    versions_except,
     versions_since,
 )
 
-VERSIONS = ALL_VERSIONS if "SOAK" in os.environ else (NEWEST_VERSION,)
 ROOT = Connection(user="root", password="pw")
 USERS = ("root", "ann", "bob")
 
@@ -154,7 +152,14 @@ def _has_written(response: t.Mapping[str, t.Any]) -> bool:
     return "response_put" in response or deleted > 0 or any(map(_has_written, inner.get("responses", ())))
 
 
-@pytest.mark.parametrize(("version", "refused"), [*((version, 0.03) for version in VERSIONS), (VERSIONS[-1], 0.4)])
+@pytest.mark.parametrize(
+    ("version", "refused"),
+    [
+        *(pytest.param(version, 0.03, marks=pytest.mark.soak) for version in versions_except(NEWEST_VERSION)),
+        (NEWEST_VERSION, 0.03),
+        (NEWEST_VERSION, 0.4),
+    ],
+)
 def test_each_change_has_its_user(
     clusters: t.Callable[..., Cluster],
     archivers: t.Callable[..., Archiver],

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.resti
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
-from ansible_collections.quorum.etcd.tests.integration.support import debian_program, soak
+from ansible_collections.quorum.etcd.tests.integration.support import debian_program
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
 DAY = 86400.0
@@ -84,7 +84,7 @@ def lock(where: t.Mapping[str, str], check: t.Callable[[], object] | None = None
                 time.sleep(0.01)
 
 
-@soak
+@pytest.mark.soak
 def test_clusters_create_a_repository_at_the_same_time(tmp_path: Path, where: dict[str, str]) -> None:
     """Each ``restic init`` adds a key, but only one key fits. Unhandled, that makes the repository unreadable."""
     now = time.time()

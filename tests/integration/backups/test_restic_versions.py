@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.st
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.rest_server import RestServer
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
-from ansible_collections.quorum.etcd.tests.integration.support import restic_of, soak
+from ansible_collections.quorum.etcd.tests.integration.support import restic_of
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY
 
@@ -65,7 +65,9 @@ class Lab:
         return sorted((self.repository / kind).iterdir(), key=lambda path: path.stat().st_mtime_ns)
 
 
-@pytest.fixture(params=["bookworm", pytest.param("bullseye", marks=soak), pytest.param("sid", marks=soak)])
+@pytest.fixture(
+    params=["bookworm", pytest.param("bullseye", marks=pytest.mark.soak), pytest.param("sid", marks=pytest.mark.soak)]
+)
 def lab(request: pytest.FixtureRequest, tmp_path: Path) -> Lab:
     variables = create_repository(tmp_path / "repository", "a $secret", version=1)
     return Lab(tmp_path, restic_of(request.param), variables, ArchivedMember(tmp_path / "backups"))
@@ -89,7 +91,7 @@ def test_a_damaged_entry_stops_restores_and_pruning_but_not_backups(lab: Lab) ->
     assert lab.fetch_revision() == 5
 
 
-@soak  # restic before 0.17 retries for 45 seconds
+@pytest.mark.soak  # restic before 0.17 retries for 45 seconds
 @pytest.mark.parametrize("denied", ["newest entry", "list"])
 def test_a_restore_returns_no_older_data_if_the_server_denies_a_request(lab: Lab, denied: str) -> None:
     for age_days in (2, 1):
@@ -124,7 +126,7 @@ def test_an_error_has_restics_reason_as_plain_text(lab: Lab) -> None:
         lab.fetch_revision(RESTIC_PASSWORD="other")
 
 
-@soak
+@pytest.mark.soak
 def test_the_key_of_a_concurrent_creation_is_removed_unless_there_are_backups(lab: Lab) -> None:
     (own_key,) = lab.list_files("keys")
     while True:
@@ -149,7 +151,7 @@ def test_the_key_of_a_concurrent_creation_is_removed_unless_there_are_backups(la
     assert len(lab.list_files("keys")) == 1
 
 
-@soak
+@pytest.mark.soak
 def test_a_restic_that_is_too_old_for_the_repository_is_named(tmp_path: Path) -> None:
     variables = create_repository(tmp_path / "repository", "secret")
     with pytest.raises(SnapshotError, match=r"restic 0\.11 on .* too old.*0\.14"):

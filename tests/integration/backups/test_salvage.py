@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import os
 import typing as t
 from pathlib import Path
 
@@ -26,9 +25,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisi
 from ansible_collections.quorum.etcd.tests.integration.damage import DAMAGES, Damage, copy
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_6
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
-SOAK = "SOAK" in os.environ
-VERSIONS = ALL_VERSIONS if SOAK else (ETCD_3_6,)
+VERSIONS = soak_except(ALL_VERSIONS, [ETCD_3_6])
 EARLIER_KEYS, KEYS = 30, 100
 SECTOR_BYTES = 512
 VALUE = b"v" * 2 * SECTOR_BYTES

@@ -63,8 +63,6 @@ from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIO
 
 pytestmark = pytest.mark.modules
 
-SOAK = "SOAK" in os.environ
-
 
 def programs(cluster: Cluster, version: str, name: str = "n1") -> Binaries:
     return Binaries(str(release(version)), {"ETCDCTL_ENDPOINTS": cluster.servers[name].client_url})
@@ -162,7 +160,7 @@ class LateRelay(SlowRelay):
         super()._carry(client)
 
 
-@pytest.mark.skipif(not SOAK, reason="etcdctl waits for the member that is down; runs with SOAK=1")
+@pytest.mark.soak  # etcdctl waits for the member that is down
 @pytest.mark.parametrize("version", ALL_VERSIONS)
 def test_a_snapshot_with_a_login_is_proven_next_to_a_learner_and_a_member_that_is_down(
     clusters: t.Callable[..., Cluster], tmp_path: Path, version: str
@@ -248,7 +246,9 @@ def keys_in_log(server: Server) -> set[bytes]:
     return {key for log in logs for key in re.findall(rb"write/\d/\d{6}", log)}
 
 
-@pytest.mark.parametrize("version", ALL_VERSIONS * (10 if SOAK else 1))
+@pytest.mark.parametrize(
+    "version", [*ALL_VERSIONS, *(pytest.param(version, marks=pytest.mark.soak) for version in ALL_VERSIONS * 9)]
+)
 def test_one_disk_gives_every_write_that_it_has(
     clusters: t.Callable[..., Cluster], tmp_path: Path, version: str
 ) -> None:

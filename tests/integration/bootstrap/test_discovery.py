@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import socket
 import subprocess
 import typing as t
@@ -28,6 +27,7 @@ from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
     NEWEST_VERSION,
     versions_since,
 )
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
 Clusters = t.Callable[..., Cluster]
 Answer = t.Dict[str, t.Any]
@@ -117,7 +117,7 @@ def test_a_token_of_an_older_protocol_is_created_once(open_registry: Opens, prot
             assert removed["changed"] is is_changed
 
 
-@pytest.mark.parametrize("case", CASES if "SOAK" in os.environ else CASES[::3], ids="-".join)
+@pytest.mark.parametrize("case", soak_except(CASES, CASES[::3]), ids="-".join)
 def test_a_token_forms_one_cluster_and_is_then_used_up(clusters: Clusters, open_registry: Opens, case: Case) -> None:
     """One more member than the token allows tries to join. The used token is removed in the end."""
     endpoint = open_registry(case.protocol, case.registry)

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import os
 import re
 import signal
 import typing as t
@@ -35,11 +34,12 @@ from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, 
 
 VERSIONS = versions_since(ETCD_3_5)
 # Unlike the gateway, the gRPC API behaves the same in all versions.
-OVER_GRPC = VERSIONS if "SOAK" in os.environ else VERSIONS[-1:]
+OVER_GRPC = [
+    *(pytest.param(version, "grpc", marks=pytest.mark.soak) for version in VERSIONS[:-1]),
+    (VERSIONS[-1], "grpc"),
+]
 
-pytestmark = pytest.mark.parametrize(
-    ("version", "transport"), [*((one, "gateway") for one in VERSIONS), *((one, "grpc") for one in OVER_GRPC)]
-)
+pytestmark = pytest.mark.parametrize(("version", "transport"), [*((one, "gateway") for one in VERSIONS), *OVER_GRPC])
 
 Clusters = t.Callable[..., Cluster]
 Connect = t.Callable[..., Client]

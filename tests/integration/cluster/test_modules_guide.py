@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.tests.integration.module_calls import run
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, free_port
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 
-pytestmark = pytest.mark.skipif(not os.environ.get("SOAK"), reason="slow; runs with SOAK=1")
+pytestmark = pytest.mark.soak
 
 ROOT = Path(__file__).resolve().parents[3]
 GUIDE = ROOT / "docs/guides/modules.md"

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.tests.integration.damage import DAMAGES, Damage, copy
 from ansible_collections.quorum.etcd.tests.integration.histories import run_command
-from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, soak, write_runner
+from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, write_runner
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, versions_since
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -223,7 +223,7 @@ def stopped_cluster(
 @pytest.mark.parametrize(
     ("version", "scope", "damage"),
     [
-        pytest.param(*case, id="-".join(map(str, case)), marks=() if case == QUICK_CASE else soak)
+        pytest.param(*case, id="-".join(map(str, case)), marks=() if case == QUICK_CASE else pytest.mark.soak)
         for case in ((version, scope, damage) for version in VERSIONS for scope in SCOPES for damage in DAMAGES)
     ],
 )
@@ -243,7 +243,7 @@ def test_the_printed_commands_bring_back_every_key(
     assert any("etcd_allow_data_loss=true" in command.options for command in commands) == may_lose
 
 
-@soak
+@pytest.mark.soak
 @pytest.mark.parametrize("version", VERSIONS)
 def test_unrecoverable_data_leads_to_a_new_empty_cluster(stopped_cluster: StoppedCluster, version: str) -> None:
     cluster = stopped_cluster(version, 1)
@@ -256,7 +256,7 @@ def test_unrecoverable_data_leads_to_a_new_empty_cluster(stopped_cluster: Stoppe
     assert cluster.count_keys() == [0]
 
 
-@soak
+@pytest.mark.soak
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_backup_is_restored_if_it_is_newer(stopped_cluster: StoppedCluster, version: str) -> None:
     cluster = stopped_cluster(version, 1)
@@ -268,7 +268,7 @@ def test_a_backup_is_restored_if_it_is_newer(stopped_cluster: StoppedCluster, ve
     assert cluster.count_keys() == [KEYS]
 
 
-@soak
+@pytest.mark.soak
 def test_a_dry_run_changes_nothing_and_a_second_run_is_refused(stopped_cluster: StoppedCluster) -> None:
     cluster = stopped_cluster(ETCD_3_6, 1)
     cluster.damage(1, Damage("wal", "missing"))

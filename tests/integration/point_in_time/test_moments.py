@@ -35,19 +35,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Run
 from ansible_collections.quorum.etcd.plugins.modules import backup_schedule
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.schedule_options import build_schedule
-from ansible_collections.quorum.etcd.tests.integration.archiving import (
-    SOAK,
-    Archiver,
-    Moments,
-    archivers,
-    content,
-    restored,
-)
+from ansible_collections.quorum.etcd.tests.integration.archiving import Archiver, Moments, archivers, content, restored
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, NEWEST_VERSION, versions_since
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
 
-VERSIONS = versions_since(ETCD_3_5) if "SOAK" in os.environ else (NEWEST_VERSION,)
+VERSIONS = soak_except(versions_since(ETCD_3_5), [NEWEST_VERSION])
 
 __all__ = ("archivers",)
 
@@ -158,7 +152,7 @@ def succeeds(change: t.Callable[[], object]) -> bool:
     return True
 
 
-@SOAK
+@pytest.mark.soak
 def test_moments_outlive_what_happens_to_the_members(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:
@@ -210,7 +204,7 @@ def test_moments_outlive_what_happens_to_the_members(
     assert restored(own["n4"], ETCD_3_6, tmp_path, moments.noted[-1][0]) == moments.values
 
 
-@SOAK
+@pytest.mark.soak
 def test_the_repository_restores_any_time_without_a_disk(
     clusters: t.Callable[..., Cluster], archivers: t.Callable[..., Archiver], tmp_path: Path
 ) -> None:

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import dataclasses
-import os
 import random
 import signal
 import socket
@@ -31,16 +30,18 @@ from ansible_collections.quorum.etcd.tests.integration.authority import Authorit
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, NEWEST_VERSION, versions_since
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
-SOAK = "SOAK" in os.environ
-VERSIONS = versions_since(ETCD_3_5) if SOAK else (ETCD_3_6,)
-MEMBERS = 3 if SOAK else 1
-EVERY = 7 if SOAK else 1  # seconds between archive files
-KILLS = 30 if SOAK else 1
+VERSIONS = soak_except(versions_since(ETCD_3_5), [ETCD_3_6])
 
 Archivers = t.Callable[..., Archiver]
 
 __all__ = ("archivers",)
+
+
+@pytest.fixture
+def kill_count(*, is_soak: bool) -> int:
+    return 30 if is_soak else 1
 
 
 class Acknowledged(t.NamedTuple):
@@ -85,13 +86,13 @@ class Writer(threading.Thread):
                 yield dict(values)
 
 
-def secured(clusters: t.Callable[..., Cluster], version: str, directory: Path) -> Cluster:
+def secured(clusters: t.Callable[..., Cluster], version: str, directory: Path, member_count: int) -> Cluster:
     """Start a cluster with TLS and authentication that takes frequent raft snapshots."""
     authority = Authority(directory, "ca")
     certificate, key = authority.issue("server")
     connection = Connection(authority.path, *authority.issue("client"))
     cluster = clusters(version, connection=connection).bootstrap(
-        MEMBERS,
+        member_count,
         scheme="https",
         ETCD_CERT_FILE=certificate,
         ETCD_KEY_FILE=key,
@@ -110,11 +111,12 @@ def secured(clusters: t.Callable[..., Cluster], version: str, directory: Path) -
 
 @pytest.mark.parametrize("version", VERSIONS)
 def test_each_key_has_the_value_that_was_acknowledged_last(
-    clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path, version: str
+    clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path, version: str, *, is_soak: bool
 ) -> None:
-    cluster = secured(clusters, version, tmp_path)
+    cluster = secured(clusters, version, tmp_path, member_count=3 if is_soak else 1)
+    seconds_between_files = 7 if is_soak else 1
     own = [
-        archivers(server, tmp_path / name, connection=cluster.connection, every=EVERY)
+        archivers(server, tmp_path / name, connection=cluster.connection, every=seconds_between_files)
         for name, server in cluster.servers.items()
     ]
     for archiver in own:
@@ -152,7 +154,7 @@ def test_each_key_has_the_value_that_was_acknowledged_last(
 
 
 def test_an_archive_that_is_killed_at_any_point_has_no_wrong_moment(
-    clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path
+    clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path, kill_count: int
 ) -> None:
     """A point in time at which the archiver was not running is refused."""
     cluster = clusters(ETCD_3_6).bootstrap(1, ETCD_SNAPSHOT_COUNT="300")
@@ -160,7 +162,7 @@ def test_an_archive_that_is_killed_at_any_point_has_no_wrong_moment(
     archiver = archivers(cluster.servers["n1"], tmp_path / "n1")
     archiver.wait()
     unarchived = []
-    for _kill in range(KILLS):
+    for _kill in range(kill_count):
         moments.write(chance.randrange(200))
         moments.note()
         time.sleep(chance.uniform(0, 1))
@@ -197,7 +199,7 @@ def killed(module: str, after: float, **options: t.Any) -> None:
 
 
 def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
-    clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path
+    clusters: t.Callable[..., Cluster], archivers: Archivers, tmp_path: Path, kill_count: int
 ) -> None:
     cluster = clusters(NEWEST_VERSION).bootstrap(1)
     moments, chance = Moments(cluster, 13), random.Random(13)
@@ -219,7 +221,7 @@ def test_a_replay_that_is_killed_at_any_point_leaves_nothing_that_counts(
     }
     longest = duration("snapshot", **options)
     before = {snapshot.path: content(snapshot.path) for snapshot in list_local_snapshots(str(archiver.backups))}
-    for delay_seconds in (0, *(chance.uniform(0, longest) for _kill in range(KILLS))):
+    for delay_seconds in (0, *(chance.uniform(0, longest) for _kill in range(kill_count))):
         killed("snapshot", delay_seconds, **options)
         for snapshot in list_local_snapshots(str(archiver.backups)):
             assert content(snapshot.path) == before.get(snapshot.path, values)
@@ -256,7 +258,7 @@ def test_a_replay_is_no_member_of_the_cluster(
 
 
 def test_writing_keys_that_is_killed_at_any_point_is_completed_by_the_next_run(
-    clusters: t.Callable[..., Cluster], tmp_path: Path
+    clusters: t.Callable[..., Cluster], tmp_path: Path, kill_count: int
 ) -> None:
     cluster = clusters(ETCD_3_6).bootstrap(1)
     client = cluster.client()
@@ -269,7 +271,7 @@ def test_writing_keys_that_is_killed_at_any_point_is_completed_by_the_next_run(
     options = {"endpoints": cluster.endpoints, "snapshot": snapshot, "prefixes": ["/app/"]}
     client.delete(b"/app/", prefix=True)
     longest, chance, partly = duration("restore_keys", **options), random.Random(17), 0
-    for _kill in range(KILLS):
+    for _kill in range(kill_count):
         client.delete(b"/app/", prefix=True)
         client.put(b"/app/0007", b"another")
         killed("restore_keys", chance.uniform(longest / 2, longest), **options)
@@ -282,4 +284,4 @@ def test_writing_keys_that_is_killed_at_any_point_is_completed_by_the_next_run(
         answer = modules.run("restore_keys", **options)
         assert answer["created"]["count"] == len(values) - len(present)
         assert {entry.key: entry.value for entry in client.get_prefix(b"/app/").entries} == values
-    assert partly or KILLS < 10
+    assert partly or kill_count < 10

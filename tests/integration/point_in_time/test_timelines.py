@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive im
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import time_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
-from ansible_collections.quorum.etcd.tests.integration.archiving import SOAK, content
+from ansible_collections.quorum.etcd.tests.integration.archiving import content
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
@@ -105,7 +105,7 @@ class Machine:
         return content(file)
 
 
-@pytest.fixture(params=["stand-in", pytest.param("restic", marks=SOAK)])
+@pytest.fixture(params=["stand-in", pytest.param("restic", marks=pytest.mark.soak)])
 def machine(
     request: pytest.FixtureRequest, clusters: t.Callable[..., Cluster], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Machine:

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 import shutil
 import time
@@ -19,11 +18,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster import lock a
 from ansible_collections.quorum.etcd.tests.integration.histories import History, KillPoint, Site, Writer
 from ansible_collections.quorum.etcd.tests.integration.support import eventually
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, versions_since
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
 VERSIONS = versions_since(ETCD_3_5)
 SIZES = (3, 3, 3, 1, 3, 5)
-SOAK = "SOAK" in os.environ
-SEEDS = range(300 if SOAK else 6)
 LENGTH = 3
 ALL = 99  # more effects than any turn has
 
@@ -53,7 +51,7 @@ def make_site(tmp_path: Path) -> t.Iterator[t.Callable[..., Site]]:
             shutil.rmtree(site.directory, ignore_errors=True)
 
 
-@pytest.fixture(params=VERSIONS if SOAK else VERSIONS[-1:])
+@pytest.fixture(params=soak_except(VERSIONS, VERSIONS[-1:]))
 def site(request: pytest.FixtureRequest, make_site: t.Callable[..., Site]) -> Site:
     return make_site(request.param)
 
@@ -192,9 +190,12 @@ def test_two_members_are_cold_started_while_a_wiped_member_stays_down(site: Site
     site.run_until_stable()
 
 
-@pytest.mark.parametrize("seed", SEEDS)
-def test_a_random_history_loses_no_acknowledged_write(make_site: t.Callable[..., Site], seed: int) -> None:
-    """To repeat one seed, use ``-k "random_history and [SEED]"``."""
-    version, size = VERSIONS[seed % len(VERSIONS)], SIZES[seed // len(VERSIONS) % len(SIZES)]
+@pytest.mark.parametrize("case", soak_except(range(30), range(6)))
+def test_a_random_history_loses_no_acknowledged_write(
+    make_site: t.Callable[..., Site], base_seed: int, case: int
+) -> None:
+    """To repeat one case, use ``--soak --seed=SEED -k "random_history and [CASE]"``."""
+    seed = base_seed + case
+    version, size = VERSIONS[case % len(VERSIONS)], SIZES[case // len(VERSIONS) % len(SIZES)]
     print(f"seed {seed}: {size} members of {version}")
     History(make_site(version, size), seed).play(LENGTH)

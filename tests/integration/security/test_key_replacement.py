@@ -10,7 +10,6 @@ import contextlib
 import dataclasses
 import datetime as dt
 import itertools
-import os
 import time
 import typing as t
 from pathlib import Path
@@ -34,7 +33,7 @@ NOW = dt.datetime.now(dt.timezone.utc)
 AUTHORITY = certificates.generate_ca("etcd", NOW - dt.timedelta(days=2000))
 
 pytestmark = [
-    pytest.mark.skipif("SOAK" not in os.environ, reason="for make soak"),
+    pytest.mark.soak,
     pytest.mark.parametrize("version", VERSIONS),
 ]
 

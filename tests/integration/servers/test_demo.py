@@ -16,7 +16,6 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import DEFAULT_RELEASE
-from ansible_collections.quorum.etcd.tests.integration.support import soak
 from ansible_collections.quorum.etcd.tests.tools.ansible_test import copy_tree
 from ansible_collections.quorum.etcd.tests.tools.demo import CLIENT_PORTS
 from ansible_collections.quorum.etcd.tests.tools.environment import CACHE
@@ -43,7 +42,7 @@ def is_listening(port: int) -> bool:
         return connection.connect_ex(("127.0.0.1", port)) == 0
 
 
-@soak
+@pytest.mark.soak
 def test_the_demo_starts_without_a_warning_takes_a_write_and_stops(tmp_path: Path) -> None:
     if any(map(is_listening, CLIENT_PORTS)):
         pytest.skip('the ports of the demo are in use; run "make demo-stop"')

@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.d
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.release import installed_release
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
-from ansible_collections.quorum.etcd.tests.integration.support import release, soak
+from ansible_collections.quorum.etcd.tests.integration.support import release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_5, ETCD_3_6
 
 pytestmark = pytest.mark.modules
@@ -163,7 +163,7 @@ def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) 
 
 
 @pytest.mark.other_programs
-@soak
+@pytest.mark.soak
 def test_a_release_that_was_built_with_go_is_cached(tmp_path: Path) -> None:
     cache = tmp_path / "cache"
     sources = [f"file://{tmp_path}/missing", "go"]

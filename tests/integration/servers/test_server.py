@@ -263,7 +263,7 @@ def test_runner_and_umask_do_not_matter(site: Site) -> None:
     assert oct(site.file("n1", "etcdctl.env").stat().st_mode & 0o777) == "0o644"
 
 
-@pytest.mark.skipif("SOAK" not in os.environ, reason="etcd takes 7 s to report that it cannot join")
+@pytest.mark.soak  # etcd takes 7 s to report that it cannot join
 @pytest.mark.parametrize("version", versions_since(ETCD_3_5))
 def test_a_member_with_writes_that_the_cluster_has_lost_is_left_stopped(site: Site, version: str) -> None:
     """Only n1 and n2 store some writes. Then n1 goes back to an older disk, and forms a quorum with n3."""

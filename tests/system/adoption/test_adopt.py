@@ -20,11 +20,11 @@ import yaml
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
-from ansible_collections.quorum.etcd.tests.system.harness import APT, VERSION, Cluster, Host, MakeCluster, Writer, soak
+from ansible_collections.quorum.etcd.tests.system.harness import APT, VERSION, Cluster, Host, MakeCluster, Writer
 from ansible_collections.quorum.etcd.tests.system.steps import play
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 PROGRAM = "/usr/local/bin/etcd"
 ELECTION = 10.0

@@ -17,6 +17,8 @@ from ansible_collections.quorum.etcd.tests.system.applications import (
 )
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, eventually
 
+pytestmark = pytest.mark.soak
+
 
 @pytest.fixture(scope="module")
 def machines(make_cluster: MakeCluster) -> Cluster:

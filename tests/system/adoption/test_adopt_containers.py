@@ -27,7 +27,6 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     MakeCluster,
     Writer,
     eventually,
-    soak,
 )
 from ansible_collections.quorum.etcd.tests.system.steps import CONTAINERS, STORAGE
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
@@ -36,6 +35,8 @@ from ansible_collections.quorum.etcd.tests.unit.support.openssl import (
     create_self_signed,
     issue_certificate,
 )
+
+pytestmark = pytest.mark.soak
 
 VERSION = ETCD_3_5
 IMAGE = "registry.example/etcd:v" + VERSION
@@ -205,7 +206,6 @@ def test_members_in_containers_are_adopted(cluster: Cluster, writer: Writer) -> 
     cluster.hosts["etcd2"].reboot()
 
 
-@soak
 def test_members_are_adopted_again_after_their_former_tools_have_run(cluster: Cluster, writer: Writer) -> None:
     """kubespray restarts its unit, and kubeadm writes its manifest again.
 

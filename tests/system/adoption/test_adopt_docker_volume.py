@@ -25,6 +25,8 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
 from ansible_collections.quorum.etcd.tests.system.steps import STORAGE
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
+pytestmark = pytest.mark.soak
+
 VERSION = ETCD_3_5
 IMAGE = "registry.example/etcd:v" + VERSION
 RUN = f"""docker run --detach --restart=always --name=kv --publish=127.0.0.1:2379:2379 --volume=kv-data:/data \\

@@ -14,10 +14,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, restarted, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, restarted
 from ansible_collections.quorum.etcd.tests.system.steps import play
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 CONFIG_DIR = "/etc/orders"
 ROOT_PASSWORD, RESTIC_PASSWORD, APP_PASSWORD = "of root", 'the "sesame" $1', "of the app"

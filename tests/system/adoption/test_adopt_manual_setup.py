@@ -16,13 +16,11 @@ import yaml
 
 from ansible_collections.quorum.etcd.tests.system.harness import (
     BAD_SETTINGS,
-    SOAK,
     Cluster,
     Host,
     MakeCluster,
     Writer,
     restarted,
-    soak,
 )
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
 
@@ -47,8 +45,8 @@ def set_up(host: Host, flags: t.Mapping[str, t.Any], way: int) -> None:
 
 
 @pytest.fixture(scope="module")
-def cluster(make_cluster: MakeCluster) -> Cluster:
-    made = make_cluster(spares=1 if SOAK else 0, rolled_out=False)
+def cluster(make_cluster: MakeCluster, *, is_soak: bool) -> Cluster:
+    made = make_cluster(spares=1 if is_soak else 0, rolled_out=False)
     hosts = [made.hosts[name] for name in made.members]
     archive = (
         made.variables["etcd_release_sources"][0] + f"/v{EARLIER_ETCD_3_6}/etcd-v{EARLIER_ETCD_3_6}-linux-amd64.tar.gz"
@@ -115,7 +113,7 @@ def test_the_members_are_adopted_with_their_settings_after_a_refusal_and_a_rollb
     assert not cluster.site().changes
 
 
-@soak
+@pytest.mark.soak
 def test_unadopt_can_leave_out_a_member_that_has_joined_since(cluster: Cluster, writer: Writer) -> None:
     cluster.add("etcd4")
     cluster.site()

@@ -16,6 +16,8 @@ import yaml
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, eventually
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
+pytestmark = pytest.mark.soak
+
 
 @pytest.fixture(scope="module")
 def hosts(make_cluster: MakeCluster) -> Cluster:

@@ -10,12 +10,13 @@ import json
 import typing as t
 from pathlib import Path
 
+import pytest
 import yaml
 
-from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster, restarted, soak
+from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster, restarted
 from ansible_collections.quorum.etcd.tests.system.steps import play
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 
 def test_a_cluster_with_standby_members_gets_its_inventory_back(make_cluster: MakeCluster, tmp_path: Path) -> None:

@@ -17,6 +17,8 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
 )
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_4, ETCD_3_5
 
+pytestmark = pytest.mark.soak
+
 DEBIAN = ETCD_3_4
 
 PACKAGE_OF_RPM = """\

@@ -43,9 +43,12 @@ TOKEN = "for-alerts"
 HEALED = 600.0
 """Seconds within which a fault is repaired, even if the machine is busy."""
 
-pytestmark = pytest.mark.skipif(
-    not (shutil.which("java") and RULEBOOK.path.exists()), reason="ansible-rulebook needs Java and its environment"
-)
+pytestmark = [
+    pytest.mark.soak,
+    pytest.mark.skipif(
+        not (shutil.which("java") and RULEBOOK.path.exists()), reason="ansible-rulebook needs Java and its environment"
+    ),
+]
 
 
 def alertmanager_program() -> list[str]:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, eventually
 
 PLACE = "/var/backups/etcd"
 
@@ -82,7 +82,7 @@ def test_the_password_is_only_in_a_file_for_root(cluster: Cluster) -> None:
     assert "the root password" not in cluster.site("-vvv").output
 
 
-@soak
+@pytest.mark.soak
 def test_the_plan_warns_before_backups_end(cluster: Cluster) -> None:
     output = cluster.site("--check", etcd_backup_every="").output
     assert "nothing to do" not in output
@@ -107,7 +107,7 @@ def test_a_failed_backup_is_reported_and_leaves_no_file(cluster: Cluster) -> Non
     assert run_timer(cluster) == []
 
 
-@soak
+@pytest.mark.soak
 def test_backups_reach_the_hosts_the_repository_and_the_controller(cluster: Cluster) -> None:
     """The repository's password is "etcd", which is also a part of many names in the results."""
     fetched, status = cluster.directory / "fetched here", cluster.directory / "status.json"
@@ -160,7 +160,7 @@ def test_backups_reach_the_hosts_the_repository_and_the_controller(cluster: Clus
         cluster.host(name).run("rm ~/.ssh/id_ed25519")
 
 
-@soak
+@pytest.mark.soak
 def test_an_empty_interval_removes_the_schedule_and_keeps_the_backups(cluster: Cluster) -> None:
     before = backups(cluster)
     cluster.variables["etcd_backup_every"] = ""
@@ -170,7 +170,7 @@ def test_an_empty_interval_removes_the_schedule_and_keeps_the_backups(cluster: C
     assert not cluster.site().changes
 
 
-@soak
+@pytest.mark.soak
 def test_the_module_backup_schedule_works_without_the_role(cluster: Cluster) -> None:
     schedule = {
         "service": "other",

@@ -12,7 +12,9 @@ import subprocess
 import zipfile
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, soak
+import pytest
+
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster
 
 RESTORE = "quorum.etcd.restore"
 
@@ -22,7 +24,7 @@ def value_of(cluster: Cluster, key: str, host: str = "") -> str:
     return "".join(base64.b64decode(entry["value"]).decode() for entry in entries)
 
 
-@soak
+@pytest.mark.soak
 def test_a_data_directory_comes_back_with_its_wal(make_cluster: MakeCluster, tmp_path: Path) -> None:
     cluster = make_cluster()
     host, data, archive = cluster.hosts["etcd1"], tmp_path / "data", tmp_path / "backup"

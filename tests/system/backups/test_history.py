@@ -23,11 +23,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
 from ansible_collections.quorum.etcd.plugins.module_utils._client.keys import open_clients
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ClientError
-from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, soak
+from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster
 from ansible_collections.quorum.etcd.tests.system.steps import wait_for_stored_writes, wait_for_wal_archives
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 HISTORY = "quorum.etcd.history"
 PASSWORD, SECRET = "a password", "value-7193"

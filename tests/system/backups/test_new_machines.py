@@ -12,12 +12,14 @@ from __future__ import annotations
 import re
 import subprocess
 
-from ansible_collections.quorum.etcd.tests.system.harness import KEY, LAB, MakeCluster, soak
+import pytest
+
+from ansible_collections.quorum.etcd.tests.system.harness import KEY, LAB, MakeCluster
 from ansible_collections.quorum.etcd.tests.system.steps import wait_for_stored_writes
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7
 
 
-@soak
+@pytest.mark.soak
 def test_new_machines_restore_the_lost_cluster_by_its_id(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(spares=4, rolled_out=False, etcd_version=ETCD_3_5)
     for host in cluster.hosts.values():

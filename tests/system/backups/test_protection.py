@@ -18,9 +18,9 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import PERFORMANCE_CODES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, Run, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, Run, eventually
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 STATUS = "quorum.etcd.status"
 BACKUPS, REPOSITORY = "/var/backups/etcd", "/srv/restic"

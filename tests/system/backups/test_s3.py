@@ -24,10 +24,10 @@ from ansible_collections.quorum.etcd.tests.system.backups.s3_server import (
     install_seaweedfs,
     secret_key,
 )
-from ansible_collections.quorum.etcd.tests.system.harness import LAB, Cluster, MakeCluster, Run, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import LAB, Cluster, MakeCluster, Run, eventually
 from ansible_collections.quorum.etcd.tests.system.steps import wait_for_stored_writes
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 BACKUP, RESTORE, STATUS = "quorum.etcd.backup", "quorum.etcd.restore", "quorum.etcd.status"
 NOT_STORED = "[backup-not-stored]"

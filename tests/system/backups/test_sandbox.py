@@ -11,7 +11,7 @@ import re
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import APT, KEY, Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import APT, KEY, Cluster, MakeCluster, eventually
 
 UNITS = ("etcd-backup", "etcd-backup-log")
 
@@ -60,7 +60,7 @@ def test_a_snapshot_is_verified_as_the_service_user(cluster: Cluster) -> None:
     assert {user for user, _pid in processes} == {"etcd"}
 
 
-@soak
+@pytest.mark.soak
 def test_links_and_pipes_of_other_users_are_harmless(cluster: Cluster) -> None:
     host, metrics = cluster.hosts["etcd1"], "/var/lib/prometheus/node-exporter"
     host.run(f"install -d -o nobody {metrics}; umask 77; echo untouched >/root/marker")
@@ -73,7 +73,7 @@ def test_links_and_pipes_of_other_users_are_harmless(cluster: Cluster) -> None:
     host.run("rm /var/lib/etcd/restored")
 
 
-@soak
+@pytest.mark.soak
 def test_directories_that_appear_later_become_writable(cluster: Cluster) -> None:
     host = cluster.hosts["etcd1"]
     host.run("mkdir -p /var/lib/prometheus/node-exporter; rm -rf /var/backups/etcd")
@@ -81,7 +81,7 @@ def test_directories_that_appear_later_become_writable(cluster: Cluster) -> None
     eventually(lambda: host.run("find /var/backups -name '*.gz'"), "the archived WAL")
 
 
-@soak
+@pytest.mark.soak
 @pytest.mark.parametrize("repository", ["sftp:root@etcd1:/srv/sftp", "/usr/local/restic", "rclone:disk:/srv/rclone"])
 def test_the_back_ends_of_restic_work(cluster: Cluster, repository: str) -> None:
     host = cluster.hosts["etcd1"]
@@ -99,7 +99,7 @@ def test_the_back_ends_of_restic_work(cluster: Cluster, repository: str) -> None
     assert max(measure_exposure(cluster, unit) for unit in UNITS) < 5.5
 
 
-@soak
+@pytest.mark.soak
 def test_backups_work_on_a_share_with_a_fixed_owner(cluster: Cluster) -> None:
     """Like NFS with root_squash, this file system makes nobody the owner of root's files, and refuses chown."""
     host = cluster.hosts["etcd1"]

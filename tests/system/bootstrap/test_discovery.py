@@ -15,6 +15,8 @@ import yaml
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, VERSION, Cluster, Host, MakeCluster, eventually
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
+pytestmark = pytest.mark.soak
+
 PASSWORD = "rather-secret-7319"
 AUTHORITY = "/etc/ssl/registry.pem"
 # Sets up a discovery service with TLS, and a user who may only read and write tokens.

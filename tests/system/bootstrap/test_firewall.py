@@ -11,6 +11,8 @@ import pytest
 from ansible_collections.quorum.etcd.tests.system.firewall_modules import install_firewall_collections
 from ansible_collections.quorum.etcd.tests.system.harness import APT, Cluster, MakeCluster, role_play
 
+pytestmark = pytest.mark.soak
+
 FIREWALLS = {
     "etcd1": f"{APT} ufw; ufw allow ssh; ufw --force enable",
     "etcd2": f"{APT} firewalld netbase; systemctl enable --now firewalld",

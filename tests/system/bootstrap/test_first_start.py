@@ -6,7 +6,11 @@
 
 from __future__ import annotations
 
+import pytest
+
 from ansible_collections.quorum.etcd.tests.system.harness import APT, ROOT, MakeCluster
+
+pytestmark = pytest.mark.soak
 
 # Default ACLs stand in for SELinux labels: new files inherit them, and moved files keep them.
 LABEL_TEMPORARY_FILES = """

@@ -17,8 +17,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Run,
     eventually,
     role_play,
-    soak,
 )
+
+pytestmark = pytest.mark.soak
 
 FILES = "/etc/ssl/etcd-proxy"
 GRPC: dict[str, t.Any] = {
@@ -98,7 +99,6 @@ def test_a_renewed_certificate_restarts_the_proxy_that_uses_it(cluster: Cluster)
     assert serves(cluster)
 
 
-@soak
 def test_a_proxy_that_cannot_start_is_rolled_back(cluster: Cluster) -> None:
     host = cluster.hosts["etcd2"]
     run = run_gateway(cluster, fails=True, proxy_port=12379, proxy_start_timeout=5)
@@ -112,7 +112,6 @@ def test_a_proxy_that_cannot_start_is_rolled_back(cluster: Cluster) -> None:
     assert "retry-delay=5s" in host.run(f"tr '\\0' ' ' </proc/{pid}/cmdline")
 
 
-@soak
 def test_a_proxy_can_be_removed(cluster: Cluster) -> None:
     run_gateway(cluster, proxy_service="etcd-grpc-proxy", proxy_state="absent")
     host = cluster.hosts["etcd2"]

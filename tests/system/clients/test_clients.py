@@ -20,8 +20,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     MakeCluster,
     eventually,
     kill_at,
-    soak,
 )
+
+pytestmark = pytest.mark.soak
 
 
 @pytest.fixture(scope="module")
@@ -58,13 +59,11 @@ def test_units_run_again_after_the_data_has_moved(cluster: Cluster) -> None:
     wait_for_units(cluster.hosts["etcd1"])
 
 
-@soak
 def test_units_run_again_after_a_rollback(cluster: Cluster) -> None:
     assert cluster.site(etcd_settings=BAD_SETTINGS, fails=True).rolled_back
     wait_for_units(cluster.hosts["etcd1"])
 
 
-@soak
 def test_units_run_again_after_an_interrupted_move(cluster: Cluster) -> None:
     cluster.variables["etcd_data_dir"] = "/srv/other"
     kill_at(cluster, KillPoint("the server is stopped", test="! pidof etcd >/dev/null", modules=True))
@@ -72,7 +71,6 @@ def test_units_run_again_after_an_interrupted_move(cluster: Cluster) -> None:
     wait_for_units(cluster.hosts["etcd1"])
 
 
-@soak
 def test_units_run_again_after_a_stop_a_drain_and_a_restore(cluster: Cluster) -> None:
     host = cluster.hosts["etcd1"]
     cluster.play("quorum.etcd.backup")
@@ -86,7 +84,6 @@ def test_units_run_again_after_a_stop_a_drain_and_a_restore(cluster: Cluster) ->
     wait_for_units(host)
 
 
-@soak
 def test_a_unit_that_a_person_has_stopped_stays_stopped(cluster: Cluster) -> None:
     host = cluster.hosts["etcd1"]
     host.run("systemctl stop part && systemctl stop etcd")
@@ -94,7 +91,6 @@ def test_a_unit_that_a_person_has_stopped_stays_stopped(cluster: Cluster) -> Non
     assert "part" not in list_running_units(host)
 
 
-@soak
 def test_ten_thousand_connections_are_one_line(cluster: Cluster) -> None:
     with contextlib.ExitStack() as stack:
         for _number in range(10_000):

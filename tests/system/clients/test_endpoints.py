@@ -23,11 +23,10 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     MakeCluster,
     restarted,
     role_play,
-    soak,
     ssh_options,
 )
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 CLIENT = "etcd4"
 DOMAIN = "endpoints.test"

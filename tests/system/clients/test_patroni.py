@@ -27,6 +27,8 @@ from ansible_collections.quorum.etcd.tests.system.applications import (
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Run, eventually, lab, ssh_options
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6
 
+pytestmark = pytest.mark.soak
+
 EXAMPLE = Path(__file__).resolve().parents[3] / "examples" / "patroni"
 JWT = "jwt,pub-key=/etc/ssl/etcd/key.pub,priv-key=/etc/ssl/etcd/key.pem,sign-method=RS256,ttl=1h"
 APPLICATION_USER = {"password": "for the application", "readwrite": ["/app/*"]}

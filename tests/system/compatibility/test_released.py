@@ -15,7 +15,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import VERSION
 from ansible_collections.quorum.etcd.tests.system.compatibility.hand_over import create, hand_over
-from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, MakeCluster, eventually
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
 FIRST, WITH_TLS, WITH_FENCING, WITH_HOST_TOOL = RELEASES[0], RELEASES[1], RELEASES[4], RELEASES[5]
@@ -48,7 +48,7 @@ def archived_spans(cluster: Cluster) -> list[dict[str, t.Any]]:
     return t.cast("list[dict[str, t.Any]]", run.results[-1].result["moments"])
 
 
-@pytest.mark.parametrize("release", [FIRST, pytest.param(WITH_TLS, marks=soak)])
+@pytest.mark.parametrize("release", [FIRST, pytest.param(WITH_TLS, marks=pytest.mark.soak)])
 def test_a_static_cluster_is_taken_over_without_a_restart(cluster: Cluster, release: str) -> None:
     create(cluster, release)
     cluster.etcdctl("put color green")
@@ -56,7 +56,7 @@ def test_a_static_cluster_is_taken_over_without_a_restart(cluster: Cluster, rele
     assert cluster.etcdctl("get color")[0]["count"] == 1
 
 
-@soak
+@pytest.mark.soak
 @each_release
 def test_a_discovered_cluster_is_taken_over_without_a_restart(cluster: Cluster, release: str) -> None:
     registry = {"ansible_host": cluster.hosts["etcd4"].address}
@@ -66,7 +66,7 @@ def test_a_discovered_cluster_is_taken_over_without_a_restart(cluster: Cluster, 
     hand_over(cluster)
 
 
-@soak
+@pytest.mark.soak
 @each_release
 def test_a_dns_cluster_is_taken_over_and_dnsmasq_is_removed_cleanly(cluster: Cluster, release: str) -> None:
     resolv_conf = {name: host.run("cat /etc/resolv.conf") for name, host in cluster.hosts.items()}
@@ -80,7 +80,7 @@ def test_a_dns_cluster_is_taken_over_and_dnsmasq_is_removed_cleanly(cluster: Clu
     assert {name: host.run("cat /etc/resolv.conf") for name, host in cluster.hosts.items()} == resolv_conf
 
 
-@soak
+@pytest.mark.soak
 def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster) -> None:
     users = {"app": {"password": "the app's password", "readwrite": ["/app/*"]}, "audit": {"certificate": True}}
     cluster.variables.update(etcd_auth=True, etcd_auth_password="the root password", etcd_users=users)
@@ -97,7 +97,7 @@ def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster) 
     assert not cluster.site().changes
 
 
-@soak
+@pytest.mark.soak
 @pytest.mark.parametrize("release", RELEASES[2:])
 def test_the_wal_archive_continues_without_a_gap(cluster: Cluster, release: str) -> None:
     """The old service saves what it has read when it stops. The new service, another program, continues from there."""
@@ -111,7 +111,7 @@ def test_the_wal_archive_continues_without_a_gap(cluster: Cluster, release: str)
     assert not cluster.hosts["etcd1"].run("ls /etc/etcd | grep [.]py$ || true")
 
 
-@soak
+@pytest.mark.soak
 def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> None:
     """Release 3b8250f9 has its own programs for fencing, reboots and backups, at paths that its units use."""
     del cluster.members["etcd3"]
@@ -141,7 +141,7 @@ def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> N
     assert hosts[1].run("etcd-away && etcd-away --back").split("\n") == ["stop etcd", "start etcd", ""]
 
 
-@soak
+@pytest.mark.soak
 @pytest.mark.parametrize("release", [WITH_FENCING, WITH_HOST_TOOL])
 def test_a_cluster_that_has_failed_over_stays_fenced(cluster: Cluster, release: str) -> None:
     """The release has written the fence record, and its watcher is running when this version arrives."""
@@ -185,7 +185,7 @@ def test_a_cluster_that_has_failed_over_stays_fenced(cluster: Cluster, release: 
     assert not cluster.site().changes
 
 
-@soak
+@pytest.mark.soak
 @each_release
 def test_a_procfile_cluster_is_taken_over_without_a_restart(cluster: Cluster, release: str) -> None:
     """Three members on one host."""

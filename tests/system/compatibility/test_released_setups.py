@@ -32,13 +32,12 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     lab,
     restarted,
     role_play,
-    soak,
 )
 from ansible_collections.quorum.etcd.tests.system.steps import use_ansible
 from ansible_collections.quorum.etcd.tests.tools import environment
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 RELEASE_1_2 = "8ff112c4"
 IMAGE = f"localhost/etcd:v{VERSION}"

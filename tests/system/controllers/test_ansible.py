@@ -15,7 +15,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import SITE, SOAK, Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import SITE, Cluster, MakeCluster, eventually
 from ansible_collections.quorum.etcd.tests.system.steps import use_ansible
 from ansible_collections.quorum.etcd.tests.tools import environment
 
@@ -64,7 +64,7 @@ def use_modules(cluster: Cluster) -> dict[str, t.Any]:
 
 
 @pytest.mark.parametrize(
-    "ansible", ["2.16", "2.22", *(pytest.param(name, marks=soak) for name in ("mitogen", "newest"))]
+    "ansible", ["2.16", "2.22", *(pytest.param(name, marks=pytest.mark.soak) for name in ("mitogen", "newest"))]
 )
 def test_each_ansible_deploys_all_features_without_deprecations_or_leaks(cluster: Cluster, ansible: str) -> None:
     if ansible == "mitogen":
@@ -104,7 +104,7 @@ def test_each_ansible_deploys_all_features_without_deprecations_or_leaks(cluster
     eventually(lambda: voter.run("find /var/backups/etcd/etcd.log -type f", check=False), "the WAL is archived")
 
 
-@soak
+@pytest.mark.soak
 def test_an_unsupported_ansible_core_is_refused(cluster: Cluster) -> None:
     use_ansible(cluster, environment.TOO_OLD)
     role = [{"hosts": "etcd", "gather_facts": False, "roles": ["quorum.etcd.etcd"]}]
@@ -114,7 +114,7 @@ def test_an_unsupported_ansible_core_is_refused(cluster: Cluster) -> None:
         assert "Unexpected Exception" not in output
 
 
-def test_the_tags_of_a_larger_playbook_select_the_role(cluster: Cluster) -> None:
+def test_the_tags_of_a_larger_playbook_select_the_role(cluster: Cluster, *, is_soak: bool) -> None:
     play, role = {"hosts": "etcd", "gather_facts": False}, "quorum.etcd.etcd"
     applied = {"ansible.builtin.include_role": {"name": role, "apply": {"tags": "etcd"}}, "tags": "etcd"}
     tagged = (
@@ -129,7 +129,7 @@ def test_the_tags_of_a_larger_playbook_select_the_role(cluster: Cluster) -> None
     not_applied = {"ansible.builtin.include_role": {"name": role}, "tags": "etcd"}
     assert "apply: {tags: etcd}" in cluster.play([{**play, "tasks": [not_applied]}], "--tags=etcd").output
     assert cluster.play([tagged[0]], "--tags=etcd").changes
-    for playbook in tagged[1:] if SOAK else tagged[-1:]:
+    for playbook in tagged[1:] if is_soak else tagged[-1:]:
         assert cluster.play([playbook], "--tags=etcd", "--check", etcd_settings={"snapshot-count": 5000}).changes
 
 
@@ -151,7 +151,7 @@ def test_root_runs_no_file_of_another_user(cluster: Cluster) -> None:
     assert set(host.run(f"stat --format=%U {paths}").split()) == {"root"}
 
 
-@soak
+@pytest.mark.soak
 def test_no_target_syslog_reaches_the_modules(cluster: Cluster) -> None:
     del cluster.members["etcd2"]
     host = cluster.hosts["etcd1"]

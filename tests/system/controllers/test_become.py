@@ -10,9 +10,9 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import VERSION, Cluster, MakeCluster, Run, soak
+from ansible_collections.quorum.etcd.tests.system.harness import VERSION, Cluster, MakeCluster, Run
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 
 @pytest.fixture(scope="module")

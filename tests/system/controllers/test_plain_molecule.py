@@ -12,10 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import soak
 from ansible_collections.quorum.etcd.tests.tools.environment import CACHE, MAIN, ROOT
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 
 @pytest.mark.parametrize("scenario", ["local", "default"])

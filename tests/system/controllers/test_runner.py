@@ -32,12 +32,11 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Cluster,
     MakeCluster,
     eventually,
-    soak,
     ssh_directory,
 )
 from ansible_collections.quorum.etcd.tests.tools import environment
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 INVENTORY_ID = 7
 PASSWORD = "password-from-a-survey"

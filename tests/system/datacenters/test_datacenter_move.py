@@ -10,6 +10,8 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.quorum.etcd.tests.system.harness import (
     APT,
     LAB,
@@ -19,7 +21,6 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     MakeCluster,
     Writer,
     eventually,
-    soak,
     ssh_options,
 )
 from ansible_collections.quorum.etcd.tests.system.steps import CONTAINERS, REPOSITORY, STORAGE
@@ -48,7 +49,7 @@ def power(cluster: Cluster, host: str, *, on: bool) -> None:
         machine.wait_until_booted()
 
 
-@soak
+@pytest.mark.soak
 def test_a_cluster_switches_over_fails_over_and_drops_a_data_center(make_cluster: MakeCluster, tmp_path: Path) -> None:
     image = tmp_path / "etcd.tar"
     subprocess.run([LAB / "image", "save", VERSION, image, f"{REPOSITORY}:v{VERSION}"], check=True)

@@ -25,8 +25,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     eventually,
     kill_at,
     linearizable,
-    soak,
 )
+
+pytestmark = pytest.mark.soak
 
 SWITCHOVER = "quorum.etcd.switchover"
 SIDES = {"fra": ("etcd1", "etcd2", "etcd3"), "ams": ("etcd4", "etcd5", "etcd6")}
@@ -97,7 +98,6 @@ def written(cluster: Cluster, directory: Path) -> t.Iterator[None]:
     writer.check()
 
 
-@soak
 def test_a_switchover_and_a_switch_back_are_linearizable(sides: Cluster, tmp_path: Path) -> None:
     with written(sides, tmp_path), linearizable(sides):
         for to in ("ams", "fra"):
@@ -106,7 +106,6 @@ def test_a_switchover_and_a_switch_back_are_linearizable(sides: Cluster, tmp_pat
     assert not sides.site().changes
 
 
-@soak
 def test_standby_members_serve_metrics_and_the_status_shows_a_cut_link(sides: Cluster) -> None:
     host = sides.hosts["etcd4"]
     metrics = sides.hosts["etcd1"].run(f"curl -sS http://{host.address}:2381/metrics")
@@ -122,7 +121,6 @@ def test_standby_members_serve_metrics_and_the_status_shows_a_cut_link(sides: Cl
     eventually(lambda: all(is_healthy(sides, name) for name in SIDES["ams"]), "the standby members reconnect")
 
 
-@soak
 def test_a_killed_switchover_is_completed_by_the_next_run(sides: Cluster, tmp_path: Path) -> None:
     """The run is killed while members restart, after the voters have changed, and while the old voters rejoin."""
     points = (
@@ -139,7 +137,6 @@ def test_a_killed_switchover_is_completed_by_the_next_run(sides: Cluster, tmp_pa
     assert not sides.site().changes
 
 
-@soak
 def test_a_switchover_completes_although_the_link_is_cut_in_each_turn(sides: Cluster, tmp_path: Path) -> None:
     """A turn may fail. The same command then continues the switchover."""
     to = other_side(sides)

@@ -10,7 +10,9 @@ import re
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, eventually, soak
+import pytest
+
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, eventually
 from ansible_collections.quorum.etcd.tests.system.steps import FAILOVER, podman
 
 SIDES = {"fra": ("etcd1", "etcd2", "etcd3"), "ams": ("etcd4", "etcd5", "etcd6")}
@@ -37,7 +39,7 @@ def routes(cluster: Cluster, verb: str, side: str) -> None:
         podman(cluster.hosts[host], "exec", "sh", "-c", commands)
 
 
-@soak
+@pytest.mark.soak
 def test_a_lost_data_center_comes_back_and_stands_by(make_cluster: MakeCluster, tmp_path: Path) -> None:
     cluster = make_cluster(members=6, rolled_out=False, etcd_tls=True)
     for side, hosts in SIDES.items():

@@ -24,7 +24,6 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Run,
     eventually,
     lab,
-    soak,
 )
 from ansible_collections.quorum.etcd.tests.system.steps import FAILOVER, podman
 from ansible_collections.quorum.etcd.tests.unit.support import peer_pki
@@ -33,7 +32,7 @@ STATUS = "quorum.etcd.status"
 # The watcher checks every ten seconds.
 STOP_LIMIT_SECONDS = 90.0
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 
 class MakeSides(t.Protocol):

@@ -29,12 +29,11 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Cluster,
     Host,
     lab,
-    soak,
     ssh_options,
 )
 from ansible_collections.quorum.etcd.tests.system.steps import REPOSITORY, STORAGE
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 # Podman's default limits are too high inside a container.
 NESTED_PODMAN = '[containers]\npids_limit = 0\ndefault_ulimits = ["nofile=10000:10000", "nproc=10000:10000"]\n'

@@ -9,10 +9,12 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.tests.system.firmware import power
-from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster, soak
+import pytest
 
-pytestmark = soak
+from ansible_collections.quorum.etcd.tests.system.firmware import power
+from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster
+
+pytestmark = pytest.mark.soak
 
 
 def write_upgrade_tasks(directory: Path, old_name: str, new_name: str) -> str:

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system import short_life_cycle
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 DOMAIN = "etcd.test"
 LOGIN = "ubuntu"

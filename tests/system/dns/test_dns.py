@@ -12,8 +12,10 @@ import dns.message
 import dns.query
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, eventually, role_play, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, eventually, role_play
 from ansible_collections.quorum.etcd.tests.system.steps import keep_test_names_in_lab
+
+pytestmark = pytest.mark.soak
 
 DOMAIN = "one.test"
 NEW_DOMAIN = "two.test"
@@ -178,7 +180,6 @@ def test_dns_is_not_removed_while_members_use_it(cluster: Cluster) -> None:
     assert_all_hosts_resolve(cluster, f"etcd1.{DOMAIN}")
 
 
-@soak
 def test_previous_names_stay_until_the_last_member_has_its_new_name(cluster: Cluster) -> None:
     cluster.variables["etcd_dns_domain"] = NEW_DOMAIN
     run_dnsmasq(cluster, "dns")
@@ -196,7 +197,6 @@ def test_previous_names_stay_until_the_last_member_has_its_new_name(cluster: Clu
     assert_nothing_to_do(cluster, remote_tasks=3)
 
 
-@soak
 def test_a_nameserver_is_removed_after_its_users_have_left_it(cluster: Cluster) -> None:
     leaving = cluster.hosts["etcd1"]
     cluster.members["etcd1"]["dnsmasq_state"] = "absent"
@@ -211,7 +211,6 @@ def test_a_nameserver_is_removed_after_its_users_have_left_it(cluster: Cluster) 
     assert_nothing_to_do(cluster, remote_tasks=3)
 
 
-@soak
 def test_a_cluster_leaves_dns_and_removes_it_in_one_run(cluster: Cluster) -> None:
     cluster.variables["dnsmasq_state"] = "absent"
     cluster.site("--check", fails=True)
@@ -224,7 +223,6 @@ def test_a_cluster_leaves_dns_and_removes_it_in_one_run(cluster: Cluster) -> Non
     assert_nothing_to_do(cluster, remote_tasks=2)
 
 
-@soak
 def test_members_restart_after_a_change_of_the_domain_has_stopped(make_cluster: MakeCluster) -> None:
     made = make_cluster(
         spares=1,

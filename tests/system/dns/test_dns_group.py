@@ -6,11 +6,13 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster, soak
+import pytest
+
+from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster
 from ansible_collections.quorum.etcd.tests.system.steps import keep_test_names_in_lab
 
 
-@soak
+@pytest.mark.soak
 def test_the_group_dns_is_used_only_while_records_are_needed(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(members=1, spares=2, rolled_out=False, etcd_data_dir="/var/lib/etcd/")
     keep_test_names_in_lab(cluster)

@@ -26,6 +26,8 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
 from ansible_collections.quorum.etcd.tests.system.steps import keep_test_names_in_lab
 from ansible_collections.quorum.etcd.tests.tools.released import checkout
 
+pytestmark = pytest.mark.soak
+
 DOMAIN = "one.test"
 BY_DNS = {"etcd_bootstrap": "dns", "etcd_dns_domain": DOMAIN, "dnsmasq_manage_resolv_conf": True}
 LAST_RELEASE_THAT_DOUBLES_THE_DOMAIN = "8ff112c4"

@@ -10,10 +10,11 @@ import typing as t
 
 import dns.message
 import dns.query
+import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import APT, Cluster, MakeCluster, Run, soak
+from ansible_collections.quorum.etcd.tests.system.harness import APT, Cluster, MakeCluster, Run
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 DOMAIN = "one.test"
 RESTORE = "quorum.etcd.restore"

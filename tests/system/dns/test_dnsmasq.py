@@ -9,8 +9,11 @@ from __future__ import annotations
 import typing as t
 
 import dns.resolver
+import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Host, MakeCluster
+
+pytestmark = pytest.mark.soak
 
 OWN = "address=/printer.lan/192.0.2.77\ndhcp-range=192.0.2.10,192.0.2.20\n"
 DOMAIN = {"domain": "example.com", "servers": [{"name": "etcd1", "addresses": ["127.0.0.11"]}]}

@@ -13,13 +13,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import ROOT, VERSION, Host, HostCommandError, lab, soak
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT, VERSION, Host, HostCommandError, lab
 from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks
 from ansible_collections.quorum.etcd.tests.system.tutorial.reader import install_collection
 from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Edit
 from ansible_collections.quorum.etcd.tests.system.tutorial.walkthrough import Walkthrough, walk_through
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 LOST_PASSWORD, NEW_PASSWORD = "lost-root-password", "new-root-password"
 APPLICATION_FILES, LEAKED_FILES = "/etc/app/etcd", "/root/leaked"

@@ -11,15 +11,17 @@ import json
 import typing as t
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.quorum.etcd.tests.system import firmware, steps
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, eventually, lab, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, eventually, lab
 from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks
 from ansible_collections.quorum.etcd.tests.system.tutorial.reader import install_collection
 from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Command, Edit
 from ansible_collections.quorum.etcd.tests.system.tutorial.walkthrough import Walkthrough, walk_through
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 MEMBERS = ["etcd1", "etcd2", "etcd3"]
 PLAYBOOK = "ansible-playbook -i inventory.yml quorum.etcd"

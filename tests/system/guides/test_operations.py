@@ -8,7 +8,11 @@ from __future__ import annotations
 
 import re
 
+import pytest
+
 from ansible_collections.quorum.etcd.tests.system.harness import BAD_SETTINGS, ROOT, Cluster, KillPoint, Writer, kill_at
+
+pytestmark = pytest.mark.soak
 
 GUIDE = (ROOT / "docs" / "guides" / "operations.md").read_text()
 

@@ -17,6 +17,8 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     kill_at,
 )
 
+pytestmark = pytest.mark.soak
+
 # Additional addresses for the members. Ansible and the writer keep using the hosts' original addresses.
 ADDRESS = "198.18.{}.{}"
 CONNECTS = KillPoint(

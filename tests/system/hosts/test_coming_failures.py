@@ -13,10 +13,10 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import PERFORMANCE_CODES
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, eventually
 from ansible_collections.quorum.etcd.tests.system.steps import MIB, fill
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 BACKUP = "quorum.etcd.backup"
 QUOTA_BYTES = 100 * MIB  # below the size from which any database is defragmented

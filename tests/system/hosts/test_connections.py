@@ -25,6 +25,8 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     restarted,
 )
 
+pytestmark = pytest.mark.soak
+
 EXIT_LATER = "75"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 LISTENS = KillPoint("a temporary listener runs", test="pgrep -x quorum-listener")

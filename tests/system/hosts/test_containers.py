@@ -23,10 +23,11 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Writer,
     restarted,
     role_play,
-    soak,
 )
 from ansible_collections.quorum.etcd.tests.system.steps import CONTAINERS, REPOSITORY, STORAGE, play
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
+
+pytestmark = pytest.mark.soak
 
 OLD, NEW = EARLIER_ETCD_3_6, ETCD_3_6
 REGISTRY = "version: 0.1\nstorage: {filesystem: {rootdirectory: /var/lib/docker-registry}}\nhttp: {addr: ':5000'}\n"
@@ -124,7 +125,6 @@ def test_a_container_keeps_running_while_docker_cannot_start_another(cluster: Cl
     host.run("iptables --table nat --flush; iptables --table nat --delete-chain; systemctl restart docker")
 
 
-@soak
 def test_a_container_is_not_drained_while_the_source_of_its_mount_is_missing(cluster: Cluster) -> None:
     host, before = cluster.hosts["etcd2"], cluster.servers()
     host.run("mv /srv/audit /srv/moved")
@@ -133,7 +133,6 @@ def test_a_container_is_not_drained_while_the_source_of_its_mount_is_missing(clu
     host.run("mv /srv/moved /srv/audit; etcd-away && etcd-away --back")
 
 
-@soak
 def test_the_inventory_that_adopt_writes_keeps_the_containers(cluster: Cluster, tmp_path: Path) -> None:
     cluster.play("quorum.etcd.adopt", etcd_inventory_file=str(tmp_path / "inventory.yml"))
     authorities = f"--extra-vars=etcd_tls_dir={cluster.variables['etcd_tls_dir']}"
@@ -163,7 +162,6 @@ def test_a_backup_is_restored_in_containers(cluster: Cluster) -> None:
     assert not cluster.site().changes
 
 
-@soak
 def test_the_sandboxed_timer_gets_the_binaries_of_the_image(cluster: Cluster) -> None:
     cluster.site(etcd_backup_every="1d", etcd_backup_log_every=0)
     for name in ENGINES:

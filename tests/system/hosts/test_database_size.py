@@ -8,8 +8,10 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer
 from ansible_collections.quorum.etcd.tests.system.steps import MIB, fill
+
+pytestmark = pytest.mark.soak
 
 DEFRAGMENT = "quorum.etcd.defragment"
 
@@ -24,7 +26,6 @@ def sizes(cluster: Cluster) -> list[int]:
     return [one["Status"]["dbSize"] // MIB for one in answers]
 
 
-@soak
 def test_free_space_is_given_back_while_clients_write(cluster: Cluster, writer: Writer) -> None:
     fill(cluster, 130)
     assert not cluster.play(DEFRAGMENT).changes, "nothing is free"

@@ -12,6 +12,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, KillPoint, MakeCluster, Writer, kill_at
 
+pytestmark = pytest.mark.soak
+
 DATA = "/var/lib/etcd"
 DISK, SMALL = "/srv/disk", "/srv/small"
 

@@ -25,6 +25,8 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     restarted,
 )
 
+pytestmark = pytest.mark.soak
+
 IMAGE = f"localhost/etcd:v{VERSION}"
 UNIT = "/etc/systemd/system/etcd.service"
 # Without its socket, Docker is not started by the next docker command.

@@ -16,9 +16,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, Run, eventually, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, Run, eventually
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 needs_limits = pytest.mark.skipif(
     not os.path.isdir("/sys/fs/cgroup/blkio"), reason="limits need control groups of version 1"
 )

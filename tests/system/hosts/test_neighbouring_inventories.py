@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import ROOT, SITE, Cluster, MakeCluster, soak
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT, SITE, Cluster, MakeCluster
 from ansible_collections.quorum.etcd.tests.tools.released import checkout
 
 SHARING = "36571ff"
@@ -38,7 +38,7 @@ def accepts(address: str, files: Path) -> bool:
         return False
 
 
-@soak
+@pytest.mark.soak
 @pytest.mark.parametrize("release", ["", SHARING], ids=["new", "shared by a released version"])
 def test_clusters_of_one_name_share_nothing(
     cluster: Cluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, release: str

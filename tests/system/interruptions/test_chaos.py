@@ -14,15 +14,9 @@ import time
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import (
-    SITE,
-    SOAK,
-    Cluster,
-    Host,
-    MakeCluster,
-    Playbook,
-    Writer,
-)
+from ansible_collections.quorum.etcd.tests.system.harness import SITE, Cluster, Host, MakeCluster, Playbook, Writer
+
+pytestmark = pytest.mark.soak
 
 DISK = "/srv/etcd"
 MOUNT = f"[Mount]\nWhat=tmpfs\nWhere={DISK}\nType=tmpfs\nOptions=size=600m,mode=0755\n"
@@ -63,11 +57,11 @@ def drop_the_data(_playbook: Playbook, host: Host, _seconds: float) -> None:
 INJURIES = (fill_the_disk, cut_the_network, kill_the_server, drop_the_data, kill_the_run)
 
 
-@pytest.mark.parametrize("seed", range(30) if SOAK else range(2))
-def test_another_run_repairs_the_cluster(cluster: Cluster, writer: Writer, seed: int) -> None:
-    chance, injury = random.Random(seed), INJURIES[seed % len(INJURIES)]
+@pytest.mark.parametrize("case", range(len(INJURIES)))
+def test_another_run_repairs_the_cluster(cluster: Cluster, writer: Writer, base_seed: int, case: int) -> None:
+    chance, injury = random.Random(base_seed + case), INJURIES[case]
     writer.max_gap_seconds = float("inf")
-    cluster.variables["etcd_settings"] = {"snapshot-count": 20000 + seed}
+    cluster.variables["etcd_settings"] = {"snapshot-count": 20000 + case}
     host = cluster.hosts[chance.choice(list(cluster.members))]
     with cluster.start(SITE) as playbook:
         time.sleep(chance.uniform(1.0, 9.0))
@@ -80,4 +74,4 @@ def test_another_run_repairs_the_cluster(cluster: Cluster, writer: Writer, seed:
         cluster.site(etcd_replace_members=[host.name])
     assert not cluster.site().changes
     for server in cluster.servers().values():
-        assert server.environment["ETCD_SNAPSHOT_COUNT"] == str(20000 + seed)
+        assert server.environment["ETCD_SNAPSHOT_COUNT"] == str(20000 + case)

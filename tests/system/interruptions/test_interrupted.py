@@ -12,15 +12,9 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import (
-    SOAK,
-    Cluster,
-    KillPoint,
-    MakeCluster,
-    Writer,
-    kill_at,
-    soak,
-)
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, KillPoint, MakeCluster, Writer, kill_at
+
+pytestmark = pytest.mark.soak
 
 LIST = ". /etc/etcd/etcdctl.env && /etc/etcd/release/etcdctl member list"
 
@@ -29,7 +23,7 @@ FIRST = (
     KillPoint("the hosts are being observed", text="TASK [quorum.etcd.etcd : Observe the host]"),
     KillPoint("a release begins to be unpacked", test='[ -n "$(ls -A /opt/etcd 2>/dev/null)" ]', modules=True),
     KillPoint("one host has its user and no unit", test="id etcd >/dev/null 2>&1"),
-    KillPoint("one host has bootstrap.env", test="[ -e /etc/etcd/bootstrap.env ]", modules=True, soak=False),
+    KillPoint("one host has bootstrap.env", test="[ -e /etc/etcd/bootstrap.env ]", modules=True),
     KillPoint("two servers run", test="pidof etcd >/dev/null", times=2),
     KillPoint("all servers run", test="[ -e /etc/etcd/bootstrap.env ] && pidof etcd >/dev/null", times=3),
     KillPoint("servers were started one by one", text="TASK [quorum.etcd.etcd : Wait for the server]", forks=1),
@@ -77,7 +71,7 @@ def check_converged(cluster: Cluster) -> None:
     assert not cluster.site().changes
 
 
-@pytest.mark.parametrize("point", [point for point in FIRST if SOAK or not point.soak], ids=named)
+@pytest.mark.parametrize("point", FIRST, ids=named)
 def test_a_killed_bootstrap_is_completed_by_the_next_run(cluster: Cluster, point: KillPoint) -> None:
     cluster.reset()
     cluster.variables["etcd_settings"] = {"snapshot-count": 20000 + FIRST.index(point)}
@@ -86,7 +80,6 @@ def test_a_killed_bootstrap_is_completed_by_the_next_run(cluster: Cluster, point
     check_converged(cluster)
 
 
-@soak
 @pytest.mark.usefixtures("formed")
 @pytest.mark.parametrize("point", RESTART, ids=named)
 def test_a_killed_rolling_restart_is_completed_by_the_next_run(
@@ -98,7 +91,6 @@ def test_a_killed_rolling_restart_is_completed_by_the_next_run(
     check_converged(cluster)
 
 
-@soak
 @pytest.mark.usefixtures("formed")
 def test_a_replacement_is_completed_although_it_is_killed_repeatedly(cluster: Cluster, writer: Writer) -> None:
     lost = cluster.followers[0]

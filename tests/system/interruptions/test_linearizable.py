@@ -11,6 +11,8 @@ import pytest
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, linearizable
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
+pytestmark = pytest.mark.soak
+
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:

@@ -20,7 +20,6 @@ from ansible_collections.quorum.etcd.tests.system.firmware import container_of, 
 from ansible_collections.quorum.etcd.tests.system.harness import (
     LAB,
     ROOT,
-    SOAK,
     Cluster,
     Host,
     HostCommandError,
@@ -29,8 +28,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Writer,
     eventually,
     restarted,
-    soak,
 )
+
+pytestmark = pytest.mark.soak
 
 REBOOT = "quorum.etcd.reboot"
 HOOKS = ("input", "output")
@@ -43,7 +43,7 @@ FIRMWARE: dict[str, subprocess.Popen[bytes]] = {}
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> t.Iterator[Cluster]:
     secure: dict[str, t.Any] = {"etcd_tls": True, "etcd_auth": True, "etcd_auth_password": "the root password"}
-    made = make_cluster(spares=int(SOAK), etcd_shutdown_wait=120, etcd_backup_every="1d", **secure)
+    made = make_cluster(spares=1, etcd_shutdown_wait=120, etcd_backup_every="1d", **secure)
     FIRMWARE.update({name: power(host) for name, host in made.hosts.items()})
     yield made
     for process in FIRMWARE.values():
@@ -130,7 +130,6 @@ def test_all_machines_reboot_beside_other_runs(cluster: Cluster, writer: Writer,
     cluster.site()
 
 
-@soak
 def test_a_drained_machine_reboots_only_after_its_updates(cluster: Cluster, writer: Writer) -> None:
     """An interrupted run leaves its member drained, and its update task running."""
     name = cluster.followers[0]
@@ -149,7 +148,6 @@ def test_a_drained_machine_reboots_only_after_its_updates(cluster: Cluster, writ
     cluster.check()
 
 
-@soak
 def test_no_machine_reboots_if_the_users_tasks_fail(cluster: Cluster, writer: Writer, tmp_path: Path) -> None:
     before, servers = boots(cluster), cluster.servers()
     (tmp_path / "misspelled.yml").write_text('[{"ansible.builtin.aptt": {"upgrade": "dist"}}]')
@@ -163,7 +161,6 @@ def test_no_machine_reboots_if_the_users_tasks_fail(cluster: Cluster, writer: Wr
     cluster.check()
 
 
-@soak
 def test_a_machine_that_stays_down_stops_the_reboots_of_its_cluster_only(cluster: Cluster, writer: Writer) -> None:
     name = cluster.followers[0]
     lone = {"lone": {"ansible_host": cluster.hosts["etcd4"].address}}
@@ -181,7 +178,6 @@ def test_a_machine_that_stays_down_stops_the_reboots_of_its_cluster_only(cluster
     del cluster.inventory["etcd"]["children"]
 
 
-@soak
 def test_a_missing_disk_after_a_reboot_stops_the_run(cluster: Cluster, writer: Writer, tmp_path: Path) -> None:
     """The run fails on that machine, and leaves the other machines alone. The messages name the cause and a remedy."""
     first, second = cluster.followers
@@ -206,7 +202,6 @@ def test_a_missing_disk_after_a_reboot_stops_the_run(cluster: Cluster, writer: W
     cluster.check()
 
 
-@soak
 def test_a_firewall_that_blocks_peers_after_a_reboot_stops_the_run(
     cluster: Cluster, writer: Writer, tmp_path: Path
 ) -> None:
@@ -224,7 +219,6 @@ def test_a_firewall_that_blocks_peers_after_a_reboot_stops_the_run(
     cluster.site()
 
 
-@soak
 def test_etcd_away_drains_one_member_at_a_time(cluster: Cluster, writer: Writer) -> None:
     """The command works with TLS and users, and no other run starts the member meanwhile."""
     first, second = cluster.hosts["etcd1"], cluster.hosts["etcd2"]

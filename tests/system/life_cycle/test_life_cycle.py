@@ -14,7 +14,7 @@ import shlex
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import ROOT, SOAK
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT
 from ansible_collections.quorum.etcd.tests.system.life_cycle.generator import (
     SOAK_SEED,
     covering_sequences,
@@ -28,11 +28,11 @@ SEQUENCES_VARIABLE = "LIFE_CYCLE"
 SHORT_SEQUENCE = "two-datacenters:1:failover,return-lost-side,restore-latest,switchover:wal-inside,data-linked"
 
 
-def selected_sequences() -> list[Sequence]:
+def selected_sequences(config: pytest.Config) -> list[Sequence]:
     if SEQUENCES_VARIABLE in os.environ:
         return [parse_sequence(text) for text in os.environ[SEQUENCES_VARIABLE].split()]
-    if SOAK:
-        return covering_sequences(int(os.environ.get("LIFE_CYCLE_SEED", SOAK_SEED)))
+    if config.getoption("soak"):
+        return covering_sequences(SOAK_SEED + config.getoption("seed"))
     return [parse_sequence(SHORT_SEQUENCE)]
 
 
@@ -46,7 +46,10 @@ def command_to_repeat(sequence: Sequence) -> str:
     return f"{assignments} .venv/bin/python -m pytest -s tests/system/life_cycle/test_life_cycle.py"
 
 
-@pytest.mark.parametrize("sequence", selected_sequences(), ids=sequence_id)
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    metafunc.parametrize("sequence", selected_sequences(metafunc.config), ids=sequence_id)
+
+
 def test_a_sequence_of_operations_keeps_exactly_the_expected_keys(
     sequence: Sequence, request: pytest.FixtureRequest
 ) -> None:

@@ -17,16 +17,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import (
-    ROOT,
-    Cluster,
-    Host,
-    Run,
-    Writer,
-    eventually,
-    restarted,
-    soak,
-)
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, Host, Run, Writer, eventually, restarted
 from ansible_collections.quorum.etcd.tests.system.life_cycle.client import PREFIX, PROBE_KEY, Client, until_available
 from ansible_collections.quorum.etcd.tests.system.life_cycle.fleet import (
     DISCOVERY_GROUP,
@@ -38,7 +29,7 @@ from ansible_collections.quorum.etcd.tests.system.life_cycle.fleet import (
 )
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_7
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 LOG_DIRECTORY = ROOT / ".cache" / "logs" / "life-cycle"
 UNREACHABLE_EXIT_STATUS = 4

@@ -697,4 +697,4 @@ ROWS = (
 )
 
 SAMPLE = tuple(row for row in ROWS if row.id == "etcd_listen_address-other_interface")
-"""The rows that ``make test-all`` runs."""
+"""The rows that ``make system`` runs."""

@@ -15,12 +15,13 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import ROOT, SOAK, Result, Run
+from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Result, Run
 from ansible_collections.quorum.etcd.tests.system.mistakes.cluster import MEMBERS, Client, LabCluster
 from ansible_collections.quorum.etcd.tests.system.mistakes.plans import cases
 from ansible_collections.quorum.etcd.tests.system.mistakes.plans.trial import SharedProduction
 from ansible_collections.quorum.etcd.tests.system.mistakes.sharing import SharedCluster
 from ansible_collections.quorum.etcd.tests.system.mistakes.table import ROWS, SAMPLE, Correct, Row
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
 
 @pytest.fixture(scope="module")
@@ -29,7 +30,7 @@ def shared_cluster() -> t.Iterator[SharedCluster]:
         yield shared
 
 
-@pytest.mark.parametrize("row", ROWS if SOAK else SAMPLE, ids=lambda row: row.id)
+@pytest.mark.parametrize("row", soak_except(ROWS, SAMPLE), ids=lambda row: row.id)
 def test_a_mistake_does_no_harm_and_a_correct_value_is_applied(row: Row, shared_cluster: SharedCluster) -> None:
     with shared_cluster.prepared_for(row) as cluster:
         client = Client(cluster)
@@ -97,7 +98,11 @@ def shared_production() -> t.Iterator[SharedProduction]:
         yield shared
 
 
-@pytest.mark.parametrize("sequence", cases.SEQUENCES if SOAK else cases.SAMPLE)
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    if "sequence" in metafunc.fixturenames:
+        metafunc.parametrize("sequence", cases.SEQUENCES if metafunc.config.getoption("soak") else cases.SAMPLE)
+
+
 def test_a_run_changes_exactly_what_its_plan_says(
     sequence: str, shared_production: SharedProduction, shared_cluster: SharedCluster
 ) -> None:

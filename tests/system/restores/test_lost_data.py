@@ -11,15 +11,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import (
-    SITE,
-    Cluster,
-    Host,
-    MakeCluster,
-    Writer,
-    eventually,
-    soak,
-)
+from ansible_collections.quorum.etcd.tests.system.harness import SITE, Cluster, Host, MakeCluster, Writer, eventually
 
 LOSE = "systemctl stop etcd; mv /var/lib/etcd /var/lib/kept; install -d -o etcd -g etcd -m 0700 /var/lib/etcd"
 FIND = "systemctl stop etcd; rm -r /var/lib/etcd; mv /var/lib/kept /var/lib/etcd"
@@ -42,7 +34,7 @@ def everywhere(hosts: t.Iterable[Host], command: str) -> None:
         assert process.wait() == 0, command
 
 
-@soak
+@pytest.mark.soak
 def test_a_member_without_its_data_is_not_started_empty(cluster: Cluster) -> None:
     victim = cluster.hosts[cluster.followers[0]]
     member = cluster.state()[victim.name].id
@@ -82,7 +74,7 @@ def test_a_wiped_member_is_replaced_without_its_name_unless_a_mount_is_missing(
     assert [name for name in after if after[name].id != before[name].id] == [victim.name]
 
 
-@soak
+@pytest.mark.soak
 def test_a_wiped_member_is_replaced_if_its_server_exits_while_its_port_is_tested(cluster: Cluster) -> None:
     victim = cluster.hosts[cluster.followers[0]]
     old_id = cluster.state()[victim.name].id
@@ -106,7 +98,7 @@ def test_files_that_belong_to_root_are_given_back(cluster: Cluster) -> None:
     assert {name: member.id for name, member in cluster.state().items()} == before
 
 
-@soak
+@pytest.mark.soak
 def test_a_cluster_without_any_data_is_not_bootstrapped_again(cluster: Cluster) -> None:
     first, *others = cluster.hosts.values()
     everywhere(cluster.hosts.values(), LOSE)
@@ -125,7 +117,7 @@ def test_a_cluster_without_any_data_is_not_bootstrapped_again(cluster: Cluster) 
     cluster.site()
 
 
-@soak
+@pytest.mark.soak
 def test_members_that_are_down_are_started_together_before_others_restart(cluster: Cluster) -> None:
     everywhere([cluster.hosts[host] for host in cluster.followers], "systemctl stop etcd")
     run = cluster.site(etcd_settings={"snapshot-count": 20000})
@@ -133,7 +125,7 @@ def test_members_that_are_down_are_started_together_before_others_restart(cluste
     assert {server.environment["ETCD_SNAPSHOT_COUNT"] for server in cluster.servers().values()} == {"20000"}
 
 
-@soak
+@pytest.mark.soak
 def test_a_majority_without_wal_files_is_replaced_in_one_run(cluster: Cluster) -> None:
     intact, *affected = cluster.hosts.values()
     everywhere(affected, DELETE_WAL)
@@ -146,7 +138,7 @@ def test_a_majority_without_wal_files_is_replaced_in_one_run(cluster: Cluster) -
     assert all(cluster.etcdctl("get majority", host=host.name)[0]["kvs"] for host in affected)
 
 
-@soak
+@pytest.mark.soak
 def test_a_cluster_without_wal_files_is_backed_up_and_restored(cluster: Cluster) -> None:
     everywhere(cluster.hosts.values(), DELETE_WAL)
     cluster.etcdctl("put all kept")

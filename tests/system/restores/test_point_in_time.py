@@ -16,6 +16,8 @@ import pytest
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Host, MakeCluster, eventually
 from ansible_collections.quorum.etcd.tests.system.steps import mark_point_in_time, wait_for_wal_archives
 
+pytestmark = pytest.mark.soak
+
 RESTORE = "quorum.etcd.restore"
 BACKUPS = "/var/backups/etcd"
 

@@ -13,7 +13,6 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import (
-    SOAK,
     Cluster,
     Host,
     HostCommandError,
@@ -22,9 +21,9 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Writer,
     eventually,
     kill_at,
-    soak,
 )
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
 BACKUP, RESTORE = "quorum.etcd.backup", "quorum.etcd.restore"
 _IS_STOPPED = "! systemctl --quiet is-active etcd"
@@ -101,7 +100,7 @@ def test_a_restore_returns_to_the_snapshot_and_keeps_the_former_data(cluster: Cl
     assert [name for name in directories(cluster.hosts["etcd1"]) if ".aside-" in name], "the former data is kept"
 
 
-@soak
+@pytest.mark.soak
 @pytest.mark.parametrize("point", KILL_POINTS, ids=lambda point: point.name)
 def test_an_interrupted_restore_is_run_again(cluster: Cluster, point: KillPoint) -> None:
     """At no point may a healthy member serve incomplete or empty data."""
@@ -119,7 +118,7 @@ def test_an_interrupted_restore_is_run_again(cluster: Cluster, point: KillPoint)
     assert set(keys_on(cluster)) == {expected}
 
 
-@soak
+@pytest.mark.soak
 def test_a_member_that_was_away_does_not_bring_former_data_back(cluster: Cluster) -> None:
     backup = cluster.play(BACKUP)
     put(cluster, "former", "1")
@@ -145,7 +144,7 @@ def writes_in(cluster: Cluster) -> set[str]:
     return {base64.b64decode(pair["key"]).decode() for pair in found}
 
 
-@pytest.mark.parametrize("crash", range(3) if SOAK else range(1))
+@pytest.mark.parametrize("crash", soak_except(range(3), [0]))
 def test_one_surviving_disk_restores_the_cluster(cluster: Cluster, tmp_path: Path, crash: int) -> None:
     """All members stop at once, and two disks are lost. Every write on the third disk is kept.
 
@@ -173,7 +172,7 @@ def test_one_surviving_disk_restores_the_cluster(cluster: Cluster, tmp_path: Pat
     assert len(set(keys_on(cluster))) == 1
 
 
-@soak
+@pytest.mark.soak
 def test_a_snapshot_is_restored_on_other_hosts_with_other_names(cluster: Cluster) -> None:
     """A snapshot on the controller is restored on a single host with another name, which then grows."""
     expected = keys_on(cluster)[0]

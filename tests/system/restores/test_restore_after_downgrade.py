@@ -11,7 +11,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster
 from ansible_collections.quorum.etcd.tests.system.steps import mark_point_in_time
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6, ETCD_3_7
 
@@ -23,7 +23,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     return make_cluster(members=1, etcd_version=ETCD_3_7, etcd_backup_every="1h")
 
 
-@soak
+@pytest.mark.soak
 def test_a_restore_installs_the_release_that_wrote_the_wal(cluster: Cluster) -> None:
     cluster.play("quorum.etcd.backup")
     cluster.etcdctl("put /app/color blue")

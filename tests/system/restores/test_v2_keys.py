@@ -6,13 +6,15 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster, soak
+import pytest
+
+from ansible_collections.quorum.etcd.tests.system.harness import MakeCluster
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
 RESTORE = "quorum.etcd.restore"
 
 
-@soak
+@pytest.mark.soak
 def test_v2_keys_are_not_dropped_silently(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(1, etcd_version=ETCD_3_5, etcd_tls=False, etcd_settings={"enable-v2": True})
     host = cluster.hosts["etcd1"]

@@ -12,6 +12,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import BAD_SETTINGS, Cluster, MakeCluster, Run, Server
 
+pytestmark = pytest.mark.soak
+
 GREEN = {"green1": ("etcd1", 12379), "green2": ("etcd1", 22379), "green3": ("etcd2", 12379)}
 
 

@@ -14,6 +14,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import SITE, Cluster, MakeCluster, Writer
 
+pytestmark = pytest.mark.soak
+
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer
 
 
 @pytest.fixture(scope="module")
@@ -58,7 +58,7 @@ def test_a_member_is_removed_only_by_name(four: Cluster, writer: Writer) -> None
     four.site(etcd_replace_members=["etcd4"])
 
 
-@soak
+@pytest.mark.soak
 def test_the_leader_is_removed(four: Cluster, writer: Writer) -> None:
     leader = four.leader
     run = four.site(etcd_remove_members=[leader])
@@ -72,7 +72,7 @@ def test_the_leader_is_removed(four: Cluster, writer: Writer) -> None:
     assert four.hosts[leader].server().pid, "it is not named any more, and joins again"
 
 
-@soak
+@pytest.mark.soak
 def test_a_new_machine_takes_the_place_of_one_that_is_gone(four: Cluster, writer: Writer) -> None:
     gone = four.hosts["etcd2"]
     gone.run("systemctl disable --now etcd")

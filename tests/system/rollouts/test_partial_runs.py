@@ -10,14 +10,9 @@ import re
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import (
-    Cluster,
-    MakeCluster,
-    Writer,
-    restarted,
-    role_play,
-    soak,
-)
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, restarted, role_play
+
+pytestmark = pytest.mark.soak
 
 ONE_BY_ONE = {**role_play("etcd", "etcd", etcd_hosts="{{ groups['etcd'] }}"), "serial": 1}
 
@@ -58,7 +53,6 @@ def test_a_host_that_cannot_be_reached_is_left_alone(cluster: Cluster, writer: W
     assert re.search(r"note: etcd3 .*unreachable", run.output)
 
 
-@soak
 @pytest.mark.parametrize(
     ("serial", "setting"), [pytest.param(True, 40000, id="serial"), pytest.param(False, 50000, id="forks")]
 )

@@ -10,9 +10,13 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import MINOR_VERSIONS
 from ansible_collections.quorum.etcd.tests.system.harness import LAB, ROOT, Cluster, MakeCluster, Run, role_play
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
+
+pytestmark = pytest.mark.soak
 
 FALLBACK_3_6, FALLBACK_3_7 = (str(MINOR_VERSIONS[line].fallbacks[0]) for line in ("3.6", "3.7"))
 

@@ -22,7 +22,6 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Run,
     Writer,
     restarted,
-    soak,
 )
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
 
@@ -156,7 +155,7 @@ def test_a_member_that_could_not_start_again_keeps_running(cluster: Cluster) -> 
         host.run(f"rm {drop_in}; systemctl daemon-reload; chmod 600 /var/lib/etcd/member/snap/db")
 
 
-@soak
+@pytest.mark.soak
 def test_a_wrong_prediction_of_a_failed_start_can_be_skipped(cluster: Cluster) -> None:
     name, before = cluster.followers[0], cluster.servers()
     host, drop_in = cluster.hosts[name], "/etc/systemd/system/etcd.service.d/own.conf"
@@ -194,7 +193,7 @@ def test_a_wrong_prediction_of_a_failed_start_can_be_skipped(cluster: Cluster) -
     cluster.site()
 
 
-@soak
+@pytest.mark.soak
 def test_a_restart_repairs_a_masked_unit_and_the_owner_of_the_data(cluster: Cluster, writer: Writer) -> None:
     host = cluster.hosts[cluster.followers[0]]
     host.run("chown root /var/lib/etcd/member/snap/db")
@@ -205,7 +204,7 @@ def test_a_restart_repairs_a_masked_unit_and_the_owner_of_the_data(cluster: Clus
     host.run("etcd-away && etcd-away --back")
 
 
-@soak
+@pytest.mark.soak
 def test_a_member_with_a_deleted_wal_is_replaced_instead_of_restarted(cluster: Cluster, writer: Writer) -> None:
     name, before = cluster.followers[0], cluster.servers()
     cluster.hosts[name].run("cd /var/lib/etcd/member; cp -a wal copy; rm wal/*.wal; mv copy/*.wal wal; rm -r copy")
@@ -218,7 +217,7 @@ def test_a_member_with_a_deleted_wal_is_replaced_instead_of_restarted(cluster: C
     cluster.hosts[name].run("etcd-away && etcd-away --back")
 
 
-@soak
+@pytest.mark.soak
 def test_no_member_changes_if_a_host_has_no_space_for_the_release(cluster: Cluster, writer: Writer) -> None:
     before, last = cluster.servers(), cluster.leader
     host = cluster.host(last)
@@ -231,7 +230,7 @@ def test_no_member_changes_if_a_host_has_no_space_for_the_release(cluster: Clust
     assert cluster.servers() == before
 
 
-@soak
+@pytest.mark.soak
 def test_the_tag_install_installs_a_release_without_a_restart(cluster: Cluster) -> None:
     before = cluster.servers()
     run = cluster.site("--tags=install", etcd_release_dir="/srv/beforehand")
@@ -269,7 +268,7 @@ def test_the_unit_is_hardened(cluster: Cluster) -> None:
     ]
 
 
-@soak
+@pytest.mark.soak
 def test_a_raised_quota_lets_the_cluster_write_again(cluster: Cluster) -> None:
     host = cluster.hosts["etcd1"]
     raise_nospace_alarm(cluster)
@@ -283,7 +282,7 @@ def test_a_raised_quota_lets_the_cluster_write_again(cluster: Cluster) -> None:
     assert not cluster.site(etcd_settings=settings).changes
 
 
-@soak
+@pytest.mark.soak
 def test_all_clusters_are_stopped_only_once_that_is_confirmed(cluster: Cluster) -> None:
     leader, before = cluster.leader, cluster.servers()
     first_host = cluster.inventory["etcd"]["hosts"]["etcd1"]

@@ -13,7 +13,6 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import (
     BAD_SETTINGS,
-    SOAK,
     Cluster,
     KillPoint,
     MakeCluster,
@@ -21,7 +20,6 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     eventually,
     kill_at,
     restarted,
-    soak,
 )
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_5, ETCD_3_6, ETCD_3_7
 
@@ -51,7 +49,7 @@ def wait_for_version(cluster: Cluster, version: str) -> None:
     eventually(lambda: json.loads(host.run(command))["etcdcluster"] == version, f"cluster version {version}")
 
 
-@soak
+@pytest.mark.soak
 def test_a_problem_of_a_later_version_stops_the_upgrade_before_any_restart(cluster: Cluster, writer: Writer) -> None:
     before = cluster.servers()
     lacking = cluster.site(fails=True, etcd_version=NEW, etcd_upgrade_through=["3.6.11"])
@@ -61,7 +59,9 @@ def test_a_problem_of_a_later_version_stops_the_upgrade_before_any_restart(clust
     assert cluster.servers() == before
 
 
-def test_an_upgrade_over_three_minor_versions_survives_a_rollback_and_kills(cluster: Cluster, writer: Writer) -> None:
+def test_an_upgrade_over_three_minor_versions_survives_a_rollback_and_kills(
+    cluster: Cluster, writer: Writer, *, is_soak: bool
+) -> None:
     ids = {name: member.id for name, member in cluster.state().items()}
     settings = {"snapshot-count": 1000000, "compaction-batch-limit": 500}
     cluster.variables.update(etcd_version=NEW, etcd_settings=settings)
@@ -73,7 +73,7 @@ def test_an_upgrade_over_three_minor_versions_survives_a_rollback_and_kills(clus
     assert re.search(rf"{OLD} .*{failed.failed_on[0]}.* 3\.4\b", failed.output), "where the upgrade has stopped"
     assert "ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: (none) → 500" in failed.output, "3.5 has it by this name"
 
-    for version in (OLD, MIDDLE, NEW) if SOAK else (MIDDLE,):
+    for version in (OLD, MIDDLE, NEW) if is_soak else (MIDDLE,):
         kill_at(cluster, KillPoint(version, test=f"[ /etc/etcd/release -ef /opt/etcd/{version} ] && ! pidof etcd"))
     run = cluster.site()
     # Nothing is installed once the first member has restarted.
@@ -85,7 +85,7 @@ def test_an_upgrade_over_three_minor_versions_survives_a_rollback_and_kills(clus
     assert not cluster.site().changes
 
 
-@soak
+@pytest.mark.soak
 def test_a_downgrade_is_cancelled_and_then_goes_down_two_minor_versions(cluster: Cluster, writer: Writer) -> None:
     cluster.variables.update(etcd_version=NEW, etcd_settings={"snapshot-count": 1000000})
     cluster.site()

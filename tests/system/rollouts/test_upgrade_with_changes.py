@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_7
 
 
@@ -17,7 +17,7 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
     return make_cluster(spares=1, etcd_version=ETCD_3_4, etcd_tls=True, etcd_backup_every="1h")
 
 
-@soak
+@pytest.mark.soak
 def test_one_host_joins_and_another_is_replaced(cluster: Cluster, writer: Writer) -> None:
     before = {name: member.id for name, member in cluster.state().items()}
     cluster.hosts["etcd2"].run("systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -r /var/lib/etcd/member")

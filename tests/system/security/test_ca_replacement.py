@@ -14,6 +14,8 @@ import pytest
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, restarted
 
+pytestmark = pytest.mark.soak
+
 DIRECTORY = "/etc/pki/etcd"
 SETTINGS = {
     "listen-peer-urls": ["https://{{ ansible_host }}:2380"],

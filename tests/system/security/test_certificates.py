@@ -8,8 +8,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Writer, restarted
 from ansible_collections.quorum.etcd.tests.system.steps import TLS, expired
+
+pytestmark = pytest.mark.soak
 
 AUTHORITIES = {"server": "ca", "peer": "peer-ca"}
 

@@ -10,7 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, HostCommandError, MakeCluster, restarted, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, HostCommandError, MakeCluster, restarted
+
+pytestmark = pytest.mark.soak
 
 APPLICATION = "/etc/app/etcd"
 MEMBER = "/etc/etcd/tls"
@@ -79,7 +81,6 @@ def test_the_service_only_reads_its_files_and_an_altered_ca_file_is_repaired(clu
     assert not restarted(before, cluster.servers())
 
 
-@soak
 def test_a_forged_certificate_and_a_foreign_ca_for_peers_are_replaced(cluster: Cluster) -> None:
     host, before = cluster.hosts["etcd1"], cluster.servers()
     host.run(
@@ -93,7 +94,6 @@ def test_a_forged_certificate_and_a_foreign_ca_for_peers_are_replaced(cluster: C
     assert not restarted(before, cluster.servers())
 
 
-@soak
 def test_a_new_service_group_gets_access_to_the_keys(cluster: Cluster) -> None:
     cluster.variables["etcd_group"] = "keepers"
     cluster.site()

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 
 @pytest.fixture(scope="module")

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, restarted, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, restarted
 from ansible_collections.quorum.etcd.tests.unit.support.openssl import (
     MEMBER_EXTENSIONS,
     create_self_signed,
@@ -59,14 +59,14 @@ def peer_urls(cluster: Cluster) -> list[str]:
     return [url for member in cluster.etcdctl("member list")[0]["members"] for url in member["peerURLs"]]
 
 
-@soak
+@pytest.mark.soak
 def test_peers_go_to_http_and_back_to_https(cluster: Cluster, writer: Writer) -> None:
     for settings, scheme in ((CERTIFICATES, "http"), (PEERS, "https")):
         cluster.site(etcd_settings=settings)
         assert {url.partition(":")[0] for url in peer_urls(cluster)} == {scheme}
 
 
-@soak
+@pytest.mark.soak
 @pytest.mark.parametrize("fault", ["copied", "unreadable"])
 def test_no_member_stops_while_its_peer_certificate_is_unusable(cluster: Cluster, fault: str) -> None:
     """The files change in place. Without network probes, only the host of the member can find the fault."""

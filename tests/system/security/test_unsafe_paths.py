@@ -12,7 +12,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, eventually, restarted, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, eventually, restarted
 
 _OWNERS = "find /etc/etcd /opt/etcd ! -user root"
 
@@ -37,7 +37,7 @@ def test_the_configuration_is_taken_over_without_a_restart(cluster: Cluster) -> 
     host.run("systemctl restart etcd")
 
 
-@soak
+@pytest.mark.soak
 def test_a_changeable_release_is_installed_again(cluster: Cluster) -> None:
     host = cluster.host("etcd1")
     host.run("echo changed > /etc/etcd/release/etcdutl && chown -R etcd: /opt/etcd")
@@ -47,7 +47,7 @@ def test_a_changeable_release_is_installed_again(cluster: Cluster) -> None:
     assert not cluster.site().changes
 
 
-@soak
+@pytest.mark.soak
 def test_a_move_of_the_wal_follows_no_link_and_waits_for_no_other_user(cluster: Cluster) -> None:
     host, drop_in = cluster.host("etcd1"), "/etc/systemd/system/etcd.service.d/link.conf"
     host.run("mkdir -m 700 /srv/private && touch /srv/private/marker")
@@ -62,7 +62,7 @@ def test_a_move_of_the_wal_follows_no_link_and_waits_for_no_other_user(cluster: 
     cluster.site()
 
 
-@soak
+@pytest.mark.soak
 def test_destroy_follows_no_link_of_the_service_user(cluster: Cluster) -> None:
     host = cluster.host("etcd1")
     cluster.site(etcd_data_dir="/srv/member/data")
@@ -75,7 +75,7 @@ def test_destroy_follows_no_link_of_the_service_user(cluster: Cluster) -> None:
     cluster.site()
 
 
-@soak
+@pytest.mark.soak
 def test_a_server_that_owns_its_binary_and_configuration_is_adopted_and_returns(cluster: Cluster) -> None:
     host = cluster.host("etcd1")
     host.run("cp -rL /etc/etcd/release /opt/own && rm /opt/own/release.json")

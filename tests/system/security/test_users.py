@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, Writer, soak
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, Writer
 
 PASSWORD, NEW_PASSWORD, APP_PASSWORD = "rather-secret-7193", "newly-secret-5520", "app-secret-2048"
 # Tokens expire after a second, so most requests meet an expired token.
@@ -67,7 +67,7 @@ def test_the_first_run_enables_authentication_with_users(cluster: Cluster) -> No
     assert [len(again.remote_tasks(host)) for host in cluster.members] == [1, 1, 1]
 
 
-@soak
+@pytest.mark.soak
 def test_a_changed_user_is_announced_and_then_changed(cluster: Cluster) -> None:
     users = {**USERS, "app": {**USERS["app"], "password": NEW_PASSWORD, "readwrite": ["*"]}}
     expected = [("user-permissions", "user app", True), ("user-password", "user app", True)]
@@ -80,7 +80,7 @@ def test_a_changed_user_is_announced_and_then_changed(cluster: Cluster) -> None:
     assert announced(cluster.site()) == expected
 
 
-@soak
+@pytest.mark.soak
 def test_users_are_read_through_other_members_if_the_first_member_is_down(cluster: Cluster) -> None:
     cluster.host("etcd1").run("systemctl stop etcd")
     run = cluster.site(etcd_users={**USERS, "backup": {"certificate": True, "read": ["/backup/*"]}})
@@ -88,7 +88,7 @@ def test_users_are_read_through_other_members_if_the_first_member_is_down(cluste
     assert [len(run.remote_tasks(host)) for host in ("etcd2", "etcd3")] == [1, 1]
 
 
-@soak
+@pytest.mark.soak
 def test_users_that_cannot_be_read_do_not_block_a_cold_start(cluster: Cluster) -> None:
     for member in cluster.members:
         cluster.host(member).run("systemctl stop etcd")
@@ -98,7 +98,7 @@ def test_users_that_cannot_be_read_do_not_block_a_cold_start(cluster: Cluster) -
     assert not announced(cluster.site("--check"))
 
 
-@soak
+@pytest.mark.soak
 def test_without_a_user_nothing_is_changed(cluster: Cluster) -> None:
     """With a client certificate, etcd lists the members, so the run gets as far as the cluster lock."""
     servers = cluster.servers()
@@ -116,7 +116,7 @@ def test_a_password_masks_no_names(cluster: Cluster) -> None:
     assert not run.changes
 
 
-@soak
+@pytest.mark.soak
 def test_a_setting_is_rolled_out_under_the_cluster_lock(cluster: Cluster, writer: Writer) -> None:
     cluster.variables["etcd_settings"] = CHANGED
     run = cluster.site()
@@ -128,7 +128,7 @@ def test_a_setting_is_rolled_out_under_the_cluster_lock(cluster: Cluster, writer
     assert not cluster.site().changes
 
 
-@soak
+@pytest.mark.soak
 def test_a_member_joins_and_leaves(cluster: Cluster, writer: Writer) -> None:
     cluster.add("etcd4")
     cluster.site()
@@ -138,7 +138,7 @@ def test_a_member_joins_and_leaves(cluster: Cluster, writer: Writer) -> None:
     cluster.check()
 
 
-@soak
+@pytest.mark.soak
 def test_root_gets_another_password(cluster: Cluster) -> None:
     run = cluster.site("-vvv", etcd_auth_new_password=NEW_PASSWORD)
     assert len(run.changes) == 1
@@ -151,7 +151,7 @@ def test_root_gets_another_password(cluster: Cluster) -> None:
     assert not cluster.site().changes
 
 
-@soak
+@pytest.mark.soak
 def test_authentication_is_disabled(cluster: Cluster) -> None:
     cluster.variables["etcd_auth"] = False
     cluster.variables["etcd_users"] = {"app": USERS["app"], "backup": {"state": "absent"}}

@@ -31,12 +31,11 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     HostCommandError,
     MakeCluster,
     eventually,
-    soak,
 )
 from ansible_collections.quorum.etcd.tests.system.tutorial import page
 from ansible_collections.quorum.etcd.tests.system.tutorial.reader import Reader, prepare_reader
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 SECTIONS = page.read_sections("secrets.md")
 PROJECT, DESCRIPTION, CREATION = 2, 3, 4

@@ -33,7 +33,6 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     HostCommandError,
     MakeCluster,
     eventually,
-    soak,
 )
 from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks, page
 from ansible_collections.quorum.etcd.tests.system.tutorial.reader import (
@@ -46,7 +45,7 @@ from ansible_collections.quorum.etcd.tests.system.tutorial.samples import extrac
 from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Command, Task
 from ansible_collections.quorum.etcd.tests.system.tutorial.walkthrough import Walkthrough, create_short_directory
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 PROJECT, DESCRIPTION, CREATION, APPLICATION, METRICS, BACKUP, DRILL, SHARING = range(2, 10)
 CLIENT_PORT, PEER_PORT = 2379, 2380

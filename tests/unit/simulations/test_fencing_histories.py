@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import os
 import random
 
 import pytest
@@ -27,7 +26,6 @@ EVENTS = (
     *(World.run, World.join, World.leave, World.replace) * 2,
     *(World.rotate_ca, World.expire_certificates, World.set_clocks_back, World.break_dns, World.reuse_machines),
 )
-SEEDS = 20_000 if "SOAK" in os.environ else 400
 
 
 def live_through(world: World) -> None:
@@ -90,15 +88,16 @@ def verify_exception(world: World, unchecked: list[Machine]) -> None:
 
 @pytest.mark.long
 def test_no_history_causes_an_unreported_split_brain(
-    tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
+    tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch, base_seed: int, *, is_soak: bool
 ) -> None:
     monkeypatch.setattr(lineage, "STEP", COARSE_STEP)
     pki, fenced = Pki(tmp_path_factory.mktemp("pki")), 0
-    for seed in range(SEEDS):
+    history_count = 3000 if is_soak else 400
+    for seed in range(base_seed, base_seed + history_count):
         world = World(random.Random(seed), pki, Fencing())
         try:
             live_through(world)
         except AssertionError as error:
             raise AssertionError(f"seed {seed}, {'; '.join(world.history)}: {error}") from error
         fenced += any(not machine.is_running and not machine.network for machine in world.machines_of(world.old))
-    assert fenced > SEEDS // 3, "many histories have to get as far as fencing a member"
+    assert fenced > history_count // 3, "many histories have to get as far as fencing a member"

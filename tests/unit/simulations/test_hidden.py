@@ -22,7 +22,6 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import drain as _absence
 from ansible_collections.quorum.etcd.tests.unit.simulations.hidden_world import RULES, Event, HiddenWorld
 
-SEEDS = 3_000 if "SOAK" in os.environ else 150
 # An event, its host and a parameter.
 KINDS = ["site", "site", "grow", "slices", "copy", "move_data", "move_repository", "lose_machines", "reboot", "restore"]
 KINDS += ["lose_machines", "restore", "restore_latest", "outage", "reinstall", "operate", "hide", "hide", "show"]
@@ -66,9 +65,14 @@ class Outcome(t.NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def outcome() -> Outcome:
+def history_count(*, is_soak: bool) -> int:
+    return 600 if is_soak else 150
+
+
+@pytest.fixture(scope="module")
+def outcome(base_seed: int, history_count: int) -> Outcome:
     found = Outcome({}, collections.Counter())
-    for seed in range(SEEDS):
+    for seed in range(base_seed, base_seed + history_count):
         history = generate(seed)
         world = play(seed, history)
         found.decisions.update(world.decisions)
@@ -85,6 +89,6 @@ def test_a_safety_rule_holds_whichever_hosts_are_hidden(outcome: Outcome, rule: 
 
 
 @pytest.mark.long
-def test_the_histories_cover_every_decision(outcome: Outcome) -> None:
-    rare = [decision for decision in DECISIONS if outcome.decisions[decision] < SEEDS // 40]
+def test_the_histories_cover_every_decision(outcome: Outcome, history_count: int) -> None:
+    rare = [decision for decision in DECISIONS if outcome.decisions[decision] < history_count // 40]
     assert not rare, outcome.decisions

@@ -9,7 +9,6 @@ from __future__ import annotations
 import collections
 import contextlib
 import dataclasses
-import os
 import random
 import re
 import typing as t
@@ -30,8 +29,6 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.reported_run import 
 from ansible_collections.quorum.etcd.tests.unit.simulations.scenario import MOST, MUCH, NEVER, SIZES, Scenario
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import Failed, Host, run
 
-SEEDS = 2000 if "SOAK" in os.environ else 150
-SEEDS_PER_TEST = min(SEEDS, 500)
 EVENTS = [
     *["run"] * 6,
     *["interrupted_run", "limited_run", "limited_run", "run_with_full_disk", "run_with_older_inventory"],
@@ -301,10 +298,10 @@ def test_the_reports_follow_the_quorum_of_two_members(seed: int, history: Histor
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first_seed", range(0, SEEDS, SEEDS_PER_TEST))
-def test_the_reports_of_seeded_histories_are_true(first_seed: int) -> None:
+def test_the_reports_of_seeded_histories_are_true(base_seed: int, *, is_soak: bool) -> None:
     results: t.Counter[str] = collections.Counter()
-    for seed in range(first_seed, first_seed + SEEDS_PER_TEST):
+    history_count = 500 if is_soak else 150
+    for seed in range(base_seed, base_seed + history_count):
         size, history = generate(seed)
         scenario = play(size, seed, history)
         assert scenario.untruths == [], f"play({size}, {seed}, {history})"

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import collections
 import dataclasses
-import os
 import random
 import typing as t
 
@@ -17,6 +16,7 @@ from hypothesis import event, given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 from ansible_collections.quorum.etcd.tests.unit.simulations.scenario import MOST, MUCH, NEVER, SIZES, Scenario
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import (
     Acknowledged,
@@ -35,9 +35,13 @@ KINDS = [
 ]
 EVENTS = st.tuples(st.sampled_from(KINDS), st.integers(0, MOST), st.integers(0, MUCH))
 HISTORIES = st.lists(EVENTS, min_size=3, max_size=16)
-SEEDS = 100_000 if "SOAK" in os.environ else 500
 # Long searches are divided into tests that run in parallel, and that an interrupted soak test does not repeat.
-SEEDS_PER_TEST = min(SEEDS, 5000)
+BLOCKS = soak_except(range(4), [0])
+
+
+@pytest.fixture
+def block_size(*, is_soak: bool) -> int:
+    return 2500 if is_soak else 500
 
 
 def play(
@@ -60,9 +64,10 @@ def play(
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(20 if SEEDS < 1000 else 1000))
-def test_two_concurrent_runs_do_no_harm(seed: int) -> None:
+@pytest.mark.parametrize("case", soak_except(range(100), range(20)))
+def test_two_concurrent_runs_do_no_harm(base_seed: int, case: int) -> None:
     """Both runs plan before either run changes anything, and their turns alternate at random."""
+    seed = base_seed + case
     chance = random.Random(seed)
     scenario = Scenario(chance.choice(SIZES), seed, mends=chance.choice([False, True]))
     for what in ("run", "run", *chance.sample(["grow", "shrink", "replace", "move", "wipe", "desired", "kill"], 3)):
@@ -107,11 +112,12 @@ def test_a_generated_history_does_no_harm(
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first_seed", range(0, SEEDS, SEEDS_PER_TEST))
-def test_seeded_histories_do_no_harm(first_seed: int) -> None:
+@pytest.mark.parametrize("block", BLOCKS)
+def test_seeded_histories_do_no_harm(base_seed: int, block: int, block_size: int) -> None:
     """These histories are faster than those from Hypothesis, but a failing history is not reduced."""
     observed: t.Counter[str] = collections.Counter()
-    for seed in range(first_seed, first_seed + SEEDS_PER_TEST):
+    first_seed = base_seed + block * block_size
+    for seed in range(first_seed, first_seed + block_size):
         size, history = generate(seed)
         try:
             observed.update(play(size, seed, history, old=seed % 4 == 0, mends=seed % 3 == 0))
@@ -120,9 +126,9 @@ def test_seeded_histories_do_no_harm(first_seed: int) -> None:
             raise AssertionError(f"play({size}, {seed}, {history}, {choices})") from error
     # Verify that the histories cover every kind of plan, with failures and killed runs.
     for result in ("bootstrap", "resume", "cold-start", "converge", "nothing", "refused", "killed"):
-        assert observed[result] > SEEDS_PER_TEST // 50, observed
+        assert observed[result] > block_size // 50, observed
     for result in ("bootstrap!", "cold-start!", "converge!"):
-        assert observed[result] > SEEDS_PER_TEST // 100, observed
+        assert observed[result] > block_size // 100, observed
 
 
 # Events on the way to other minor versions.
@@ -130,10 +136,11 @@ CHANGES = [*["run"] * 8, *["desired"] * 6, "write", "kill", "reboot", "outage", 
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first_seed", range(0, SEEDS // 2, SEEDS_PER_TEST // 2))
-def test_seeded_histories_over_minor_versions_do_no_harm(first_seed: int) -> None:
+@pytest.mark.parametrize("block", BLOCKS)
+def test_seeded_histories_over_minor_versions_do_no_harm(base_seed: int, block: int, block_size: int) -> None:
     observed: t.Counter[str] = collections.Counter()
-    for seed in range(first_seed, first_seed + SEEDS_PER_TEST // 2):
+    first_seed = base_seed + block * block_size
+    for seed in range(first_seed, first_seed + block_size // 2):
         chance = random.Random(seed)
         history = [("run", 0, MUCH)] + [
             # Changes of the version are more frequent than changes of settings, and some runs are killed.
@@ -145,7 +152,7 @@ def test_seeded_histories_over_minor_versions_do_no_harm(first_seed: int) -> Non
             observed.update(play(size, seed, history, lines=True))
         except AssertionError as error:
             raise AssertionError(f"play({size}, {seed}, {history}, lines=True)") from error
-    assert observed["converge"] > SEEDS_PER_TEST // 4, observed
+    assert observed["converge"] > block_size // 4, observed
 
 
 # --- a first attempt with a mistake ---
@@ -154,13 +161,16 @@ def test_seeded_histories_over_minor_versions_do_no_harm(first_seed: int) -> Non
 @pytest.mark.long
 @pytest.mark.parametrize("binds", [False, True])
 @pytest.mark.parametrize("size", [1, 2, 3, 5])
-def test_a_mistyped_address_is_corrected_and_run_again(size: int, *, binds: bool) -> None:
+def test_a_mistyped_address_is_corrected_and_run_again(
+    size: int, base_seed: int, *, binds: bool, is_soak: bool
+) -> None:
     """Some members have a mistyped address, at a cluster's first start or when they join, and runs are killed
     anywhere.
 
     Runs that are killed right after they have added a learner are excluded: nothing tells which host it was for.
     """
-    for seed in range(SEEDS // 100):
+    history_count = 100 if is_soak else 5
+    for seed in range(base_seed, base_seed + history_count):
         chance = random.Random(seed)
         first = chance.randint(0, size - 1)
         scenario = Scenario(first or size, seed)

@@ -10,7 +10,6 @@
 from __future__ import annotations
 
 import dataclasses
-import os
 import sys
 import typing as t
 
@@ -66,9 +65,9 @@ def _fresh_model(monkeypatch: pytest.MonkeyPatch) -> t.Iterator[None]:
 
 
 @pytest.mark.parametrize("name", SEARCHES)
-def test_no_small_history_breaks_a_rule(name: str) -> None:
+def test_no_small_history_breaks_a_rule(name: str, *, is_soak: bool) -> None:
     scenario, quick_bounds, soak_bounds = SEARCHES[name]
-    for bounds in soak_bounds if "SOAK" in os.environ else quick_bounds:
+    for bounds in soak_bounds if is_soak else quick_bounds:
         result = search(scenario, bounds)
         sys.stdout.write(f"{name}, {bounds}: {result.state_count} states\n")
         assert not result.violations, "\n".join(map(str, result.violations))

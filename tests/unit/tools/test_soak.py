@@ -40,15 +40,14 @@ def test_each_file_with_soak_tests_is_in_exactly_one_part() -> None:
     """A file may also be divided into slices, of which each is in exactly one part."""
     slices = collections.defaultdict(list)
     for command in (command for part in soak.PARTS for stage in part.stages for command in stage.commands):
-        if "SOAK=1" in command:
+        if "--soak" in command:
             for file in find_test_files(command):
                 slices[file].append(next((word for word in command if word.startswith("--slice=")), "--slice=1/1"))
 
     expected = {*ROOT.glob("tests/system/**/test_*.py"), *ROOT.glob("tests/integration/**/test_*.py")}
     expected |= {*ROOT.glob("tests/machines/test_*.py")} - {ROOT / "tests/machines/test_first_rollout.py"}
-    expected |= {
-        file for file in ROOT.glob("tests/unit/**/test_*.py") if re.search(r'"SOAK" in os\.', file.read_text())
-    }
+    unit_files = {*ROOT.glob("tests/unit/**/test_*.py")} - {ROOT / "tests/unit/tools/test_soak.py"}
+    expected |= {file for file in unit_files if re.search(r"mark\.soak|soak_except|is_soak", file.read_text())}
     assert set(slices) == expected, "Move the file into a folder, or update PARTS in tests/tools/soak.py"
     for file, found in slices.items():
         assert found == [f"--slice={number}/{len(found)}" for number in range(1, len(found) + 1)], file
@@ -186,6 +185,33 @@ def test_a_finished_run_removes_only_its_own_progress(tmp_path: Path, checkout: 
     assert list_executed_stages(soak.run_parts(unfinished, progress, checkout)) == ["bad"]
 
 
+def test_a_run_keeps_its_new_seed_until_the_run_has_passed(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], tmp_path: Path, checkout: Path
+) -> None:
+    seeds, repair = tmp_path / "seeds", tmp_path / "repair"
+    parts = [
+        make_part("good", f"echo {{seed}} >>{seeds}"),
+        make_part("bad", f"echo {{seed}} >>{seeds}; test -e {repair}"),
+    ]
+    monkeypatch.setattr(soak, "PARTS", parts)
+    monkeypatch.setattr(soak, "PROGRESS_DIRECTORY", tmp_path / "progress")
+    monkeypatch.setattr(soak, "ROOT", checkout)
+
+    def list_seeds_of_run(*arguments: str) -> list[str]:
+        seeds.write_text("")
+        soak.main(arguments)
+        return seeds.read_text().split()
+
+    first_seed, seed_of_second_part = list_seeds_of_run()
+    assert seed_of_second_part == first_seed
+    assert f"SEED={first_seed}" in capsys.readouterr().out
+
+    repair.touch()
+    assert list_seeds_of_run("--seed=7") == ["7", "7"]
+    assert list_seeds_of_run() == [first_seed]
+    assert first_seed not in list_seeds_of_run()
+
+
 @pytest.mark.parametrize("exit_status", [0, 1])
 def test_a_part_whose_files_change_while_it_runs_has_not_passed(
     capsys: pytest.CaptureFixture[str], tmp_path: Path, checkout: Path, exit_status: int
@@ -238,6 +264,15 @@ def test_a_run_resumes_with_the_failed_tests_and_the_tests_that_share_their_clus
     assert run_sample_tests(tmp_path, failing="shared1") == ["alone2", "shared1", "shared2"]
     assert run_sample_tests(tmp_path) == ["shared1", "shared2"]
     assert run_sample_tests(tmp_path) == []
+
+
+@pytest.mark.long
+def test_only_the_option_soak_runs_the_tests_with_the_marker(tmp_path: Path) -> None:
+    marking = "def pytest_itemcollected(item):\n    if item.name.endswith('2'): item.add_marker('soak')"
+    (tmp_path / "conftest.py").write_text((ROOT / "tests/conftest.py").read_text() + marking)
+    assert run_sample_tests(tmp_path) == ["alone1", "shared1"]
+    (tmp_path / "results").unlink()
+    assert run_sample_tests(tmp_path, "--soak") == ["alone1", "alone2", "shared1", "shared2"]
 
 
 @pytest.mark.long

@@ -360,7 +360,7 @@ SEQUENCES = {
 }
 
 SAMPLE = {"sample": (Case("access-and-retention", {"etcd_users": {"app": _WIDE_APP}, "etcd_backup_keep": "1d"}),)}
-"""The sequence that ``make test-all`` runs."""
+"""The sequence that ``make system`` runs."""
 
 OMISSIONS = {
     "etcd_hosts": "The playbook site sets it to the group etcd, which the case host-added changes.",

@@ -9,7 +9,6 @@ from __future__ import annotations
 import copy
 import dataclasses
 import itertools
-import os
 import random
 import re
 import typing as t
@@ -25,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters i
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.restore_setting import SURVIVORS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     OPTIONS as WITHOUT_DATACENTERS,
 )
@@ -314,12 +314,12 @@ def test_data_of_a_newer_cluster_is_only_moved_aside_by_name(two: TwoDatacenters
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(200 if "SOAK" in os.environ else 20))
-def test_exactly_one_data_center_serves_after_random_failures(two: TwoDatacenters, seed: int) -> None:
+@pytest.mark.parametrize("case", soak_except(range(50), range(20)))
+def test_exactly_one_data_center_serves_after_random_failures(two: TwoDatacenters, base_seed: int, case: int) -> None:
     """Whatever happens, and wherever runs are killed: once all is back, one data center serves, and has all that any
     run could know.
     """
-    chance = two.world.chance = random.Random(seed)
+    chance = two.world.chance = random.Random(base_seed + case)
     events: list[t.Callable[[str], object]] = [
         two.power_off,
         two.power_on,

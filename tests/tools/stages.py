@@ -172,7 +172,7 @@ _STATIC_CHECKS = (
 _TEST_STAGES = (
     Stage("ruff", (_tool("ruff", "check", ".", *_SCRIPTS), _tool("ruff", "format", "--check", ".", *_SCRIPTS))),
     Stage("build-etcd", (("tests/lab/build-release", ETCD_3_6, RENUMBERED_RELEASE),)),
-    Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "-p", "tests.tools.remedies", "tests/unit"),)),
+    Stage("unit", ((*PYTEST, "-nauto", "--dist=worksteal", "tests/unit"),)),
     _integration_stage("modules", _MODULES_WITH_ONE_RELEASE, "build-etcd"),
     Stage("molecule-local", (("tests/lab/molecule", "local"),), needs=("build-etcd",)),
     Stage("mypy", (_tool("mypy", "--scripts-are-modules", *_TYPED_SOURCES),), has_low_priority=True),

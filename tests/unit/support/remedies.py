@@ -7,16 +7,12 @@
 from __future__ import annotations
 
 import re
-import sys
 import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ValidationError
 
 Attempt = t.Callable[[], t.Any]
-
-followed: list[tuple[str, str]] = []
-"""The arguments of ``note_as_followed``, which the pytest plugin ``tests.tools.remedies`` collects after each test."""
 
 
 def printed_by(attempt: Attempt) -> str | None:
@@ -48,16 +44,6 @@ def tried(attempt: Attempt, *ways: Attempt, mentions: t.Sequence[str] = ()) -> N
     for number, way in enumerate(ways, 1):
         then = printed_by(way)
         assert then is None, f"Way {number} fails, too: {then}"
-    caller = sys._getframe(1)
-    note_as_followed(remedy, f"{caller.f_code.co_filename}:{caller.f_lineno}")
-
-
-def note_as_followed(remedy: str, case: str) -> None:
-    """Record that a test follows a printed remedy.
-
-    :param case: distinguishes the tests for a remedy that is written in several places.
-    """
-    followed.append((remedy, case))
 
 
 def terms_of(way: str) -> list[str]:

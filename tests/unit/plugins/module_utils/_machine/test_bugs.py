@@ -15,7 +15,6 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import duration_text
 from ansible_collections.quorum.etcd.plugins.module_utils._host_tool import main as host_tool
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.bugs import COLLECTION_VERSION, describe_bug
-from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed
 
 GALAXY = Path(__file__).parents[5] / "galaxy.yml"
 
@@ -31,7 +30,6 @@ def test_a_bug_has_its_type_its_place_the_version_and_a_traceback() -> None:
     bug = describe_bug(raised.value)
     assert re.search(rf"{COLLECTION_VERSION}: TypeError: .* in module_utils/_core/duration.py:\d+", bug.message)
     assert ("-v" in bug.remedy, bug.details["traceback"].startswith("Traceback")) == (True, True)
-    note_as_followed(bug.remedy, "the traceback is available")
 
 
 def test_the_host_tool_ends_with_a_line_about_the_bug(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

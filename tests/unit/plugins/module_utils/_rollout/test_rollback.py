@@ -37,7 +37,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     update,
 )
 from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import database
-from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed, tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.mark.parametrize("behaviour", ["exit", "end", "sick"])
@@ -75,7 +75,6 @@ def test_handshakes_that_time_out_point_to_the_mtu(formed: Host, monkeypatch: py
     with pytest.raises(ServerFailed) as caught:
         update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"}))
     assert "MTU" in caught.value.remedy
-    note_as_followed(caught.value.remedy, "only the network can be changed")
 
 
 def test_wrong_version_or_member_id_fails_at_once(formed: Host) -> None:

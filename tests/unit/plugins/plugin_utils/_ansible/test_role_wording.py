@@ -19,11 +19,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.role_wording 
     PHRASES_BY_MODULE,
     reword_for_role,
 )
+from ansible_collections.quorum.etcd.tests.tools.environment import ROOT
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.observing import Connection, make_plugin
-from ansible_collections.quorum.etcd.tests.unit.support.written_remedies import PLUGINS, written_in
 
 ETCD, PROXY = "quorum.etcd.etcd", "quorum.etcd.proxy"
-HOST_CODE = sorted([*PLUGINS.glob("module_utils/**/*.py"), *PLUGINS.glob("modules/*.py")])
+HOST_CODE = sorted([*ROOT.glob("plugins/module_utils/**/*.py"), *ROOT.glob("plugins/modules/*.py")])
 PHRASES = [pair for phrases in (COMMON_PHRASES, *PHRASES_BY_MODULE.values()) for pair in phrases.items()]
 # Parts of the remedies that no role can cause, by the reason.
 ONLY_FOR_DIRECT_CALLS = {
@@ -72,6 +72,25 @@ def test_the_modules_still_write_each_phrase() -> None:
     assert [phrase for phrase, _text in PHRASES if phrase not in written] == []
 
 
+def find_texts_of_remedies(source: str) -> t.Iterator[str]:
+    """Yield the strings in the arguments, variables and functions that are named after remedies."""
+    for node in ast.walk(ast.parse(source)):
+        if isinstance(node, ast.keyword):
+            name, parts = node.arg or "", [node.value]
+        elif isinstance(node, ast.Assign):
+            name, parts = getattr(node.targets[0], "id", ""), [node.value]
+        elif isinstance(node, ast.FunctionDef):
+            name, parts = (
+                node.name,
+                [part.value for part in ast.walk(node) if isinstance(part, ast.Return) and part.value],
+            )
+        else:
+            continue
+        if "remed" in name.lower():
+            constants = (child.value for part in parts for child in ast.walk(part) if isinstance(child, ast.Constant))
+            yield from (text for text in constants if isinstance(text, str) and " " in text)
+
+
 @pytest.mark.long
 def test_each_remedy_that_names_an_option_is_reworded() -> None:
     options = {name for path in HOST_CODE for name in re.findall(r'"(\w+)": \{\s*"type":', path.read_text())}
@@ -81,7 +100,8 @@ def test_each_remedy_that_names_an_option_is_reworded() -> None:
         rf"\b({'|'.join(unmistakable)}|([Ss]et|[Cc]orrect|[Rr]aise) ({'|'.join(options)}))\b(?!-)"
     )
     exempt = [part for parts in ONLY_FOR_DIRECT_CALLS.values() for part in parts]
-    remedies = {remedy.text for path in HOST_CODE for remedy in written_in(str(path.relative_to(PLUGINS)))}
+    remedies = {text for path in HOST_CODE for text in find_texts_of_remedies(path.read_text())}
+    assert any(names_option.search(remedy) for remedy in remedies)
 
     def keeps_option(remedy: str) -> bool:
         results = (reword_for_role(module, {"remedy": remedy}, [ETCD]) for module in PHRASES_BY_MODULE)

@@ -16,9 +16,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.quantities import UNIT_BY_SETTING, unit_of_variable
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.setting_rules import validate, warnings
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings_table import SETTINGS
+from ansible_collections.quorum.etcd.tests.tools.environment import ROOT
 from ansible_collections.quorum.etcd.tests.unit.support.desired import V36, VARIABLES
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.support.written_remedies import PLUGINS
 
 
 @pytest.mark.parametrize(
@@ -74,7 +74,7 @@ def test_implausibly_small_numbers_cause_warnings(settings: dict[str, int], unit
 
 @pytest.mark.parametrize("role", ["etcd", "dnsmasq", "proxy"])
 def test_variables_in_seconds_give_the_number(role: str) -> None:
-    options = read_main_options(str(PLUGINS.parent / "roles" / role))
+    options = read_main_options(str(ROOT / "roles" / role))
     for name in (name for name, option in options.items() if option.get("type") == "int"):
         is_in_seconds = "seconds" in str(options[name]["description"])
         (error,) = find_argument_errors({name: options[name]}, {name: "5m"})

@@ -89,7 +89,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline import hosts_with_backups as backups
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
 from ansible_collections.quorum.etcd.tests.unit.support.desired import BY_DNS, DISCOVERY, simultaneous, spec
-from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, note_as_followed, terms_of
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, terms_of
 from ansible_collections.quorum.etcd.tests.unit.support.roles import member_spec
 
 Values = t.Mapping[str, t.Any]
@@ -1314,7 +1314,6 @@ def test_the_remedy_for_a_setting_leaves_no_error(name: str) -> None:
     case = SETTINGS[name]
     (error,) = case.errors(**case.given)
     remedy = t.cast("ValidationError", error).remedy
-    note_as_followed(remedy, name)
     for words in case.ways:
         assert_mentions(remedy, terms_of(words))
         assert follow(case, words) == []

@@ -100,7 +100,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sn
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.startup.denying_servers import denying
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name, make_desired, peer_url, run
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
-from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, note_as_followed, terms_of
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, terms_of
 
 Options = t.Dict[str, t.Any]
 Follow = t.Callable[[t.Any], t.Any]
@@ -1581,7 +1581,6 @@ def test_the_remedy_for_an_obstacle_to_an_adoption_leads_to_a_plan(name: str) ->
         scene = case.state()
         remedy = scene.refused().remedy
         assert_mentions(remedy, terms_of(words))
-        note_as_followed(remedy, name)
         follow(scene)
         scene.plan()
 

@@ -14,11 +14,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.watc
     observe_watcher,
     repair_watcher,
 )
+from ansible_collections.quorum.etcd.tests.tools.environment import ROOT
 from ansible_collections.quorum.etcd.tests.unit.support.fake_systemd import FakeSystemd
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
-from ansible_collections.quorum.etcd.tests.unit.support.written_remedies import PLUGINS
 
-TEMPLATE = Path(PLUGINS, "plugin_utils/_desired/units/fence.conf").read_text(encoding="utf-8")
+TEMPLATE = Path(ROOT, "plugins/plugin_utils/_desired/units/fence.conf").read_text(encoding="utf-8")
 UNIT = (
     TEMPLATE.format(config_dir="/etc/etcd", service="etcd", description="Does the other data center serve?")
     + "ExecStart=/bin/sh -c 'etcd'\n"

@@ -39,7 +39,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
 )
 from ansible_collections.quorum.etcd.tests.unit.support import pki
 from ansible_collections.quorum.etcd.tests.unit.support.openssl import issue_certificate
-from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed, tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
 @pytest.mark.parametrize(
@@ -129,7 +129,6 @@ def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
     host = dataclasses.replace(observed(""), certificates=(server,))
     (error,) = check(host)[0]
     assert "client-cert-file and client-key-file" in error.remedy
-    note_as_followed(error.remedy, "separate client certificate")
     client_settings = {"client-cert-file": "/pki/client.crt", "client-key-file": "/pki/client.key"}
     assert not check(host, settings={**SETTINGS, **client_settings})[0]
     assert not check(host, connect_client_cert="/pki/client.crt")[0]

@@ -46,7 +46,6 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sn
     restore_options,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
-from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed
 
 Servers = t.Tuple[ServerAtLeftBehindAddress, ...]
 UNRELATED_ID = f"{int(PREVIOUS_ID, 16) ^ 1 << 63:x}"
@@ -206,7 +205,6 @@ def test_the_status_reports_a_pending_restore_and_the_previous_cluster(servers: 
     assert scene.plan(**restore_options(scene), allow_data_loss=bool(servers)).turns
     list_previous_members(scene)
     assert actions(scene.plan(replace=("etcd1",)))[0] == {"etcd1": "join"}
-    note_as_followed(found.remedy, found.code)
     members = [PlannedMember(host, host, observed) for host, observed in scene.observed.items()]
     assert PlannedRemedies(members, [{"code": "server-start", "hosts": ["etcd1"]}]).covers(found)
     assert not PlannedRemedies(members).covers(found)

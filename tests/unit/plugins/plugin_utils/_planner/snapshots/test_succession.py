@@ -41,7 +41,6 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
 )
 from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import peer_url
-from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed
 
 CODE = "previous-cluster-running"
 PREVIOUS_ID = "9"
@@ -176,7 +175,6 @@ def test_a_returned_member_is_a_finding_until_it_has_joined() -> None:
     assert actions(made) == [{"etcd4": "join"}, dict.fromkeys(("etcd1", "etcd2", "etcd3"), "sync_files")]
     assert made.fence_record == FenceRecord()
     assert CODE not in describe_failure([status_of(restored(record=made.fence_record))])
-    note_as_followed(found.remedy, CODE)
 
     members = [PlannedMember(host, host, observed) for host, observed in scene.observed.items()]
     assert PlannedRemedies(members, [{"code": "member-add", "hosts": ["etcd4"]}]).covers(found)

@@ -21,7 +21,6 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.da
     after_failover,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions
-from ansible_collections.quorum.etcd.tests.unit.support.remedies import note_as_followed
 
 
 def status_of(scene: Scene) -> ClusterStatus:
@@ -52,7 +51,6 @@ def test_site_starts_a_missing_watcher_without_a_restart() -> None:
     assert found.code in describe_failure([status_of(scene)])
     assert actions(scene.plan(fencing=True)) == [{"etcd2": "sync_files"}]
     assert plan_remedies(scene).covers(found)
-    note_as_followed(found.remedy, found.code)
 
 
 def test_site_reports_a_watcher_that_keeps_failing() -> None:
@@ -61,7 +59,6 @@ def test_site_reports_a_watcher_that_keeps_failing() -> None:
     assert (found.code, "journalctl --unit=etcd-fence" in found.remedy) == ("fencing-stopped", True)
     assert not plan_remedies(scene).covers(found)
     assert findings_of(scene.change(2, "fence", watcher="running")) == []
-    note_as_followed(found.remedy, found.code)
 
 
 @pytest.mark.parametrize("name", ["etcd3", "fra1"], ids=["member", "left-behind member"])
@@ -75,4 +72,3 @@ def test_a_peer_that_cannot_be_checked_is_one_finding_until_it_is_removed(name: 
     assert any(found.reason in line for line in status_of(scene).fencing)
     assert not plan_remedies(scene).covers(found)
     assert plan_remedies(scene, remove=(name,)).covers(found)
-    note_as_followed(found.remedy, found.code)

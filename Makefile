@@ -59,7 +59,7 @@ bench: ## measure rollouts, backups and restores (root)
 test: ## after every change: ruff, mypy, unit tests, modules against etcd 3.6, and a local cluster
 	@$(STAGES) $@
 
-test-all: test ## "make test", and all other tests except the soak test (as root, installs podman)
+test-all: test ## before you submit a change: "make test", more linters, and clusters on test hosts (as root, installs podman)
 	@$(STAGES) remaining
 
 gate: ## the tests that each release must pass (root); resumes after an interruption

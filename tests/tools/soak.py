@@ -96,6 +96,7 @@ def _system_parts(folder: str) -> list[Part]:
 
 
 PARTS = (
+    Part("extended", "the longer system tests, all etcd versions, Docker, and publishing", select_stages(["extended"])),
     Part("lint", "ansible-lint on all files, and two more examples", select_stages(["ansible-lint", "more-scenarios"])),
     Part("sanity", "ansible-test sanity with every Python, ansible-core 2.16 to 2.21", OTHER_SANITY_STAGES),
     Part(
@@ -180,14 +181,19 @@ def select_parts(names: t.Sequence[str]) -> list[Part]:
 
 def select_gate_parts() -> list[Part]:
     """Return the parts that each release must pass."""
-    return [*map(_part_of_test_all, ("test", "remaining")), *select_parts(["platforms", "guides", "compatibility"])]
+    return [
+        *map(_part_of_test_all, ("test", "remaining")),
+        *select_parts(["extended", "platforms", "guides", "compatibility"]),
+    ]
 
 
 def _part_of_test_all(group: str) -> Part:
     """Return a group of stages without its preparations, which must also run when the part is resumed."""
     stages = select_stages([group])
     preparations = {name for stage in stages for name in stage.needs}
-    return Part(group, "make test-all", [stage for stage in stages if stage.name not in preparations])
+    # The stage "system" of the part "extended" includes all tests of "system-sample".
+    omitted = {*preparations, "system-sample"}
+    return Part(group, "make test-all", [stage for stage in stages if stage.name not in omitted])
 
 
 def identify_product(checkout: Path) -> str:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Define the stages of ``make test`` and ``make test-all``, and run stages by name.
+"""Define the stages of the ``make`` targets, and run stages by name.
 
     python -m tests.tools.stages NAME...
 
@@ -29,17 +29,20 @@ PREPARE_MACHINES = (MAIN.program("python"), "-m", "tests.lab.machine_image")
 TEST_HOSTS = ("releases", "lab")
 """The stages that prepare test hosts."""
 
-# "make test-all" does not run the unit tests with these versions of ansible-core. Its system tests use 2.16 and 2.22.
+# "make test-all" does not run the unit tests with these versions of ansible-core.
 OTHER_UNIT_CORES = ("2.16", "2.17", "2.18", "2.20", "2.21", "2.22", "newest")
 
-# These files start first, so that no worker is left alone with a long file at the end.
-_LONGEST_SYSTEM_TESTS = (
-    "life_cycle",
-    "mistakes",
-    "ansible",
-    "upgrade",
-    "adopt_manual_setup",
-    "destroy",
+# "make test-all" leaves these files out. They start first, so that no worker is left alone with a long file at the end.
+_LONG_SYSTEM_TESTS = (
+    "tests/system/life_cycle/test_life_cycle.py",
+    "tests/system/mistakes/test_mistakes.py",
+    "tests/system/controllers/test_ansible.py",
+    "tests/system/rollouts/test_upgrade.py",
+    "tests/system/adoption/test_adopt_manual_setup.py",
+    "tests/system/rollouts/test_destroy.py",
+)
+_SHORT_SYSTEM_TESTS = sorted(
+    {str(path.relative_to(ROOT)) for path in ROOT.glob("tests/system/*/test_*.py")} - set(_LONG_SYSTEM_TESTS)
 )
 
 # The stage "unit" runs these tests. Their results do not depend on the version of ansible-core.
@@ -143,28 +146,32 @@ def _quick_unit_stage(name: str, *selection: str) -> Stage:
     return Stage(f"unit-{name}", ((*_WITH_FEW_EXAMPLES, *PYTEST, "-mnot long", *selection),))
 
 
-def _system_stage() -> Stage:
-    paths = {path.stem.removeprefix("test_"): path for path in ROOT.glob("tests/system/*/test_*.py")}
-    others = [name for name in sorted(paths) if name not in _LONGEST_SYSTEM_TESTS]
-    files = [str(paths[name].relative_to(ROOT)) for name in (*_LONGEST_SYSTEM_TESTS, *others)]
-    options = ("-n2", "--dist=loadfile", "--no-loadscope-reorder", "-mnot soak", "-p", "tests.tools.playbook_coverage")
-    return Stage("system", ((*PYTEST, *options, *files),), needs=TEST_HOSTS)
+def _system_stage(name: str, files: t.Iterable[str], *options: str) -> Stage:
+    command = (*PYTEST, "-n2", "--dist=loadfile", "--no-loadscope-reorder", "-mnot soak", *options, *files)
+    return Stage(name, (command,), needs=TEST_HOSTS)
 
 
-# These stages use the CPU time that is left while other tests wait for clusters.
-_STATIC_CHECKS = (
+def _with_low_priority(*stages: Stage) -> list[Stage]:
+    """Return stages that use the CPU time that is left while other tests wait for clusters."""
+    return [dataclasses.replace(stage, has_low_priority=True) for stage in stages]
+
+
+_STATIC_CHECKS = _with_low_priority(
     _quick_sanity_stage("2.22"),
+    Stage("yamllint", (_tool("yamllint", "--strict", "."),)),
+    # With the files of the tests, ansible-lint takes three times as long.
+    Stage("roles-lint", ((*_ANSIBLE_LINT, "roles", "playbooks"),)),
+    _publishing_stage("licences", ("reuse", "lint", "--lines")),
+    _publishing_stage("changelog", ("antsibull-changelog", "lint")),
+)
+
+_PUBLISHING_CHECKS = _with_low_priority(
     _publishing_stage(
         "docsite",
         # Sphinx reads the same files as rstcheck.
         ("antsibull-docs", "lint-collection-docs", "--plugin-docs", "--skip-rstcheck", "."),
         ("python", "-m", "tests.tools.docsite"),
     ),
-    Stage("yamllint", (_tool("yamllint", "--strict", "."),)),
-    # With the files of the tests, ansible-lint takes three times as long.
-    Stage("roles-lint", ((*_ANSIBLE_LINT, "roles", "playbooks"),)),
-    _publishing_stage("licences", ("reuse", "lint", "--lines")),
-    _publishing_stage("changelog", ("antsibull-changelog", "lint")),
     _publishing_stage("galaxy", ("python", "-m", "tests.tools.galaxy")),
 )
 
@@ -182,13 +189,20 @@ _TEST_STAGES = (
 _REMAINING_STAGES = (
     Stage("releases", (("tests/lab/build-release", *RELEASES, RENUMBERED_RELEASE),)),
     Stage("lab", (("tests/lab/up", "trixie"),)),
-    _system_stage(),
-    _integration_stage("integration", f"not ({_MODULES_WITH_ONE_RELEASE})", "releases"),
-    Stage("scenarios", (("tests/lab/molecule", "discovery", "dns", "docker"),), needs=TEST_HOSTS),
-    _targets_stage("targets", "--skip-tags=soak", "--exclude=group/soak/"),
+    _system_stage("system-sample", _SHORT_SYSTEM_TESTS),
+    Stage("scenarios", (("tests/lab/molecule", "discovery", "dns"),), needs=TEST_HOSTS),
     # These tests import the modules, and decode the dataclasses, whose annotations are evaluated at run time.
     _oldest_python_stage("unit-3.8-sample", "tests/unit/plugins/modules/", "tests/unit/plugins/module_utils/_core/"),
-    *(dataclasses.replace(stage, has_low_priority=True) for stage in _STATIC_CHECKS),
+    *_STATIC_CHECKS,
+)
+
+# "make gate" runs these stages, because "make test-all" must end within 30 minutes on two slow cores.
+_EXTENDED_STAGES = (
+    _system_stage("system", (*_LONG_SYSTEM_TESTS, *_SHORT_SYSTEM_TESTS), "-p", "tests.tools.playbook_coverage"),
+    _integration_stage("integration", f"not ({_MODULES_WITH_ONE_RELEASE})", "releases"),
+    Stage("molecule-docker", (("tests/lab/molecule", "docker"),), needs=TEST_HOSTS),
+    _targets_stage("targets", "--skip-tags=soak", "--exclude=group/soak/"),
+    *_PUBLISHING_CHECKS,
 )
 
 _QUICK_UNIT_STAGES = (
@@ -210,6 +224,7 @@ STAGES = (
     *_QUICK_UNIT_STAGES,
     *_TEST_STAGES,
     *_REMAINING_STAGES,
+    *_EXTENDED_STAGES,
     Stage("machines", (PREPARE_MACHINES, (*PYTEST, "tests/machines/test_first_rollout.py")), needs=TEST_HOSTS),
     _oldest_python_stage("unit-3.8"),
     Stage("ansible-lint", (_ANSIBLE_LINT,)),
@@ -226,10 +241,11 @@ GROUPS = {
     "lint": ("ruff", "mypy", "yamllint", "ansible-lint", "licences", "changelog", "galaxy", "docsite"),
     "quick": ("ruff", *(stage.name for stage in _QUICK_UNIT_STAGES), "mypy", "yamllint"),
     "sanity": ("sanity-2.16", "sanity-2.22"),
-    "molecule": ("build-etcd", "molecule-local", "scenarios", "more-scenarios"),
+    "molecule": ("build-etcd", "molecule-local", "scenarios", "molecule-docker", "more-scenarios"),
     "units": ("unit", "unit-2.16", "unit-2.22", "unit-3.8"),
     "test": tuple(stage.name for stage in _TEST_STAGES),
     "remaining": tuple(stage.name for stage in _REMAINING_STAGES),
+    "extended": tuple(stage.name for stage in _EXTENDED_STAGES),
 }
 
 

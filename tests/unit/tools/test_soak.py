@@ -53,8 +53,13 @@ def test_each_file_with_soak_tests_is_in_exactly_one_part() -> None:
         assert found == [f"--slice={number}/{len(found)}" for number in range(1, len(found) + 1)], file
 
 
+def test_the_stage_system_includes_each_file() -> None:
+    (stage,) = stages.select_stages(["system"])
+    assert find_test_files(stage.commands[0]) == set(ROOT.glob("tests/system/**/test_*.py"))
+
+
 def test_system_test_files_have_unique_names() -> None:
-    """The stage "system" and the directories of logs identify a file by its name."""
+    """The directories of logs identify a file by its name."""
     counts = collections.Counter(path.name for path in ROOT.glob("tests/system/*/test_*.py"))
     assert [name for name, count in counts.items() if count > 1] == []
 
@@ -79,8 +84,8 @@ def test_parts_are_selected_by_name() -> None:
 def test_the_gate_includes_test_all_and_records_no_preparation() -> None:
     gate = [stage for part in soak.select_gate_parts() for stage in part.stages]
     names, preparations = {stage.name for stage in gate}, {name for stage in gate for name in stage.needs}
-    assert names | preparations >= {*stages.GROUPS["test"], *stages.GROUPS["remaining"]}
-    assert names >= {"soak-compatibility", "soak-guides"}
+    assert names | preparations >= {*stages.GROUPS["test"], *stages.GROUPS["remaining"]} - {"system-sample"}
+    assert names >= {*stages.GROUPS["extended"], "soak-compatibility", "soak-guides"}
     assert names.isdisjoint(preparations)
 
 

@@ -105,7 +105,12 @@ _ERROR_RULES = (
     ),
     _ErrorRule("request is too large", Rejected, _TOO_LARGE),
     _ErrorRule("message larger than max", Rejected, _TOO_LARGE),
-    _ErrorRule("corrupt cluster", Rejected, "Replace the member with the CORRUPT alarm, then disarm the alarm."),
+    _ErrorRule(
+        "corrupt cluster",
+        Rejected,
+        "If a majority of the voters has no CORRUPT alarm, stop the member with the alarm, rename its data directory, "
+        "replace the member, and then disarm the alarm. Otherwise, stop no member, and restore a backup.",
+    ),
     _ErrorRule(
         "CommonName of client sending a request against gateway will be ignored",
         Unauthenticated,

@@ -88,6 +88,9 @@ class Gateway:
         self._log_in()
         return self._ask(path, body)
 
+    def close(self) -> None:
+        self._connection.close()
+
     def _log_in(self) -> None:
         if self._connection.sock is None:
             try:

@@ -19,9 +19,9 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_entries import snapshot_time
 from ansible_collections.quorum.etcd.tests.lab.writer import Gateway, User, to_base64
-from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Host, MakeCluster, soak
+from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Host, MakeCluster
 
-pytestmark = soak
+pytestmark = pytest.mark.soak
 
 MIB = 1 << 20
 STATUS, TOO_SMALL = "quorum.etcd.status", "[backup-disk-too-small]"

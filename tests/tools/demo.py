@@ -13,6 +13,7 @@ The Molecule scenario "local" uses ``prepare`` and ``stop`` for its own cluster,
 
 from __future__ import annotations
 
+import shlex
 import subprocess
 import sys
 import typing as t
@@ -31,6 +32,9 @@ NEXT_STEPS = """
 Talk to it:    {etcdctl} --endpoints={endpoints} put greeting hello
 Change it:     edit {inventory}, and run "make demo" again
 Stop it:       make demo-stop
+
+Other playbooks, such as the status in the summary above, only find the demo with these variables:
+{variables} .venv/bin/ansible-playbook -i {inventory} quorum.etcd.status
 """
 
 
@@ -66,7 +70,8 @@ def start() -> None:
     for words in (("member", "list", "--write-out=table"), ("endpoint", "health")):
         print(f"\n$ etcdctl {' '.join(words)}", flush=True)
         subprocess.run([etcdctl, f"--endpoints={ENDPOINTS}", *words], cwd=ROOT, check=True)
-    print(NEXT_STEPS.format(etcdctl=etcdctl, endpoints=ENDPOINTS, inventory=INVENTORY).rstrip())
+    variables = f"ETCD_LOCAL_DIR={shlex.quote(str(DIRECTORY))} ANSIBLE_COLLECTIONS_PATH={CACHE.relative_to(ROOT)}"
+    print(NEXT_STEPS.format(etcdctl=etcdctl, endpoints=ENDPOINTS, inventory=INVENTORY, variables=variables).rstrip())
 
 
 def stop(directory: Path = DIRECTORY) -> None:

@@ -297,7 +297,9 @@ etcd_restore:
       lost, use -e etcd_restore=survivors.
   moment:
     problem: "etcd_restore: {moment} cannot be restored from the hosts. {kept}"
-    remedy: "A restic repository may have it: add restic@ before the time."
+    remedy: >-
+      If the cluster has a restic repository, add restic@ before the time. Otherwise, set etcd_restore to another
+      time, or to a snapshot.
   time:
     problem: "etcd_restore: {when!r} is not a time."
     remedy: "Write it like this: restic@2026-12-21T14:05"

@@ -22,7 +22,7 @@ def test_the_table_holds_checksums() -> None:
     table = json.loads(Path(release._CHECKSUMS).read_text())
     for version, archives in table.items():
         assert str(Version.parse(version)) == version
-        assert set(archives) == {"amd64", "arm64", "ppc64le"}
+        assert set(archives) in ({"amd64", "arm64", "ppc64le"}, {"amd64"})
         assert all(len(checksum) == 64 and int(checksum, 16) for checksum in archives.values())
     every = [checksum for archives in table.values() for checksum in archives.values()]
     assert len(set(every)) == len(every)

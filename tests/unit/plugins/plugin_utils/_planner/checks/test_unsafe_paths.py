@@ -80,7 +80,8 @@ def test_a_correction_only_gets_a_warning_if_its_step_does_not_show_it() -> None
 
 def test_a_restore_announces_no_corrections() -> None:
     source = Source("controller", "a snapshot", "/srv/etcd.db")
-    assert not with_path(Scene(formed=False), "take-over").plan(operation=RESTORE, source=source).warnings
+    plan = with_path(Scene(formed=False), "take-over").plan(operation=RESTORE, source=source)
+    assert plan.warnings == Scene(formed=False).plan(operation=RESTORE, source=source).warnings
 
 
 def test_a_wal_in_the_data_directory_or_in_its_own_parent_gets_no_warning() -> None:

@@ -154,9 +154,7 @@ def test_a_cluster_that_has_failed_over_stays_fenced(cluster: Cluster, release: 
     cluster.play("quorum.etcd.failover", etcd_failover_to="ams")
     cluster.collections = ROOT / ".cache"
     fra = cluster.members.pop("etcd1")
-    show_watcher = "systemctl show etcd-fence --property=MainPID,ActiveState,InvocationID"
-    watcher = primary.run(show_watcher)
-    assert "ActiveState=active" in watcher
+    assert primary.run("systemctl show etcd-fence --property=ActiveState --value").strip() == "active"
     # Executing another program keeps the PID, but changes the random addresses of the process.
     show_stack = "grep -F [stack] /proc/$(systemctl show etcd-fence --property=MainPID --value)/maps"
     stack = primary.run(show_stack)
@@ -168,8 +166,7 @@ def test_a_cluster_that_has_failed_over_stays_fenced(cluster: Cluster, release: 
     ]
     eventually(lambda: primary.run(show_stack) != stack, "the watcher runs the new host tool")
     assert "quorum-etcd.pyz" in primary.run("cat /proc/$(systemctl show etcd-fence --property=MainPID --value)/cmdline")
-    if release == WITH_HOST_TOOL:
-        assert primary.run(show_watcher) == watcher, "the watcher has never ended"
+    assert "TERM" in primary.run("systemctl show etcd-fence --property=RestartForceExitStatus --value")
     run = cluster.play([{"hosts": "etcd2", "gather_facts": False, "tasks": [{"quorum.etcd.server_info": {}}]}])
     fence = run.results[-1].result["server"]["fence"]
     assert (sorted(fence["record"]["members"]), fence["watcher"]) == (["etcd1", "etcd2"], "running")

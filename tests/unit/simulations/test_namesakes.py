@@ -16,6 +16,10 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.difference_note import (
+    read_difference,
+    record_comparison,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, prune
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import remove_metrics, write_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import verify_and_record_store
@@ -33,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     write_piece,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.comparison import Comparison
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restore_note import read_restore_note
@@ -177,6 +182,15 @@ def names(_place: Path) -> None:
     assert not choose_retained(Served("", before), "", "", Usage())
 
 
+def differences(place: Path) -> None:
+    difference = Comparison(time=1.0, revision=5, groups=(("1", "2"), ("3",)), voters=3)
+    agreement = Comparison(time=2.0, revision=6, groups=(("1", "2", "3"),), voters=3)
+    record_comparison(str(place), "a1", difference, ("1", "2", "3"))
+    assert read_difference(str(place), "b1") is None
+    record_comparison(str(place), "b1", agreement, ("1", "2", "3"))
+    assert read_difference(str(place), "a1") == difference
+
+
 PLACES = {
     "`.etcd/pki/CLUSTER`": authorities,
     "`.etcd/backups/CLUSTER`": copies,
@@ -185,6 +199,7 @@ PLACES = {
     "`/var/backups/etcd`": snapshots,
     "`CLUSTER.log`": logs,
     "`CLUSTER-SERVICE.stored`": notes,
+    "`.CLUSTER_ID.difference`": differences,
     "the restic repository": repository,
     "`restored`": data,
     "`backup.json` and `backup.env`": schedules,

@@ -254,8 +254,8 @@ class History:
     def _find_possible_recoveries(self, originals: set[str]) -> set[str]:
         """Return the undeclared restores of these clusters that may be in use, although their originals make backups.
 
-        Lost machines that return after a recovery make backups again, so the recovered cluster looks like a copy. That
-        doubt ends when the original has outlived the restored cluster.
+        Left-behind members that return after a recovery make backups again, so the recovered cluster looks like a copy.
+        That doubt ends when the original has outlived the restored cluster.
         """
         return {
             each
@@ -547,6 +547,11 @@ def is_successor(cluster_id: str, other_id: str) -> bool:
     :raises ValueError: an ID is empty or not hexadecimal.
     """
     return is_related(cluster_id, other_id) and distance(cluster_id, other_id) > 0
+
+
+def continues_any_cluster(cluster_ids: t.Iterable[str], other_id: str) -> bool:
+    """Return whether ``other_id`` is one of these cluster IDs, or the ID of a later restore of such a cluster."""
+    return any(other_id == each or has_successor_id(each, other_id) for each in cluster_ids)
 
 
 def has_successor_id(cluster_id: str, other_id: str) -> bool:

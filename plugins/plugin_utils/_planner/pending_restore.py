@@ -17,7 +17,7 @@ import typing as t
 from ...module_utils._cluster.fencing_rules import PENDING_RESTORE
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.left_behind_members import LeftBehindMember, select_left_behind
-from ...module_utils._core.lineage import has_successor_id
+from ...module_utils._core.lineage import continues_any_cluster
 from ...module_utils._core.model import ObservedHost, ServerAtLeftBehindAddress
 from ...module_utils._core.settings.data_directories import is_staging_path
 from ...module_utils._core.text import escape_unprintable, format_extra_vars_option
@@ -102,8 +102,7 @@ def find_serving_members(
     serving_ids = {
         address: server.cluster_id
         for address, server in collect_servers(observed).items()
-        if server.cluster_id and server.has_quorum is not False
-        if any(server.cluster_id == each or has_successor_id(each, server.cluster_id) for each in known_ids)
+        if server.cluster_id and server.has_quorum is not False and continues_any_cluster(known_ids, server.cluster_id)
     }
     return {member: serving_ids[member.address] for member in left_behind if member.address in serving_ids}
 

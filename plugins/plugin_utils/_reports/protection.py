@@ -58,7 +58,7 @@ def _forecast_desired_schedules(members: t.Sequence[PlayHost]) -> list[backup_sp
     hosts, accepting = [], set()
     for member in members:
         spec, observed = member.parsed_spec[0], member.observed
-        if spec is None or observed is None or not takes_backups(spec) or spec.name in spec.remove or observed.proxy:
+        if spec is None or observed is None or not takes_backups(spec) or spec.is_leaving or observed.proxy:
             continue
         with contextlib.suppress(ValueError):  # the plan reports invalid durations
             every, keep = parse_duration(spec.backup_every), parse_duration(spec.backup_keep)

@@ -23,7 +23,7 @@ from ..._core.left_behind_members import (
     select_left_behind,
     without_fencing,
 )
-from ..._core.lineage import has_successor_id
+from ..._core.lineage import continues_any_cluster
 from ..._core.model import FenceRecord, ObservedData, ServerAtLeftBehindAddress, StoredMember
 from ..._data_directory.bolt import READ_ERRORS
 from ..._data_directory.datadir import read_database_members
@@ -82,8 +82,7 @@ def verify_members_do_not_serve(
     serving_addresses = {
         server.address
         for server in servers
-        if server.has_quorum is not False
-        if any(server.cluster_id == each or has_successor_id(each, server.cluster_id) for each in former_ids)
+        if server.has_quorum is not False and continues_any_cluster(former_ids, server.cluster_id)
     }
     serving = ", ".join(str(member) for member in members if member.address in serving_addresses)
     if serving:

@@ -227,7 +227,7 @@ def reason_to_wait(
     if start.is_overridden:
         return ""
     remembered = [doubt.answer for doubt in doubts]
-    if start.is_restart or _is_back_in_time(member, start, answers):
+    if start.is_restart or _was_briefly_away(member, start, answers):
         answers = [answer for answer in answers if not is_stranger(member, answer)]
         remembered = [answer for answer in remembered if not is_stranger(member, answer)]
     current = _reason_to_doubt(member, answers)
@@ -243,7 +243,7 @@ def is_stranger(member: LocalMember, answer: Answer) -> bool:
     return is_suspicious(member, answer) and not is_relative
 
 
-def _is_back_in_time(member: LocalMember, start: Start, answers: t.Iterable[Answer]) -> bool:
+def _was_briefly_away(member: LocalMember, start: Start, answers: t.Iterable[Answer]) -> bool:
     """Return whether a voter was only briefly away, and forms a majority with running members of its cluster.
 
     A host without a hardware clock boots with the time of its shutdown. So the host's own clock is never enough, and

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Word the problem of a server whose data files were deleted, for the host and for the status of its cluster."""
+"""Define the phrases about deleted data files that both the host and the status of its cluster use."""
 
 from __future__ import annotations
 

@@ -655,7 +655,7 @@ class ObservedHistory:
 
 
 REPEATED_CRASHES = 3
-"""From this number of automatic restarts on, the crashes of the last day are counted and reported."""
+"""The number of crashes within a day at which the status reports a member."""
 
 
 @dataclasses.dataclass(frozen=True)

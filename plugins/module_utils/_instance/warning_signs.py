@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Examine the signs that a running member or its backups will soon fail. Without such a sign, this costs nothing."""
+"""Examine the signs that a running member or its backups will soon fail."""
 
 from __future__ import annotations
 

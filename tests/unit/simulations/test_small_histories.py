@@ -100,7 +100,7 @@ def test_the_search_finds_a_restore_that_drops_its_own_record(monkeypatch: pytes
 
 
 def test_the_search_finds_a_stranger_that_blocks_a_reboot(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(fencing_rules, "_is_back_in_time", lambda *_arguments: False)
+    monkeypatch.setattr(fencing_rules, "_was_briefly_away", lambda *_arguments: False)
     assert len(find_shortest_history(FENCED, Bounds(1, 0), MAJORITY_RETURNS)) == 1
 
 

@@ -81,7 +81,7 @@ def make_room(config: Config, owner: Ids | None, seen: Cluster) -> SnapshotNeeds
 
 
 def _refuse_if_clock_is_in_doubt(config: Config, upcoming: Snapshot, needed_bytes: int) -> None:
-    """Raise ``SnapshotError`` if the snapshots that were just spared would make room, were the clock trusted."""
+    """Raise ``SnapshotError`` if only the guard against jumps of the clock prevents deleting enough snapshots."""
     directory = config["directory"]
     old = list_deletable_snapshots(directory, upcoming, config["keep"], upcoming.time, steady_since=-math.inf)[0]
     if shutil.disk_usage(directory).free + sum(measure_file(snapshot.path) for snapshot in old) >= needed_bytes:

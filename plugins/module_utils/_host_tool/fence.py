@@ -225,7 +225,7 @@ def _queue_job(verb: str, service: str) -> int:
     """Queue a stop or a restart without waiting, log a failure, and return the exit status of ``systemctl``."""
     status, _output, error = run_command(["systemctl", verb, "--no-block", f"{service}.service"])
     if status:
-        _log(f"{service} could not be stopped: {error.strip()}")
+        _log(f"systemctl could not {verb} {service}: {error.strip()}")
     return status
 
 

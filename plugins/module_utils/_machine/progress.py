@@ -28,6 +28,9 @@ STALL_TIMEOUT_SECONDS = (
 # an idle etcd server sends heartbeats.
 IDLE_WORK_PER_SECOND, IDLE_SERVER_WORK_PER_SECOND = 0.001, 0.1
 _POLL_SECONDS = 1.0
+_WATCH_SECONDS = 0.005
+
+Watch = t.Callable[["subprocess.Popen[str]"], None]
 
 
 def cpu_seconds(pid: int) -> float:
@@ -141,12 +144,13 @@ class Progress:
 
 
 def run_until_stalled(
-    command: t.Sequence[str], patience: float = STALL_TIMEOUT_SECONDS, **options: t.Any
+    command: t.Sequence[str], patience: float = STALL_TIMEOUT_SECONDS, watch: Watch | None = None, **options: t.Any
 ) -> subprocess.CompletedProcess[str]:
     """Run a command for as long as it makes progress, and return its exit code and captured output.
 
     Progress is CPU time or I/O of the command's own process. ``options`` are passed to ``Popen``.
 
+    :param watch: called with the running process every few milliseconds. If the call fails, the process is killed.
     :raises OSError: the command cannot be started.
     :raises subprocess.TimeoutExpired: the command made no progress for ``patience`` seconds, and was killed.
     """
@@ -155,7 +159,7 @@ def run_until_stalled(
     with subprocess.Popen(command, stdout=pipe, stderr=pipe, text=True, errors="replace", **options) as process:
         while True:
             try:
-                out, problem = process.communicate(timeout=_POLL_SECONDS)
+                out, problem = _wait_for_output(process, watch)
             except subprocess.TimeoutExpired:
                 if progress.check_stalled(time.monotonic(), measure_work(process.pid)):
                     process.kill()
@@ -165,3 +169,18 @@ def run_until_stalled(
                 raise
             else:
                 return subprocess.CompletedProcess(command, process.returncode, out, problem)
+
+
+def _wait_for_output(process: subprocess.Popen[str], watch: Watch | None) -> tuple[str, str]:
+    """Wait for a process to end, and return its stdout and stderr.
+
+    :raises subprocess.TimeoutExpired: the process still runs after ``_POLL_SECONDS``.
+    """
+    if watch is None:
+        return process.communicate(timeout=_POLL_SECONDS)
+    deadline = time.monotonic() + _POLL_SECONDS
+    while time.monotonic() < deadline:
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            return process.communicate(timeout=_WATCH_SECONDS)
+        watch(process)
+    raise subprocess.TimeoutExpired(process.args, _POLL_SECONDS)

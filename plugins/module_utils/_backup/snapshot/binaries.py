@@ -27,10 +27,11 @@ from ..._core.duration import DAY_SECONDS
 from ..._core.errors import Refused
 from ..._core.formats.server_log import parse_line
 from ..._core.settings.envfile import parse
-from ..._machine.files import move_atomically, read_text, sync
-from ..._machine.progress import STALL_TIMEOUT_SECONDS, run_until_stalled
+from ..._machine.files import move_atomically, read_text, reporting_os_errors, sync
+from ..._machine.progress import STALL_TIMEOUT_SECONDS, Watch, run_until_stalled
 from ..._machine.trust import require_trusted
 from .files import DAMAGED, PARTIAL, SnapshotError
+from .pacing import WritePacer
 from .unprivileged import (
     Ids,
     Shared,
@@ -182,22 +183,24 @@ class Binaries:
     def save(self, path: str, endpoint: str = "") -> None:
         """Save a snapshot of the member at ``endpoint``, by default ``self.endpoint``, to the file ``path``.
 
-        This does not block the member's clients.
+        This does not block the member's clients. The directory of ``path`` must be private, see ``WritePacer``.
 
         :raises SnapshotError: etcdctl failed.
         """
-        code, _out, problem = self._run("etcdctl", "snapshot", "save", path, endpoint=endpoint)
+        watch = _pace_writes(os.path.dirname(path))
+        code, _out, problem = self._run("etcdctl", "snapshot", "save", path, endpoint=endpoint, watch=watch)
         if code:
             self._raise_login_failure(problem, endpoint)
             raise SnapshotError(f"{endpoint or self.endpoint} returned no snapshot: {failure_reason(problem, code)}")
 
-    def restore(self, path: str, data_dir: str, *options: str) -> None:
+    def restore(self, path: str, data_dir: str, *options: str, paced: bool = False) -> None:
         """Create a data directory from a snapshot, and verify the snapshot's checksum.
 
         If the binary does not know ``--bump-revision``, as in etcd 3.4, it runs again without that option and
         ``--mark-compacted``. The parent of ``data_dir`` must be private, see ``scratch_directory``.
 
         :param options: further arguments for ``snapshot restore``.
+        :param paced: whether a member on the same disk matters more than speed, see ``WritePacer``.
         :raises SnapshotError: the snapshot is damaged or unreadable, there is not enough disk space, or the binary
             fails for another reason.
         """
@@ -212,10 +215,11 @@ class Binaries:
                     raise SnapshotError(f"{path} cannot be read: {error.strerror}.") from None
                 target = stack.enter_context(lend_directory(output, self.owner))
                 call = (program, "snapshot", "restore", source.path, "--data-dir", os.path.join(target.path, "data"))
-                code, _out, problem = self._run_unprivileged(*call, *options, shared=(source, target))
+                watch = _pace_writes(output) if paced else None
+                code, _out, problem = self._run_unprivileged(*call, *options, shared=(source, target), watch=watch)
                 if code and "unknown flag: --bump-revision" in problem:
                     known = (option for option in options if not option.startswith(_REVISION_OPTIONS))
-                    code, _out, problem = self._run_unprivileged(*call, *known, shared=(source, target))
+                    code, _out, problem = self._run_unprivileged(*call, *known, shared=(source, target), watch=watch)
             if not code:
                 os.rename(os.path.join(output, "data"), data_dir)
         if code and "missing hash" in problem:
@@ -229,18 +233,25 @@ class Binaries:
             raise SnapshotError(f"{path} cannot be restored: {failure_reason(problem, code)}")
 
     def _run(
-        self, name: str, *words: str, endpoint: str = "", overrides: t.Mapping[str, str] | None = None
+        self,
+        name: str,
+        *words: str,
+        endpoint: str = "",
+        overrides: t.Mapping[str, str] | None = None,
+        watch: Watch | None = None,
     ) -> tuple[int, str, str]:
         """Run a binary as the current user with the connection variables. Return exit code, stdout and stderr."""
         variables = {**self._environment, "ETCDCTL_ENDPOINTS": endpoint or self.endpoint, **(overrides or {})}
         with self._reporting(name, words[0]):
             require_trusted_binary(self.path(name))
             done = run_until_stalled(
-                [self.path(name), *words], env=variables, preexec_fn=set_user_and_parent_death_signal
+                [self.path(name), *words], watch=watch, env=variables, preexec_fn=set_user_and_parent_death_signal
             )
         return done.returncode, done.stdout, done.stderr
 
-    def _run_unprivileged(self, name: str, *words: str, shared: t.Iterable[Shared] = ()) -> tuple[int, str, str]:
+    def _run_unprivileged(
+        self, name: str, *words: str, shared: t.Iterable[Shared] = (), watch: Watch | None = None
+    ) -> tuple[int, str, str]:
         """Run a binary as ``owner``, and return its exit code, stdout and stderr.
 
         The process inherits no variables, because that user can read its environment.
@@ -250,6 +261,7 @@ class Binaries:
         with self._reporting(name, words[0]), share_for_execution(self.path(name), self.owner) as binary:
             done = run_until_stalled(
                 [self.path(name), *words],
+                watch=watch,
                 executable=binary.path,
                 env={"PATH": _USUAL_PATH},
                 cwd="/",
@@ -271,6 +283,17 @@ class Binaries:
             raise SnapshotError(
                 f"{name} {subcommand} made no progress for {STALL_TIMEOUT_SECONDS:.0f} s, and was killed."
             ) from None
+
+
+def _pace_writes(directory: str) -> Watch:
+    """Return a function for ``run_until_stalled`` that paces the writes below ``directory``."""
+    pacer = WritePacer(directory)
+
+    def watch(process: subprocess.Popen[str]) -> None:
+        with reporting_os_errors(directory, "written", SnapshotError):
+            pacer.flush(process)
+
+    return watch
 
 
 def require_trusted_binary(path: str) -> None:

@@ -21,6 +21,7 @@ from ..._core.lineage import History, Trace, is_in_future
 from ..._core.settings.data_directories import DataDirectories
 from ..._machine.files import list_directory, move_atomically, remove_file, write_atomically
 from ..._machine.owner_files import open_file, read_file
+from .pacing import remove_in_steps
 
 PARTIAL = ".partial-"
 CHECKSUM_SIZE = 32  # bytes at the end of a snapshot: the SHA-256 of the rest
@@ -238,8 +239,8 @@ def list_deletable_snapshots(
 
 def remove_snapshot(snapshot: Snapshot) -> None:
     """Delete a snapshot with its description. Another process may have deleted these files already."""
-    for file in (snapshot.path, f"{snapshot.path}.json"):
-        remove_file(file)
+    remove_in_steps(snapshot.path)
+    remove_file(f"{snapshot.path}.json")
 
 
 def _select_expired(

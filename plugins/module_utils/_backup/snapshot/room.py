@@ -22,11 +22,11 @@ from ..._core.backup_space import (
     count_test_restore_bytes,
 )
 from ..._core.duration import HOUR_SECONDS
-from ..._machine.files import remove_file
 from ..disk_usage import measure_archive, measure_file
 from .files import Snapshot, SnapshotError, list_deletable_snapshots, prune_descriptions, remove_snapshot
 from .metrics import Config
 from .order import read_position
+from .pacing import remove_in_steps
 from .reserve import measure_reserve
 from .restic import Restic
 from .restic_entries import Entry, stored_numbers, tagged_cluster_ids
@@ -135,7 +135,7 @@ def _delete_for_first_goal(config: Config, upcoming: Snapshot, goals: t.Sequence
         if snapshot in expired:
             remove_snapshot(snapshot)
         else:
-            remove_file(snapshot.path)  # the description stays, see ``list_deleted_snapshots``
+            remove_in_steps(snapshot.path)  # the description stays, see ``list_deleted_snapshots``
         reason = "it has expired" if snapshot in expired else "the repository holds it"
         sys.stderr.write(f"{snapshot.path} is deleted to make room, because {reason}.\n")
     return count is not None

@@ -25,12 +25,14 @@ import typing as t
 from ..._core.backup_space import LARGE_DATABASE_BYTES, NEW_WAL_BYTES, SnapshotNeeds, calculate_snapshot_needs
 from ..._core.comparison import Comparison, group_equal_hashes
 from ..._core.errors import not_a_member_error, other_cluster_error
+from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.restore_note import read_restore_note
-from ..._machine.files import remove_file, require_free_space
+from ..._machine.files import list_directory, require_free_space
 from .binaries import Binaries
 from .difference_note import read_difference, record_comparison
 from .directory import lock_backup_directory, make_directory, require_mounted, service_user_name
 from .files import PARTIAL, Snapshot, SnapshotError, move_snapshot_into, required_space, safe_file_name, verify
+from .pacing import remove_in_steps
 from .server import Hash, run_temporary_server
 from .unprivileged import scratch_directory
 
@@ -212,7 +214,7 @@ def take_verified_snapshot(
         attempts = 0
         while True:
             attempts += 1
-            with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
+            with _partial_directory(directory) as temporary:
                 snapshot = _save_and_verify(programs, seen, cluster, temporary, needs, prove=prove)
                 if (
                     snapshot.problem != DISCARDED
@@ -220,6 +222,18 @@ def take_verified_snapshot(
                     or time.time() - snapshot.time > _MAX_REPEATABLE_SECONDS
                 ):
                     return move_snapshot_into(snapshot, directory)
+
+
+@contextlib.contextmanager
+def _partial_directory(directory: str) -> t.Iterator[str]:
+    """Create a temporary directory for snapshots in ``directory``, and remove its remaining snapshots in steps."""
+    with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=directory) as temporary:
+        try:
+            yield temporary
+        finally:
+            for name in list_directory(temporary):
+                with contextlib.suppress(OSError):
+                    remove_in_steps(os.path.join(temporary, name))
 
 
 def _save_and_verify(
@@ -273,7 +287,7 @@ def _hash_members(programs: Binaries, seen: Cluster, path: str, directory: str) 
 
     :raises SnapshotError: the snapshot is damaged.
     """
-    content = hash_snapshot(programs, path, directory)
+    content = hash_snapshot(programs, path, directory, paced=True)
     stall = _describe_stall(content)
     return _Hashes(content, {} if stall else seen.hashes(content.revision), stall)
 
@@ -298,35 +312,39 @@ def _hash_other_snapshots(
     members = {}
     with contextlib.suppress(SnapshotError):  # the first snapshot is still usable without the second
         programs.save(second, other)
-    content = hash_snapshot(programs, path, directory)
+    content = hash_snapshot(programs, path, directory, paced=True)
     with contextlib.suppress(SnapshotError):
-        members[other] = hash_snapshot(programs, second, directory, content.revision)
+        members[other] = hash_snapshot(programs, second, directory, content.revision, paced=True)
     if not _select_comparable(content, members):
         return _Hashes(content, members)
     members[programs.endpoint] = content
     is_in_doubt = members[other].value != content.value or read_difference(os.path.dirname(directory), seen.ids[0])
     further_urls = seen.list_other_voter_urls() if is_in_doubt and seen.identify_voter(other) else []
     for url in (url for url in further_urls if seen.identify_voter(url) != seen.identify_voter(other)):
-        remove_file(second)  # there may be no space for a third snapshot
+        remove_in_steps(second)  # there may be no space for a third snapshot
         with contextlib.suppress(SnapshotError):
             programs.save(second, url)
-            members[url] = hash_snapshot(programs, second, directory, content.revision)
+            members[url] = hash_snapshot(programs, second, directory, content.revision, paced=True)
     return _Hashes(content, members)
 
 
-def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int = 0) -> Hash:
+def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int = 0, *, paced: bool = False) -> Hash:
     """Restore a snapshot below ``directory``, start a temporary server on it, and return the server's hash.
 
     The hash is taken at ``revision``, or at the latest revision if that is 0.
 
+    :param paced: whether to write and delete the restored database in steps, as a backup does.
     :raises SnapshotError: the snapshot is damaged, etcd does not start with it, or it lacks ``revision``.
     """
     size = os.path.getsize(path) if os.path.exists(path) else 0
     with scratch_directory(directory, programs.owner, required_space(size) + NEW_WAL_BYTES) as scratch:
         data_dir = os.path.join(scratch, "data")
-        programs.restore(path, data_dir)
+        programs.restore(path, data_dir, paced=paced)
         with run_temporary_server(programs, data_dir, leaderless=50) as server:
-            return server.hash(revision)
+            content = server.hash(revision)
+        if paced:
+            remove_in_steps(DataDirectories.of(data_dir).database)
+        return content
 
 
 def compare_with_cluster(seen: Cluster, hashed: Hash) -> str:

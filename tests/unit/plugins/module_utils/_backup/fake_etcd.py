@@ -53,6 +53,7 @@ class FakeEtcd:
     :ivar unhealthy: the endpoints of members that are down.
     :ivar calls: the endpoint and the arguments of each call of etcdctl.
     :ivar restore_options: the options of each call of ``etcdutl snapshot restore``.
+    :ivar paced: for each snapshot that was saved or restored, whether its writes were paced.
     :ivar servers: the temporary servers that were started.
     :ivar server_delay_polls: how often a temporary server is polled before it has applied its WAL.
     """
@@ -71,6 +72,7 @@ class FakeEtcd:
         self.calls: list[tuple[str, ...]] = []
         self.connections: list[dict[str, str]] = []
         self.restore_options: list[tuple[str, ...]] = []
+        self.paced: list[bool] = []
         self.servers: list[FakeServer] = []
         self.server_delay_polls = 0
         self.server_failures = 0
@@ -82,12 +84,15 @@ class FakeEtcd:
         monkeypatch.setattr(Binaries, "_run_unprivileged", self._run_unprivileged)
         self.binaries = Binaries(self.directory)
 
-    def _run_etcdctl(self, programs: Binaries, _name: str, *words: str, endpoint: str = "") -> tuple[int, str, str]:
+    def _run_etcdctl(
+        self, programs: Binaries, _name: str, *words: str, endpoint: str = "", watch: object = None
+    ) -> tuple[int, str, str]:
         words = words[words.index("json") + 1 :] if "json" in words else words
         self.calls.append((endpoint, *words))
         self.connections.append(programs.connection)
         store = self.other_stores.get(endpoint or "u1", self.store)
         if words[:2] == ("snapshot", "save"):
+            self.paced.append(watch is not None)
             Path(words[2]).write_bytes(with_checksum(store.encode()))
             return 0, "", ""
         if not self.has_quorum and words != ("endpoint", "status"):
@@ -113,10 +118,13 @@ class FakeEtcd:
             return {"header": {"cluster_id": 0xC1}, "members": members}
         return {}
 
-    def _run_unprivileged(self, name: str, *words: str, shared: object = ()) -> tuple[int, str, str]:
+    def _run_unprivileged(
+        self, name: str, *words: str, shared: object = (), watch: object = None
+    ) -> tuple[int, str, str]:
         if name == "etcd":
             return 0, f"etcd Version: {self.version}" if words == ("--version",) else self.help, ""
         _snapshot, _restore, source, _option, data_dir, *options = words
+        self.paced.append(watch is not None)
         self.restore_options.append(tuple(options))
         if "--skip-hash-check" not in options and not is_intact(source):
             return 1, "", "Error: expected sha256"

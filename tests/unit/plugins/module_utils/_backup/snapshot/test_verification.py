@@ -92,7 +92,7 @@ def test_members_are_compared_as_far_as_their_clients_can_wait(
         clock[0] += 200 * seconds
 
     monkeypatch.setattr(Binaries, "save", save)
-    monkeypatch.setattr(verification, "hash_snapshot", lambda *_args: Hash(7, 1, 0, seconds=seconds))
+    monkeypatch.setattr(verification, "hash_snapshot", lambda *_args, **_options: Hash(7, 1, 0, seconds=seconds))
     monkeypatch.setattr("time.time", lambda: clock[0])
     programs = FakePrograms(1, {})
     programs.compacted = compacted
@@ -122,7 +122,7 @@ def test_a_large_snapshot_is_kept_whatever_prevents_a_second_one(
         if not free:
             monkeypatch.setattr("shutil.disk_usage", lambda _path: SimpleNamespace(free=0))
 
-    def hash_of(_programs: Binaries, path: str, *_more: object) -> Hash:
+    def hash_of(_programs: Binaries, path: str, *_more: object, **_options: object) -> Hash:
         if not os.path.exists(path):
             raise SnapshotError(f"{path} cannot be restored")
         return Hash(7, 1, 0, seconds=9.0)
@@ -190,6 +190,20 @@ def test_a_large_snapshot_is_compared_with_a_snapshot_of_another_member(
     vars(etcd).update({"database_bytes": 33 << 20, **state})
     assert take(etcd, tmp_path, prove="prove" not in state).proven == ("prove" not in state)
     assert [call[0] for call in etcd.calls if call[1] == "snapshot"][1:] == ([second_source] if second_source else [])
+
+
+def test_a_backup_paces_all_its_copies_but_a_restore_does_not(
+    etcd: FakeEtcd, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    removed: list[str] = []
+    monkeypatch.setattr(verification, "remove_in_steps", lambda path: removed.append(Path(path).name.split(".")[-1]))
+    etcd.database_bytes = 33 << 20
+    snapshot = take(etcd, tmp_path)
+    assert (etcd.paced, removed) == ([True] * 4, ["db", "db", "second"])
+
+    verification.hash_snapshot(etcd.binaries, snapshot.path, str(tmp_path))
+    etcd.binaries.restore(snapshot.path, str(tmp_path / "restored"))
+    assert (etcd.paced[4:], removed[3:]) == ([False, False], [])
 
 
 def test_a_large_snapshot_that_the_second_snapshot_contradicts_is_not_kept(

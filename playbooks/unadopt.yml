@@ -22,8 +22,8 @@
 - name: Return adopted members to their previous units
   hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false
+  # A batch that fails ends the play. With any_errors_fatal, Ansible would continue after an unreachable host.
   serial: 1
-  any_errors_fatal: true
   tasks:
     - name: Return the member to its previous unit
       ansible.builtin.import_role:

@@ -148,7 +148,7 @@ in_checkout = pytest.mark.skipif(
 )
 
 
-def played(tmp_path: Path, plays: str, extra: t.Mapping[str, t.Any], **environment: str) -> str:
+def played(tmp_path: Path, plays: str, extra: t.Mapping[str, t.Any], *, fails: bool = False, **environment: str) -> str:
     """Run plays on hosts with a local connection, and return the output."""
     (tmp_path / "vars.json").write_text(json.dumps(extra))
     inventory = {
@@ -182,5 +182,5 @@ def played(tmp_path: Path, plays: str, extra: t.Mapping[str, t.Any], **environme
         check=False,
         timeout=600,
     )
-    assert done.returncode == 0, done.stdout + done.stderr
+    assert bool(done.returncode) == fails, done.stdout + done.stderr
     return done.stdout

@@ -6,10 +6,13 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
+from pathlib import Path
 from unittest import mock
 
 import pytest
+import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
@@ -19,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import enc
 from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.reboots import Reboot
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import CHECKOUT, in_checkout, played
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.role_variables import HostVars, act, role
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 
@@ -92,3 +96,29 @@ def test_an_empty_service_does_not_select_the_default_server() -> None:
 def test_an_unadoption_warns_about_a_misspelled_variable() -> None:
     (warning,) = run_action("unadopted", etcd_servise="db")[0]["warnings"]
     assert "etcd_servise" in warning
+
+
+@pytest.mark.long
+@in_checkout
+@pytest.mark.parametrize("fault", ["unreachable", "failed"])
+@pytest.mark.parametrize(("faulty_play", "returned"), [(0, []), (1, ["etcd1"])], ids=["check", "return"])
+def test_an_unadoption_returns_no_member_after_a_fault(
+    tmp_path: Path, fault: str, faulty_play: int, returned: list[str]
+) -> None:
+    """Run the plays of the playbook with substitutes for the role's tasks."""
+    ssh = tmp_path / "ssh"
+    ssh.write_text("#!/bin/sh\nexit 255\n")
+    ssh.chmod(0o700)
+    lost_connection = {"ansible_connection": "ssh", "ansible_ssh_executable": str(ssh)}
+    faults = {
+        "unreachable": {"ansible.builtin.raw": "true", "vars": lost_connection},
+        "failed": {"ansible.builtin.fail": {}},
+    }
+    plays = yaml.safe_load((CHECKOUT / "playbooks/unadopt.yml").read_text())
+    for play, verb in zip(plays, ("CHECKED", "RETURNED")):
+        tasks = [{**faults[fault], "when": "inventory_hostname == 'etcd2'"}] if play is plays[faulty_play] else []
+        tasks.append({"ansible.builtin.debug": {"msg": verb + " {{ inventory_hostname }}"}})
+        play["tasks"] = [{"block": tasks, "always": [{"ansible.builtin.debug": {"msg": "summary"}}]}]
+    stdout = played(tmp_path, yaml.safe_dump(plays), {}, fails=True)
+    assert f"{fault}=1" in stdout
+    assert re.findall(r"RETURNED (\w+)", stdout) == returned

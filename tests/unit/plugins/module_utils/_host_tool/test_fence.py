@@ -9,12 +9,15 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import http.server
+import os
 import socket
 import ssl
+import sys
 import threading
 import time
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
@@ -56,6 +59,7 @@ class Machine(http.server.ThreadingHTTPServer):
     def __init__(self, override: Path) -> None:
         super().__init__(("127.0.0.1", 0), PeerPort)
         self.override = override
+        self.tool = override.with_name("quorum-etcd.pyz")
         self.answer = UNRELATED
         self.peers = [Peer("ams1", f"http://127.0.0.1:{self.server_port}", is_listed=True)]
         self.member = LocalMember(OWN)
@@ -91,7 +95,6 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[Machi
             "run_command": machine.run_command,
             "write_wait_reason": lambda _service, _invocation_id, reason: setattr(machine, "doubt", reason),
             "_prepare_inquiry_from_options": machine.prepare,
-            "_read_tool_inode": lambda: 1,
             "_DOUBT_PAUSE_SECONDS": 0.01,
             "_WATCH_INTERVAL_SECONDS": 0.05,
             "_START_TIMEOUT_SECONDS": SILENCE_SECONDS,
@@ -102,6 +105,8 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[Machi
         monkeypatch.setattr(check, "override_path", lambda _service: str(machine.override))
         monkeypatch.setattr(start_permit, "_DIRECTORY", str(tmp_path))
         monkeypatch.setenv("INVOCATION_ID", "1")
+        machine.tool.touch()
+        monkeypatch.setattr(sys, "argv", [str(machine.tool)])
         threading.Thread(target=machine.serve_forever, args=(0.01,), daemon=True).start()
         yield machine
         machine.shutdown()
@@ -220,3 +225,18 @@ def test_a_silent_peer_does_not_delay_the_watcher(machine: Machine) -> None:
         machine.answer = SUCCESSOR
         assert watcher.result(LIMIT_SECONDS) == 0
     assert machine.commands == [["systemctl", "stop", "--no-block", "etcd.service"]]
+
+
+def test_the_watcher_becomes_a_new_host_tool_without_ending(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+    execv = mock.Mock(side_effect=InterruptedError)  # the real function does not return either
+    monkeypatch.setattr(os, "execv", execv)
+    machine.answer = OWN
+    watcher = start_in_thread(lambda: fence.main("", ["--watch"]))
+    machine.wait_for_checks()
+    execv.assert_not_called()
+    new_tool = machine.tool.with_suffix(".new")
+    new_tool.touch()
+    new_tool.replace(machine.tool)
+    assert isinstance(watcher.exception(LIMIT_SECONDS), InterruptedError)
+    execv.assert_called_once_with("/etc/etcd/away", ["/etc/etcd/away", "--fence", "--watch"])
+    assert not machine.commands

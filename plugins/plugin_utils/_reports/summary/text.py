@@ -34,6 +34,10 @@ _PENDING_RESTORE = (
     "complete the restore. Without fencing, it completes when most of these hosts start etcd, for example at boot. If "
     "the previous cluster returns first, quorum.etcd.status says how to keep that cluster."
 )
+_STILL_PENDING = (
+    "A restore or a failover has not taken effect, and this run does not complete it. Repeat the command that has "
+    "failed, or see the finding restore-pending above."
+)
 _AFTER_FAILOVER = "Point the applications at the members in this data center."
 
 
@@ -91,6 +95,7 @@ def format_summary(summary: Summary) -> str:
         *_label("members", [line.strip() for line in summary.record.members if is_complete and not failures]),
         *_paragraphs("cause", _list_causes(failures), _MAX_CAUSE_LINES),
         *_paragraphs("pending", [_PENDING_RESTORE] if _leaves_restore_pending(summary) else []),
+        *_paragraphs("pending", [_STILL_PENDING] if _skips_pending_restore(summary) else []),
         *_paragraphs("left out", left_out),
         *_paragraphs("clients", _advise_applications(summary)),
         *_paragraphs("CA files", [summary.record.ca_files_advice]),
@@ -193,6 +198,11 @@ def _leaves_restore_pending(summary: Summary) -> bool:
     return bool(stages) and has_begun and not any(work.effect == HEALTHY for work in progress.done)
 
 
+def _skips_pending_restore(summary: Summary) -> bool:
+    """Return whether a run has found a pending restore, and has planned neither to start nor to remove any server."""
+    return "restore-pending" in summary.finding_codes and not any(work.effect for work in summary.record.work)
+
+
 def _advise_applications(summary: Summary) -> list[str]:
     """Return what applications must do, once any member has started with restored data."""
     has_restored = summary.record.kind == RESTORE and any(work.effect == HEALTHY for work in summary.progress.done)
@@ -210,7 +220,7 @@ def _advise_on_ca_rotation(summary: Summary) -> list[str]:
 def _choose_next_step(summary: Summary) -> tuple[str, str]:
     """Return the label and the text of the last line, which is never wrapped because it may be a command."""
     status = summary.command.replace("{}", "status")
-    if summary.failures:
+    if summary.failures or (_skips_pending_restore(summary) and not summary.progress.done):
         return "status", status
     if not summary.progress.done and _is_left_stopped(summary):
         return "to start", summary.command.replace("{}", "site")

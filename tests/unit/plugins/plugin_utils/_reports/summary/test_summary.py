@@ -119,6 +119,18 @@ def test_a_run_without_changes_points_to_the_findings_of_its_cluster(cluster: st
     assert ("database-nearly-full" in run.text(), "nothing." in run.text()) == (is_named, not is_named)
 
 
+@pytest.mark.parametrize(
+    ("work", "is_pending"),
+    [((), True), ((Work("install etcd on {}", "etcd1", PREPARATION),), True), (RESTARTS, False)],
+    ids=["no work", "other work", "start"],
+)
+def test_a_run_that_leaves_a_restore_pending_says_so(work: tuple[Work, ...], is_pending: bool) -> None:
+    run = Run(*work, scene=Scene().down(1, 2, 3))
+    run.hostvars["etcd1"]["__etcd_plans"]["findings"] = [{"cluster": "etcd", "code": "restore-pending"}]
+    assert ("restore-pending" in run.text()) == is_pending
+    assert run.text().endswith("quorum.etcd.status")
+
+
 def test_a_refusal_during_the_observation_names_its_hosts() -> None:
     assert "etcd1, etcd3: why" in Run().register("__etcd_observed", REFUSED, "etcd1", "etcd3").text()
 

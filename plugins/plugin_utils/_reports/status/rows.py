@@ -138,7 +138,7 @@ def observed_row(entry: RosterEntry, observed: ObservedHost, roster: Roster, vie
         name=server.name or entry.name,
         host=entry.host,
         role=role,
-        healthy=server.healthy and not is_other_server and not _runs_without_data(observed),
+        healthy=server.healthy and not is_other_server and not runs_without_data(observed),
         alarms=tuple(sorted(server.alarms)),
         since=observed.process.started if observed.process else None,
         problem="" if role == "proxy" else ", and ".join(filter(None, problems)),
@@ -149,7 +149,7 @@ def observed_row(entry: RosterEntry, observed: ObservedHost, roster: Roster, vie
     )
 
 
-def _runs_without_data(observed: ObservedHost) -> bool:
+def runs_without_data(observed: ObservedHost) -> bool:
     """Return whether a server is healthy or has a WAL open, although the server's data directory contains no data."""
     is_healthy = observed.local is not None and observed.local.healthy
     return observed.process is not None and not observed.data.initialised and (observed.data.held or is_healthy)
@@ -171,7 +171,7 @@ def _describe_other_data(entry: RosterEntry, observed: ObservedHost, cluster_id:
 def _describe_problem(observed: ObservedHost, member: Member | None) -> str:
     """Return what is wrong with a host's server, or an empty string."""
     local, data = observed.local, observed.data
-    if _runs_without_data(observed):
+    if runs_without_data(observed):
         if data.held:
             return f"its data in {data.path} was moved, or is hidden by a mount: run quorum.etcd.site"
         return f"its data in {data.path} was removed, and it will stop: run quorum.etcd.site"

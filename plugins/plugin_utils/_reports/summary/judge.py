@@ -53,12 +53,14 @@ class ClusterState:
 
     :ivar standbys: the members without a vote.
     :ivar has_lost_member: whether the run has taken down a member since any member last proved a quorum.
+    :ivar without_data: the members whose servers have lost their data. They count for the quorum while they answer.
     """
 
     members: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     standbys: frozenset[str] = frozenset()
     alarms: tuple[str, ...] = ()
     has_lost_member: bool = False
+    without_data: frozenset[str] = frozenset()
 
     @property
     def serves(self) -> bool | None:
@@ -114,7 +116,10 @@ def update_state(
     standbys = observed.standbys - {work.host for work in progress.done if work.gives_vote}
     were_up = {name for name, state in observed.members.items() if state == HEALTHY}
     has_lost_member = any(members[name] in (NOT_HEALTHY, STOPPED, UNKNOWN) for name in were_up)
-    updated = dataclasses.replace(observed, members=members, standbys=standbys, has_lost_member=has_lost_member)
+    without_data = observed.without_data - {work.host for work in progress.done if work.effect}
+    updated = dataclasses.replace(
+        observed, members=members, standbys=standbys, has_lost_member=has_lost_member, without_data=without_data
+    )
     if updated.serves is not False:
         return updated
     without_quorum = {name: NOT_HEALTHY if state == HEALTHY else state for name, state in members.items()}

@@ -14,6 +14,7 @@ from ..._ansible.hosts import OBSERVED, KnownHost, PlayHost, describe_failed_obs
 from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN
 from ..._planner.hosts.roster import IS_EXCLUDED, InventoryHost, Relation, Roster, RosterEntry
 from ..play_roster import read_roster_variables
+from ..status.rows import runs_without_data
 from .judge import IN_OTHER_CLUSTER, REMOVED_EARLIER, ClusterState
 
 
@@ -52,6 +53,9 @@ def classify_members(roster: Roster) -> ClusterState:
         {label: state for label, state in states.items() if state},
         frozenset(entry.label for entry in roster.entries if entry.counts_as_member and entry.label not in voters),
         tuple(sorted({alarm.kind for host in own if host.local is not None for alarm in host.local.alarms})),
+        without_data=frozenset(
+            entry.label for entry in roster.entries if entry.observed and runs_without_data(entry.observed)
+        ),
     )
 
 

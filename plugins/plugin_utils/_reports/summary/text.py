@@ -11,7 +11,7 @@ import re
 import textwrap
 import typing as t
 
-from ..._pipeline.changes.planned_work import HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
+from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
 from ..._pipeline.turn.reports import LEFT_OUT_PREFIX
 from ..._planner.member_options import advise_on_combining
 from ..._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE
@@ -141,7 +141,11 @@ def _describe_state(summary: Summary, *, has_changed: bool) -> str:
     state = summary.state
     if state is None:
         return "the plays for DNS have not changed any etcd server" if summary.failures else ""
-    by_state = {kind: [name for name in state.members if state.members[name] == kind] for kind in _STATE_ORDER}
+    members = {
+        name: NOT_HEALTHY if kind == HEALTHY and name in state.without_data else kind
+        for name, kind in state.members.items()
+    }
+    by_state = {kind: [name for name in members if members[name] == kind] for kind in _STATE_ORDER}
     groups = [f"{kind}: {name_hosts(names)}" for kind, names in by_state.items() if names]
     if not groups:
         is_removed = REMOVED in state.members.values() or summary.operation == DESTROY

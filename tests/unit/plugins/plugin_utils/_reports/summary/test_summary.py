@@ -131,6 +131,24 @@ def test_a_run_that_leaves_a_restore_pending_says_so(work: tuple[Work, ...], is_
     assert run.text().endswith("quorum.etcd.status")
 
 
+@pytest.mark.parametrize(
+    ("numbers", "work", "groups"),
+    [
+        ((2,), (), "healthy: etcd1, etcd3; not healthy: etcd2"),
+        ((1, 2, 3), (), "not healthy: etcd1, etcd2, etcd3"),
+        ((2,), (Work("add {}", "etcd2", 0, HEALTHY),), "healthy: etcd1, etcd2, etcd3"),
+    ],
+    ids=["one member", "all members", "replaced"],
+)
+def test_a_member_that_runs_without_its_data_serves_but_is_not_healthy(
+    numbers: tuple[int, ...], work: tuple[Work, ...], groups: str
+) -> None:
+    scene = Scene()
+    for number in numbers:
+        scene.change(number, "data", state="empty", held=True, member_id="", cluster_id="")
+    assert f"last state: serves clients; {groups}\n" in Run(*work, scene=scene).text()
+
+
 def test_a_refusal_during_the_observation_names_its_hosts() -> None:
     assert "etcd1, etcd3: why" in Run().register("__etcd_observed", REFUSED, "etcd1", "etcd3").text()
 

@@ -79,8 +79,8 @@ KINDS = {
     ),
     "fencing-incomplete": Kind(
         "fencing is incomplete",
-        "Repair that member's host, or stop it permanently and name the member in etcd_remove_members (by its address, "
-        "if a current member has taken its name).",
+        "Repair that member's host. If the cluster has a quorum without that member, you can instead stop the member "
+        "permanently, and name it in etcd_remove_members (by its address, if a current member has taken its name).",
     ),
     "member-crashing": Kind("the server keeps crashing", "Remove the cause that the server's log shows."),
     "unit-disabled": Kind("the server will not start after a reboot", "Run quorum.etcd.site, which enables the unit."),

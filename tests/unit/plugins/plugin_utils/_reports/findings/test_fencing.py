@@ -68,6 +68,7 @@ def test_a_peer_that_cannot_be_checked_is_one_finding_until_it_is_removed(name: 
         scene.change(number, "fence", problems=(f"the address of {name} (http://{name}:2380) cannot be resolved",))
     (found,) = findings_of(scene)
     assert (found.code, found.subject) == ("fencing-incomplete", "etcd1, etcd2")
+    assert "quorum" in found.remedy.partition("etcd_remove_members")[0]
     assert found.code in describe_failure([status_of(scene)])
     assert any(found.reason in line for line in status_of(scene).fencing)
     assert not plan_remedies(scene).covers(found)

@@ -20,4 +20,5 @@ bugfixes:
     package is for another Python.
   - etcd role - show the JSON string to write if ``log-rotation-config-json`` is a mapping.
   - playbooks - do not give a line of a traceback as the cause if a host shuts down during a task.
+  - site playbook - the remedies for data of the v2 API say to stop only one member at a time for the check.
   - status playbook - mention drop-ins in the remedy of ``settings-differ``, because ``site`` does not revert them.

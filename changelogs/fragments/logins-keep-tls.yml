@@ -3,7 +3,8 @@ security_fixes:
   - >-
     cluster_info, defragment, leader, member, snapshot, etcd role - if a task uses HTTPS, its password and token are no
     longer sent in clear text to HTTP URLs that the members advertise. This also applies to scheduled backups and
-    ``etcd-away``. Change the password if members have advertised HTTP URLs on a network that you do not trust.
+    ``etcd-away``, once ``quorum.etcd.site`` has run. Change the password if members have advertised HTTP URLs on a
+    network that you do not trust. To log in at a member without HTTPS, add its URL to ``endpoints``.
   - discovery_token, discovery_token_info - with HTTPS endpoints, the login is no longer sent to a token's HTTP URL.
 bugfixes:
   - >-

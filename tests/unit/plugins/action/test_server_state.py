@@ -110,7 +110,7 @@ def test_an_unadoption_returns_no_member_after_a_fault(
     ssh.write_text("#!/bin/sh\nexit 255\n")
     ssh.chmod(0o700)
     lost_connection = {"ansible_connection": "ssh", "ansible_ssh_executable": str(ssh)}
-    faults = {
+    faults: dict[str, dict[str, t.Any]] = {
         "unreachable": {"ansible.builtin.raw": "true", "vars": lost_connection},
         "failed": {"ansible.builtin.fail": {}},
     }

@@ -188,7 +188,7 @@ def write_snapshot_from_repository(
     """
     directory = os.path.dirname(file)
     snapshot = repository.fetch(tempfile.mkdtemp(prefix="snapshot-", dir=directory), moment)
-    problem = skipped = ""
+    problem = first_error = ""
     spans: list[tuple[float, float]] = []
     try:
         for archive in repository.open_logs(directory, snapshot.trace.cluster_id, moment):
@@ -202,21 +202,29 @@ def write_snapshot_from_repository(
                     made = _write_snapshot(programs, replay, cluster, file)
                     reached = Position(replay.base.cluster_id, made.revision, index=replay.index)
                     if moment is not None or reached >= read_position(snapshot):
-                        return dataclasses.replace(made, problem=skipped or made.problem)
+                        return _note_skipped_archive(made, first_error) if moment is None else made
                     problem = _ENDS_EARLIER
             except SnapshotError as error:
                 problem = str(error)
-                if moment is None:
-                    skipped = skipped or f"possibly without the last writes, whose WAL archive is unusable: {error}"
+                first_error = first_error or problem
             shutil.rmtree(archive.directory)
     except SnapshotError as error:
         problem = str(error)
     if moment is not None:
         text = f"The restic repository has no WAL archive from which {time_text(moment)} can be restored."
-        raise SnapshotError(f"{text} {problem}".strip())
+        # The best archive is tried first. Later archives may only say that they end before the time.
+        raise SnapshotError(f"{text} {first_error or problem}".strip())
     os.replace(snapshot.path, file)
     problem = f"without the log since then: {problem}" if problem else snapshot.problem
     return dataclasses.replace(snapshot, path=file, problem=problem)
+
+
+def _note_skipped_archive(snapshot: Snapshot, error: str) -> Snapshot:
+    """Add to a snapshot of the latest state why a newer WAL archive was not used, unless ``error`` is empty."""
+    if not error:
+        return snapshot
+    problem = f"possibly without the last writes, whose WAL archive is unusable: {error}"
+    return dataclasses.replace(snapshot, problem=problem)
 
 
 def _list_own_chains(archive: RemoteArchive, snapshot: Snapshot) -> list[Chain]:

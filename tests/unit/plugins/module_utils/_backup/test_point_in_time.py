@@ -495,13 +495,34 @@ def test_a_restore_continues_with_the_next_upload_if_a_running_member_prunes(
     assert times_in(download(etcd, tmp_path, None)) == [120, 140, 160]
 
 
+def clone_as_other_member(member: ArchivedMember, backups: Path) -> ArchivedMember:
+    other = member.clone(backups)
+    other.member_id = "2f"
+    chain = next(backups.glob("etcd.log/*"))
+    chain.rename(chain.with_name(chain.name.replace("-1f-", "-2f-")))
+    return other
+
+
+@pytest.mark.parametrize("is_damaged", [False, True])
+def test_an_older_archive_does_not_hide_why_the_newest_archive_cannot_restore_a_time(
+    etcd: FakeEtcd, tmp_path: Path, uploaded: ArchivedMember, is_damaged: bool
+) -> None:
+    other = clone_as_other_member(uploaded, tmp_path / "other")
+    other.put_times(290)
+    piece = Path(other.archive(300, timed_from=280).path)
+    if is_damaged:
+        piece.write_bytes(b"damaged")
+    other.archive(360)
+    other.upload_archive()
+    reason = re.escape(piece.name) if is_damaged else "between .*00:03:20 UTC and .*00:04:40 UTC are not known"
+    with pytest.raises(SnapshotError, match=reason):
+        download(etcd, tmp_path, 250)
+
+
 def test_a_restore_from_an_older_archive_says_why_it_did_not_use_the_newest_archive(
     etcd: FakeEtcd, tmp_path: Path, uploaded: ArchivedMember
 ) -> None:
-    other = uploaded.clone(tmp_path / "other")
-    other.member_id = "2f"
-    chain = next((tmp_path / "other").glob("etcd.log/*"))
-    chain.rename(chain.with_name(chain.name.replace("-1f-", "-2f-")))
+    other = clone_as_other_member(uploaded, tmp_path / "other")
     other.put_times(210)
     damaged = Path(other.archive(220).path)
     damaged.write_bytes(damaged.read_bytes()[:-4])

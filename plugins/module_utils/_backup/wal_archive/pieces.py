@@ -534,7 +534,8 @@ def _find_latest_entry_time(pieces: t.Sequence[Piece], moment: float) -> float:
     if moment < end - PRECISION_SECONDS:
         raise SnapshotError(
             f"The times of the writes between {time_text(start)} and {time_text(end)} are not known, because the host "
-            "was down, or its WAL archiver was stopped or stalled. Restore to one of these two times."
+            "was down, or its WAL archiver was stopped, stalled or out of disk space. Restore to one of these two "
+            "times."
         )
     moments = read_content(pieces[_find_containing(pieces, moment)].path).moments
     return max([moment, *(since for since, _index in moments if since < end)])

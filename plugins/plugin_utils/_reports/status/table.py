@@ -35,13 +35,14 @@ def format_status(status: ClusterStatus, now: float = 0.0) -> str:
         and does not stand for the current time.
     """
     if not status.parts:
-        return _cluster_text(_title(status), status, now)
+        return _cluster_text(_title(status), status, now, _advise_on_quorum(status))
     unplaced = f"cluster {status.name}: hosts that are in none of these clusters, or whose cluster is unknown"
+    # The parts get no advice about their quorum, because a second cluster with a quorum is a split brain.
     tables = [_cluster_text(_title(part) if part.id else unplaced, part, now) for part in status.parts]
     return "\n\n".join([_format_several_clusters_warning(status), *tables])
 
 
-def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
+def _cluster_text(title: str, status: ClusterStatus, now: float, quorum_advice: t.Iterable[str] = ()) -> str:
     """Format one cluster: the title, the remedies for alarms, the findings, the table of members, and notes."""
     head = ("NAME", "ID", "ROLE", "HEALTH", "VERSION", "DB", "IN USE", "INDEX", "LAG", "ALARMS", "SINCE")
     lines = [head, *(_cells(row) for row in status.rows)]
@@ -54,15 +55,7 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
     text = [title, *(f"  {kind}: {_advise_on_alarm(kind, status.rows)}" for kind in status.alarms if kind in _REMEDIES)]
     if status.has_no_data:
         text.append("  run quorum.etcd.restore to get lost data back, or quorum.etcd.site for a new cluster")
-    stopped = ", ".join(_find_stopped_voters_for_quorum(status))
-    if stopped and not any(found.code == "restore-pending" for found in status.findings):
-        text.append(f"  to regain the quorum, start {stopped}: run quorum.etcd.site")
-    missing = ", ".join(_find_missing_majority(status))
-    if missing:
-        text.append(
-            f"  the quorum depends on {missing}: bring the machines back. If they are permanently lost, keep them "
-            "switched off, delete them from the inventory, and run quorum.etcd.restore -e etcd_restore=survivors"
-        )
+    text += quorum_advice
     text += [f"  {finding}" for finding in status.findings]
     text += [f"  not checked: {subject}" for subject in status.not_checked]
     if status.accepted_findings:
@@ -76,6 +69,19 @@ def _cluster_text(title: str, status: ClusterStatus, now: float) -> str:
     if status.reboots:
         text.append(f"  to reboot with quorum.etcd.reboot: {', '.join(status.reboots)}")
     return "\n".join([*text, *_backup_text(status, now), *_space_text(status), *_changes_text(status.changes)])
+
+
+def _advise_on_quorum(status: ClusterStatus) -> t.Iterator[str]:
+    """Yield the lines that say how a cluster can regain its quorum."""
+    stopped = ", ".join(_find_stopped_voters_for_quorum(status))
+    if stopped and not any(found.code == "restore-pending" for found in status.findings):
+        yield f"  to regain the quorum, start {stopped}: run quorum.etcd.site"
+    missing = ", ".join(_find_missing_majority(status))
+    if missing:
+        yield (
+            f"  the quorum depends on {missing}: bring the machines back. If they are permanently lost, keep them "
+            "switched off, delete them from the inventory, and run quorum.etcd.restore -e etcd_restore=survivors"
+        )
 
 
 def _advise_on_alarm(kind: str, rows: t.Sequence[Row]) -> str:

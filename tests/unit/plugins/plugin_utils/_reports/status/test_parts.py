@@ -60,6 +60,20 @@ def test_members_that_missed_a_restore_are_shown_as_another_cluster() -> None:
     assert "cluster etcd (old): 2 of 3 known to be healthy\n" in format_status(status)
 
 
+@pytest.mark.parametrize("is_second_member_listed", [False, True])
+def test_a_previous_cluster_gets_no_advice_to_regain_its_quorum(is_second_member_listed: bool) -> None:
+    """With a quorum, the previous cluster would serve clients next to the restored cluster."""
+    returned = of("old", 2, 1, 2, 3, listed=False)
+    assert returned.local is not None
+    local = dataclasses.replace(returned.local, healthy=False, last_known=MEMBERS)
+    observed = {"etcd2": dataclasses.replace(returned, local=local)}
+    if is_second_member_listed:
+        observed["etcd3"] = dataclasses.replace(stopped(3), data=of("old", 3, 1, 2, 3).data)
+    advice = "to regain the quorum" if is_second_member_listed else "bring the machines back"
+    assert advice in format_status(status_of(observed))
+    assert advice not in format_status(status_of({"etcd1": of("new", 1, 1), **observed}))
+
+
 def test_clusters_of_one_name_are_shown_separately() -> None:
     observed = {f"{side}{number}": of(side, number, 1, 2, 3) for side in ("a", "b") for number in (1, 2, 3)}
     status = cluster_status("etcd", observed, {}, {name: f"etcd{name[1]}" for name in observed})

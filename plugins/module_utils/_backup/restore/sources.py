@@ -148,7 +148,7 @@ def _build_from_repository(request: RestoreRequest, programs: Binaries, file: st
     others = repository.list_other_clusters()
     if others:
         text += f". The repository also has backups of {clusters_text(others, time.time())}"
-        text += "" if repository.is_named else f". {repository.remedy}"
+        text += "" if repository.is_named else f". If you meant another cluster, name its ID: {repository.option}"
     return {"snapshot": dataclasses.asdict(snapshot), "progress": text}
 
 

@@ -81,7 +81,7 @@ class OwnBackups(Restic):
         """
         super().__init__(cluster, environment, program, **limits)
         self._wanted = wanted
-        self._option = option
+        self.option = option
         self._skipped_entries = skipped_entries
         self._archive_name = archive_directory("", cluster)
         self.compared: list[Compared] = []
@@ -135,7 +135,7 @@ class OwnBackups(Restic):
     @property
     def remedy(self) -> str:
         """The remedy that tells the user how to choose one of several clusters."""
-        return f"Choose a cluster by its ID: {self._option}"
+        return f"Choose a cluster by its ID: {self.option}"
 
     @property
     def is_named(self) -> bool:

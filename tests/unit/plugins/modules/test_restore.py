@@ -276,6 +276,16 @@ def test_remedy_for_an_unknown_repository(tmp_path: Path, monkeypatch: pytest.Mo
     tried(make, lambda: make(RESTIC_REPOSITORY="/mnt/nas"))
 
 
+def test_a_restore_that_has_chosen_a_cluster_asks_for_no_id(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    snapshot = Snapshot("", "etcd", "c1", "n1", "3.6.16", 7, 5.0, 0)
+    monkeypatch.setattr(sources, "write_snapshot_from_repository", lambda *_arguments: snapshot)
+    monkeypatch.setattr(OwnBackups, "_run", lambda _self, *_words: (0, "[]", ""))
+    monkeypatch.setattr(OwnBackups, "list_other_clusters", lambda _self: [Trace(Identity(("c2",)))])
+    request = make_request(source="restic", cluster="etcd", restic={"RESTIC_REPOSITORY": "/mnt/nas"})
+    result = sources.build_snapshot(request, Binaries("/nowhere"), str(tmp_path / "restore.db"), run_command)
+    assert result["progress"].endswith("If you meant another cluster, name its ID: -e etcd_restore=restic@ID")
+
+
 def test_a_copy_does_not_overwrite_its_original(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Only the host that reads the repository can tell that the hosts have the original's data."""
 

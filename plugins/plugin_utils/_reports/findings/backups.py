@@ -169,7 +169,8 @@ def _diagnose_units(evidence: BackupEvidence) -> t.Iterator[Problem]:
         if member.backup.not_stored:
             yield finding("backup-not-stored", member.name, member.backup.not_stored.rstrip("."))
         if STOPPED in (member.schedule.differences or ()):
-            yield finding("backup-stopped", member.name, "the timer or the WAL archiver is stopped or disabled")
+            cause = "the timer or the WAL archiver is stopped or disabled, or waits for etcd to start"
+            yield finding("backup-stopped", member.name, cause)
     for member in list_failed_members(evidence):
         if not member.backup.not_stored:  # a failed upload also fails the unit
             yield finding("backup-failed", member.name, f"see journalctl --unit={member.observed.service.name}-backup")

@@ -31,7 +31,8 @@ _ACTION_OPTIONS = (
     *("reads_users", "users_fallback"),
 )
 # What a status also needs: the fields that identify a member, whose name may depend on the version, the accepted
-# findings, the hosts of services, and the variables that the status tasks use in their options.
+# findings, the interval of backups, the hosts of services, and the variables that the status tasks use in their
+# options.
 _STATUS_FIELDS = fields_with(Needed.STATUS)
 _STATUS_VARIABLES = (
     "__etcd_hosts",

@@ -77,12 +77,14 @@ class BackupEvidence:
 
     :ivar cluster_id: the cluster's present ID, or an empty string if the ID is unknown.
     :ivar absent: the hosts that were not observed.
+    :ivar expected: the hosts that should have a schedule.
     """
 
     cluster_id: str
     members: tuple[Member, ...]
     absent: tuple[str, ...]
     own: OwnBackups
+    expected: tuple[str, ...] = ()
 
     @property
     def now(self) -> float:
@@ -148,10 +150,14 @@ def list_failed_members(evidence: BackupEvidence) -> list[Member]:
 
 
 def diagnose_backups(cluster: str, evidence: BackupEvidence, repository: Repository | None) -> Results:
-    """Yield the findings about the backups of a cluster. A cluster without a schedule is not expected to have any."""
+    """Yield the findings about the backups of a cluster."""
     names = {member.host: member.name for member in evidence.members}
     for host, backup in evidence.own.backups:
         yield from (finding("backup-damaged", names[host], path) for path in backup.damaged)
+    # No other member takes over the turns of a healthy voter without a schedule.
+    for member in evidence.members:
+        if member.host in evidence.expected and not member.backup.scheduled:
+            yield finding("backup-stopped", member.name, "etcd_backup_every is set, but the host has no backup timer")
     if not evidence.scheduled:
         return
     yield from _diagnose_units(evidence)

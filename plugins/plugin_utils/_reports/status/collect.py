@@ -64,6 +64,7 @@ def build_status(
 ) -> ClusterStatus:
     """Return the status of the hosts that share a cluster name."""
     accepted = {host.known.host: host.spec.get("accepted_findings") or () for host in members if host.spec}
+    backup_hosts = tuple(host.known.host for host in members if host.spec and host.spec.get("backup_every"))
     discovery_hosts = variables.get("groups", {}).get(DISCOVERY_GROUP, ())
     return cluster_status(
         name,
@@ -78,6 +79,7 @@ def build_status(
             is_discovery_service=all(host.known.host in discovery_hosts for host in members),
             machines=collect_machines(members, variables, for_status=for_status),
             roster_variables=read_roster_variables(members),
+            backup_hosts=backup_hosts if for_status else (),  # a plan lists the schedules that it installs
         ),
     )
 

@@ -91,6 +91,7 @@ class ControllerFacts:
 
     :ivar accepted: the codes in ``etcd_accepted_findings``, by inventory host.
     :ivar cas: the state of the CA directory, or ``None`` if the collection does not manage the certificates.
+    :ivar backup_hosts: the inventory hosts that have ``etcd_backup_every``.
     """
 
     accepted: t.Mapping[str, t.Container[str]] = dataclasses.field(default_factory=dict)
@@ -98,6 +99,7 @@ class ControllerFacts:
     is_discovery_service: bool = False
     machines: Machines = dataclasses.field(default_factory=Machines)
     roster_variables: RosterVariables = dataclasses.field(default_factory=RosterVariables)
+    backup_hosts: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -387,6 +389,7 @@ def _single_cluster_status(
         tuple(BackupMember(row.host, row.name, observed[row.host]) for row in rows if row.host in observed),
         tuple(absent),
         own,
+        tuple(row.host for row in rows if row.role in ("leader", "follower") and row.host in controller.backup_hosts),
     )
     repository, failed = assess_repository(evidence), list_failed_members(evidence)
     fencing_findings = list(diagnose_fencing(observed, names))

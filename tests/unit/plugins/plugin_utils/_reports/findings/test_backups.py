@@ -17,14 +17,19 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule 
     RepositoryProof,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup, ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup, ObservedHost, encode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.field_marks import Needed
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.spec_fields import fields_with
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.counted_play import HostVars
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
     OWN,
     SYSTEM,
     host,
     status_of,
+    stopped,
 )
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
@@ -132,6 +137,32 @@ def test_a_backup_that_another_member_has_taken_has_not_failed(other_time: float
 )
 def test_backups_are_overdue_after_three_intervals(observed: ObservedHost, expected: list[str]) -> None:
     assert codes(observed) == expected
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "every", "expected"),
+    [
+        (member(1), host(2), "1h", ["etcd2"]),
+        (host(1), host(2), "1h", ["etcd1", "etcd2"]),
+        (member(1), member(2), "1h", []),
+        (member(1), host(2), "", []),
+        (member(1), stopped(2, data="absent"), "1h", []),
+        (member(1), host(2, learner=True), "1h", []),
+    ],
+    ids=["one timer", "no timer", "all timers", "no schedule in the inventory", "blank host", "learner"],
+)
+def test_a_voter_without_its_backup_timer_is_reported(
+    first: ObservedHost, second: ObservedHost, every: str, expected: list[str]
+) -> None:
+    hostvars = HostVars()
+    for name, observed in {"etcd1": first, "etcd2": second}.items():
+        values = {"cluster": "etcd", "name": name, "backup_every": every}
+        spec = {field: value for field, value in values.items() if field in fields_with(Needed.STATUS)}
+        hostvars[name] = {"__etcd_observed": {"server": encode(observed), "spec": spec}}
+    hosts = list(hostvars)
+    variables = {"hostvars": hostvars, "ansible_play_hosts_all": hosts, "ansible_play_hosts": hosts}
+    (found,) = build_cluster_statuses(hosts, variables)
+    assert [finding.subject for finding in found.findings if finding.code == "backup-stopped"] == expected
 
 
 def test_a_new_member_does_not_hide_overdue_backups() -> None:

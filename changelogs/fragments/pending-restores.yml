@@ -19,3 +19,5 @@ bugfixes:
     drill no longer advises restarting the applications or erasing the original's members.
   - etcd role - the unit that watches a member with fencing now returns after ``SIGTERM``. The next run replaces that
     unit without restarting the member.
+  - restore, failover - if a run failed before the restore had taken effect, its summary still said that fencing would
+    stop the previous members. The summary now says that the previous cluster may serve clients.

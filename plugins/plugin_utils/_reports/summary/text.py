@@ -38,6 +38,9 @@ _STILL_PENDING = (
     "A restore or a failover has not taken effect, and this run does not complete it. Repeat the command that has "
     "failed, or see the finding restore-pending above."
 )
+_NOT_LEFT_OUT_YET = (
+    "The following applies only once the restore has taken effect. Until then, the previous cluster may serve clients."
+)
 _AFTER_FAILOVER = "Point the applications at the members in this data center."
 
 
@@ -81,7 +84,6 @@ def format_summary(summary: Summary) -> str:
     progress, failures = summary.progress, summary.failures
     is_complete = bool(progress.done) and not (progress.not_done or progress.unknown or summary.check_mode)
     reports = [line for line in summary.reports if not line.startswith(LEFT_OUT_PREFIX)]
-    left_out = [line.removeprefix(LEFT_OUT_PREFIX) for line in summary.reports if line not in reports]
     lines = [
         f"summary of {summary.subject}: {_make_title(summary)}",
         *_format_work("would do" if summary.check_mode else "done", progress.done),
@@ -96,7 +98,7 @@ def format_summary(summary: Summary) -> str:
         *_paragraphs("cause", _list_causes(failures), _MAX_CAUSE_LINES),
         *_paragraphs("pending", [_PENDING_RESTORE] if _leaves_restore_pending(summary) else []),
         *_paragraphs("pending", [_STILL_PENDING] if _skips_pending_restore(summary) else []),
-        *_paragraphs("left out", left_out),
+        *_paragraphs("left out", _describe_left_out(summary)),
         *_paragraphs("clients", _advise_applications(summary)),
         *_paragraphs("CA files", [summary.record.ca_files_advice]),
         *_paragraphs("CA next", _advise_on_ca_rotation(summary)),
@@ -207,10 +209,22 @@ def _skips_pending_restore(summary: Summary) -> bool:
     return "restore-pending" in summary.finding_codes and not any(work.effect for work in summary.record.work)
 
 
+def _has_restored(summary: Summary) -> bool:
+    """Return whether any member has started with restored data."""
+    return summary.record.kind == RESTORE and any(work.effect == HEALTHY for work in summary.progress.done)
+
+
+def _describe_left_out(summary: Summary) -> list[str]:
+    """Return the reports about the previous members, which fencing does not stop before the restore takes effect."""
+    reports = [line.removeprefix(LEFT_OUT_PREFIX) for line in summary.reports if line.startswith(LEFT_OUT_PREFIX)]
+    if reports and summary.failures and not (_has_restored(summary) or summary.record.restores_copy):
+        return [_NOT_LEFT_OUT_YET, *reports]
+    return reports
+
+
 def _advise_applications(summary: Summary) -> list[str]:
     """Return what applications must do, once any member has started with restored data."""
-    has_restored = summary.record.kind == RESTORE and any(work.effect == HEALTHY for work in summary.progress.done)
-    if not has_restored or summary.check_mode or summary.record.restores_copy:
+    if not _has_restored(summary) or summary.check_mode or summary.record.restores_copy:
         return []
     return [f"{_AFTER_FAILOVER} {CLIENT_ADVICE}" if summary.operation == FAILOVER else CLIENT_ADVICE]
 

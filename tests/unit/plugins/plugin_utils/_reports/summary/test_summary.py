@@ -33,6 +33,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
     continue_records,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.reports import (
+    LEFT_OUT_PREFIX,
     TURN_RESULT,
     with_earlier_reports,
 )
@@ -575,6 +576,21 @@ def test_a_failed_restore_says_whether_it_is_pending(failed_turns: tuple[int | N
         if turn is not None:
             run.register(TURN_RESULT, {"failed": True, "msg": "It has failed.", "turn": turn}, host)
     assert ("pending:" in run.text("restore")) is is_pending
+
+
+@pytest.mark.parametrize(
+    ("failed_turn", "is_copy", "has_condition"),
+    [(0, False, True), (1, False, True), (2, False, False), (1, True, False)],
+)
+def test_a_failed_restore_does_not_promise_fencing(failed_turn: int, is_copy: bool, has_condition: bool) -> None:
+    turns = (("prepare {}", ""), ("start {}", HEALTHY), ("verify {}", ""))
+    work = [Work(phrase, host, turn, effect) for turn, (phrase, effect) in enumerate(turns) for host in HOSTS]
+    run = Run(*work, scene=Scene().down(1, 2, 3), kind="restore", restores_copy=is_copy)
+    run.register(TURN_RESULT, {"failed": True, "msg": "It has failed.", "turn": failed_turn}, *HOSTS)
+    (summary,) = run.summarize("restore")
+    text = format_summaries([dataclasses.replace(summary, reports=(f"{LEFT_OUT_PREFIX}etcd4.",))])
+    assert "etcd4." in text
+    assert ("only once the restore has taken effect" in text) is has_condition
 
 
 @pytest.mark.parametrize(

@@ -179,7 +179,10 @@ def override_path(service: str) -> str:
 def advise_on_wait(reason: str, service: str) -> str:
     """Return the sentences that say how to end the wait of a member, given the result of ``reason_to_wait``."""
     if reason == PENDING_RESTORE:
-        return "Only a run completes a restore. Repeat the restore or the failover that has failed"
+        return (
+            "Only a run completes a restore. Repeat the restore or the failover that has failed, unless the previous "
+            "cluster serves again. In that case, quorum.etcd.status says how to keep that cluster"
+        )
     return describe_end_of_doubt(service)
 
 

@@ -49,10 +49,7 @@ def make_join_step(view: ClusterView, desired: Desired, member: Member | None, l
             _make_add_member_step(view, desired, reason, remove=old_id), unless_healthy=not serves_here
         )
     if _is_left_behind(view, desired, member):
-        reason = "becomes a standby, now that the other data center serves" if desired.stands_by else "was left behind"
-        return _make_add_member_step(
-            view, desired, f"{reason}{_describe_lost_entries(view, observed.data)}", remove=old_id
-        )
+        return _make_add_member_step(view, desired, _explain_rejoin(view, desired), remove=old_id)
     if member is not None:
         reason = _find_reason_to_replace(view, desired, member)
         return _make_add_member_step(view, desired, reason, remove=old_id) if reason else None
@@ -242,6 +239,15 @@ def _read_history(view: ClusterView) -> History:
     """Return the history that the data on the hosts shows."""
     everything = [host.data for host in view.observed.values() if host.data.cluster_id]
     return History(Trace(Identity(data.ids), data.branches) for data in everything)
+
+
+def _explain_rejoin(view: ClusterView, desired: Desired) -> str:
+    """Return why a left-behind host joins again, and what happens to its data."""
+    own = view.observed[desired.host].data
+    if own.cluster_id != view.cluster_id and not _has_served(own):
+        return f"has never served its restored data; that data is moved aside to {own.path}.aside-TIME"
+    reason = "becomes a standby, now that the other data center serves" if desired.stands_by else "was left behind"
+    return f"{reason}{_describe_lost_entries(view, own)}"
 
 
 def _describe_lost_entries(view: ClusterView, own: ObservedData) -> str:

@@ -11,6 +11,8 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import PENDING_RESTORE
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, AbsentHost, Source
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, step_of
 
@@ -57,6 +59,16 @@ def test_data_of_a_newer_cluster_is_kept_once_that_cluster_has_had_a_leader() ->
     scene = left_behind(cluster_id="b2", former_ids=(CURRENT_ID,), last_term=2).set_desired(4, stands_by=True)
     assert scene.refusal_cases() == {"data-of-another-member/newer"}
     assert actions(scene.change(4, "data", last_term=1).plan()) == [{"etcd4": "join"}]
+
+
+def test_the_plan_says_that_it_abandons_a_failed_failover() -> None:
+    scene = left_behind(cluster_id="b2", former_ids=(CURRENT_ID,), last_term=1, restored=1).set_desired(
+        4, stands_by=True
+    )
+    made = scene.change(4, fence=ObservedFence(doubt=PENDING_RESTORE)).plan()
+    reason = step_of(made, "etcd4").reason
+    assert ("never served" in reason, "raft entries" in reason) == (True, False)
+    assert any("unless the previous cluster serves again" in warning for warning in made.warnings)
 
 
 def test_data_of_an_interrupted_restore_is_not_reported_as_having_newer_writes() -> None:

@@ -21,3 +21,5 @@ bugfixes:
     unit without restarting the member.
   - restore, failover - if a run failed before the restore had taken effect, its summary still said that fencing would
     stop the previous members. The summary now says that the previous cluster may serve clients.
+  - site - if an interrupted restore had left data on a new host, the refusal ``unmanaged-member-down`` advised starting
+    a server that never existed. The refusal now names the pending restore.

@@ -804,7 +804,13 @@ Adopting a cluster:
   unmanaged-member-down:
     page: |
       An unmanaged server is stopped, unhealthy or unresponsive, so the playbook cannot read its configuration to
-      [adopt](../guides/takeover.md) it.
+      [adopt](../guides/takeover.md) it. If an interrupted restore has left data on a host without a server, repeat the
+      restore, or [abandon it](../guides/disaster.md#abandon-a-failed-restore).
+    restored:
+      reason: "{subject} has the data of a pending restore in {path}, but that restore has not set up its server"
+      remedy: >-
+        Repeat the restore that has failed. If the previous cluster serves again, quorum.etcd.status says how to keep
+        that cluster.
     data:
       reason: "{subject} has the data of a member in {path}, but its server does not run"
       remedy: Start it ({command}). If it is no longer a member, leave the host out.

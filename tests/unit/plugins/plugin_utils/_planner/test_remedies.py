@@ -120,6 +120,11 @@ class Case(t.NamedTuple):
     options: Options = MappingProxyType({})  # type: ignore[assignment]
 
 
+def with_restored_data_but_no_server() -> Scene:
+    scene = failed_restore.after_failed_restore(()).more(4)
+    return scene.change(4, data=dataclasses.replace(scene.observed["etcd1"].data, member_id="4"))
+
+
 def keep_previous_cluster(scene: Scene) -> dict[str, t.Any]:
     failed_restore.list_previous_members(scene)
     return {"operation": "converge"}
@@ -1086,6 +1091,9 @@ CASES: dict[str, Case] = {
             "choose another `etcd_data_dir`": lambda scene: blank(scene, 4),
             "stop its server and move the directory aside": lambda scene: blank(scene, 4),
         },
+    ),
+    "unmanaged-member-down/restored": Case(
+        with_restored_data_but_no_server, {"repeat the restore": failed_restore.restore_options}
     ),
     "adoption-differs": Case(
         lambda: unmanaged(Scene()).set_desired(2, name="other"), {"set `etcd_name` to `etcd2`": desired(2)}

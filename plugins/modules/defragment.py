@@ -107,7 +107,7 @@ EXAMPLES = r"""
 RETURN = r"""
 actions:
   description: The actions taken, or in check mode the actions that would be taken.
-  returned: success
+  returned: success, or failure after the history was discarded
   type: list
   elements: str
   sample: [transfer leadership to infra2, "defragment infra1 (1.8 GiB)"]

@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import os
+import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from .._client.access import identify_member, require_same_member
@@ -16,7 +17,7 @@ from .._client.cluster import most_telling_error, request_from_any
 from .._client.transport import local_url
 from .._cluster.lock import TTL_SECONDS
 from .._core.defragmentation import is_worth_defragmenting
-from .._core.errors import ClientError, InvalidInput
+from .._core.errors import ClientError, InvalidInput, QuorumError, refusals_as_failures
 from .._core.model import NOSPACE, Status, format_size
 from .._machine.files import reporting_os_errors, require_free_space
 from .._machine.locks import file_lock
@@ -58,6 +59,7 @@ def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode:
 
     :raises InvalidInput: the database file does not exist, or its member is not among the endpoints.
     :raises Refused: the cluster would lose its quorum without the member, or the disk has no space for the copy.
+        The history may have been discarded already, which the error's details then report.
     :raises ClientError: the member does not answer, or rejects a request.
     """
     request = _locate_member(access, request)
@@ -71,24 +73,38 @@ def defragment(access: ClusterAccess, request: DefragmentRequest, *, check_mode:
         result.actions.append(f"discard the history up to revision {status.revision}")
         if not check_mode:
             client.compact(status.revision, timeout=_TIMEOUT_SECONDS)
+    with _reporting_in_errors([] if check_mode else list(result.actions)):
+        if result.changed and not check_mode:
             status = client.status()
-    free = status.db_size - status.db_size_in_use
-    if full or is_worth_defragmenting(
-        status.db_size, free, min_size_bytes=request.min_size, min_free_percent=request.min_free
-    ):
-        _ensure_space_for_copy(request.database, status, check_mode=check_mode)
-        name = _member_name(status.member_id, servers, request)
-        result.actions.append(f"defragment {name} ({format_size(status.db_size)})")
-        if not check_mode:
-            _defragment_after_gate(access, dataclasses.replace(request, name=name), servers, result)
-            after = client.status().db_size
-            result.notes.append(f"{format_size(status.db_size)} before, {format_size(after)} now")
-    if request.disarm and full:
-        if check_mode:
-            result.actions.append("disarm NOSPACE if every member has space")
-        else:
-            disarm_nospace(servers, request.url, result)
+        free = status.db_size - status.db_size_in_use
+        if full or is_worth_defragmenting(
+            status.db_size, free, min_size_bytes=request.min_size, min_free_percent=request.min_free
+        ):
+            _ensure_space_for_copy(request.database, status, check_mode=check_mode)
+            name = _member_name(status.member_id, servers, request)
+            result.actions.append(f"defragment {name} ({format_size(status.db_size)})")
+            if not check_mode:
+                _defragment_after_gate(access, dataclasses.replace(request, name=name), servers, result)
+                after = client.status().db_size
+                result.notes.append(f"{format_size(status.db_size)} before, {format_size(after)} now")
+        if request.disarm and full:
+            if check_mode:
+                result.actions.append("disarm NOSPACE if every member has space")
+            else:
+                disarm_nospace(servers, request.url, result)
     return result
+
+
+@contextlib.contextmanager
+def _reporting_in_errors(completed_actions: list[str]) -> t.Iterator[None]:
+    """Add the completed actions to an error, so that the run does not claim to have changed nothing."""
+    try:
+        with refusals_as_failures(lambda: bool(completed_actions)):
+            yield
+    except QuorumError as error:
+        if completed_actions:
+            error.details.update(changed=True, actions=completed_actions)
+        raise
 
 
 def _locate_member(access: ClusterAccess, request: DefragmentRequest) -> DefragmentRequest:

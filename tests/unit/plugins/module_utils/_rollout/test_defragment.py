@@ -175,6 +175,25 @@ def test_the_history_is_only_discarded_if_writes_are_refused(cluster: FakeCluste
     assert "50" in result.actions[0]
 
 
+@pytest.mark.parametrize("obstacle", ["member down", "disk full"])
+@pytest.mark.parametrize("compact", [False, True])
+def test_refusal_after_the_history_was_discarded_is_a_failure_with_a_change(
+    cluster: FakeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, obstacle: str, compact: bool
+) -> None:
+    cluster.alarms.append(Alarm("a1", "NOSPACE"))
+    cluster.revision = 50
+    if obstacle == "member down":
+        cluster.members["n3"].up = False
+    else:
+        monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=MIB))
+    with pytest.raises(Refused) as caught:
+        run(cluster, tmp_path / "db", compact=compact)
+    details = caught.value.details
+    assert details.get("changed", False) == compact == bool(cluster.compacted)
+    assert details.get("actions") == (["discard the history up to revision 50"] if compact else None)
+    assert not (compact and "refusals" in details)
+
+
 def test_lock_is_renewed_until_the_defragmentation_ends(
     cluster: FakeCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -162,7 +162,7 @@ class Gate:
                 if passes and (self.context.lock.held or self._lockless):
                     if not verdict.passes or verdict.downtime:
                         self.result.downtime = True
-                        self.result.notes.append(f"writes stop during the restart: {reason}")
+                        self.result.notes.append(f"writes stop until the member is back: {reason}")
                     self._passed = True
                     break
                 if passes:
@@ -293,7 +293,7 @@ class Gate:
                     remedy=error.remedy if isinstance(error, NoSpace) else _LOGIN_REMEDY,
                 ) from None
             self._lockless = True
-            self.result.notes.append(f"restarted without the cluster lock: {error.message}")
+            self.result.notes.append(f"continued without the cluster lock: {error.message.rstrip('.')}")
             return ""
         except ClientError as error:
             return error.message.rstrip(".")

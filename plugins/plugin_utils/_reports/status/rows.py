@@ -130,6 +130,8 @@ def observed_row(entry: RosterEntry, observed: ObservedHost, roster: Roster, vie
         role = "unknown"
     is_other_server = member is not None and entry.relation is not Relation.SAME
     problems = [_describe_problem(observed, member), _describe_other_data(entry, observed, member_list.cluster_id)]
+    if role == "none" and member_list.is_current and is_empty(observed) and not observed.service.error:
+        problems = ["it is not a member, and has no data: if it should join the cluster, run quorum.etcd.site"]
     expiry = first_expiry(observed)
     settings = observed.environment or {}
     return dataclass_from_mapping(

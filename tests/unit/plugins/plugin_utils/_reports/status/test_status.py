@@ -188,6 +188,8 @@ def test_a_member_that_never_started_has_a_row() -> None:
 def test_a_host_that_is_not_a_member_has_no_role() -> None:
     row = status_of({"etcd1": host(1), "new": stopped(0, data="absent")}).rows[1]
     assert (row.role, row.healthy) == ("none", False)
+    assert "not a member" in row.problem
+    assert "quorum.etcd.site" in row.problem
 
 
 def test_a_host_with_a_proxy_is_not_counted() -> None:
@@ -473,7 +475,7 @@ def test_empty_machines_are_not_reported_as_a_lost_quorum() -> None:
     assert status.has_no_data
     assert "quorum" not in headline(status)
     assert "quorum.etcd.restore" in format_status(status)
-    assert all("no data" in row.problem for row in status.rows)
+    assert all("no data" in row.problem and "quorum.etcd.site" not in row.problem for row in status.rows)
 
 
 def test_data_may_exist_on_an_absent_host_or_an_unmounted_disk() -> None:

@@ -84,12 +84,26 @@ def unobserved_row(entry: RosterEntry, roster: Roster) -> Row:
     may_be_on_absent_host = any(other.relation is Relation.ABSENT and not other.member for other in roster.entries)
     problem = entry.absence or ("on none of the observed hosts" if may_be_on_absent_host else "not in the inventory")
     if not (entry.host or member.started or may_be_on_absent_host) and roster.member_list.is_current:
-        problem += (
-            f"; was added at {', '.join(member.peer_urls)}, and has never started. To remove the member, run "
-            f"quorum.etcd.site with {format_extra_vars_option('etcd_remove_members', [member.id])}"
-        )
+        problem = _describe_unstarted_member(member, roster)
     role = "learner (unobserved)" if member.is_learner else "unobserved"
     return Row(member.label, entry.host, role, healthy=False, id=member.id, problem=problem)
+
+
+def _describe_unstarted_member(member: Member, roster: Roster) -> str:
+    """Describe a member that has never started and was matched to no host, and say what to do.
+
+    A status knows only the hosts' default addresses, so a blank host may own the member under a DNS name or another
+    address.
+    """
+    history = f"was added at {', '.join(member.peer_urls)}, and has never started"
+    removal = f"run quorum.etcd.site with {format_extra_vars_option('etcd_remove_members', [member.id])}"
+    blank_hosts = [entry.host for entry in roster.entries if entry.relation is Relation.BLANK and not entry.member]
+    if not blank_hosts:
+        return f"not in the inventory; {history}. To remove the member, {removal}"
+    return (
+        f"{history}. If that URL belongs to {' or '.join(blank_hosts)}, run quorum.etcd.site, which starts the member. "
+        f"Otherwise, {removal}"
+    )
 
 
 def why_unobservable(observed: ObservedHost) -> str:
@@ -130,7 +144,9 @@ def observed_row(entry: RosterEntry, observed: ObservedHost, roster: Roster, vie
         role = "unknown"
     is_other_server = member is not None and entry.relation is not Relation.SAME
     problems = [_describe_problem(observed, member), _describe_other_data(entry, observed, member_list.cluster_id)]
-    if role == "none" and member_list.is_current and is_empty(observed) and not observed.service.error:
+    may_be_joining = any(not other.started for other in roster.members_without_host)
+    is_outside = role == "none" and member_list.is_current and not may_be_joining
+    if is_outside and is_empty(observed) and not observed.service.error:
         problems = ["it is not a member, and has no data: if it should join the cluster, run quorum.etcd.site"]
     expiry = first_expiry(observed)
     settings = observed.environment or {}

@@ -407,6 +407,15 @@ def test_a_member_that_was_added_by_hand_and_never_started_is_explained(is_learn
     assert mentions(row.problem, "http://192.0.2.4:2380", "etcd_remove_members=4a")
 
 
+def test_a_member_that_never_started_may_belong_to_a_blank_host() -> None:
+    listed = (*MEMBERS, Member("4a", "", ("https://etcd4.example.com:2380",), (), is_learner=True))
+    status = status_of({"etcd1": host(1, members=listed), "new": stopped(0, data="absent")})
+    problems = {row.name: row.problem for row in status.rows}
+    assert mentions(problems["4a"], "belongs to new", "starts the member", "etcd_remove_members=4a")
+    assert "not in the inventory" not in problems["4a"]
+    assert "not a member" not in problems["new"]
+
+
 def test_learners_that_only_the_member_list_shows_have_rows() -> None:
     listed = (*MEMBERS, *(Member(f"{n}a", f"etcd{n}", (), ("u",), is_learner=True) for n in (4, 5, 6)))
     observed = {"etcd1": host(1, members=listed), "etcd6": hidden(6)}

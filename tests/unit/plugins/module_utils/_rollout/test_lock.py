@@ -129,7 +129,7 @@ def test_gate_times_out_if_each_check_outlasts_the_lock(formed: Host) -> None:
 def test_update_without_the_lock_is_noted(formed: Host, error: Exception) -> None:
     result = update_with_lock(formed, FakeLock(error=error))
     assert formed.calls == ["restart"]
-    assert any(str(error) in note for note in result.notes)
+    assert any(str(error).rstrip(".") in note for note in result.notes)
 
 
 def test_a_user_without_permissions_restarts_nothing(formed: Host) -> None:

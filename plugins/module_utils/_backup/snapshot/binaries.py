@@ -187,7 +187,7 @@ class Binaries:
 
         :raises SnapshotError: etcdctl failed.
         """
-        watch = _pace_writes(os.path.dirname(path))
+        watch = _pace_writes(os.path.dirname(os.path.abspath(path)))
         code, _out, problem = self._run("etcdctl", "snapshot", "save", path, endpoint=endpoint, watch=watch)
         if code:
             self._raise_login_failure(problem, endpoint)

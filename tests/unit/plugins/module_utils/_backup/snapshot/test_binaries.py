@@ -104,7 +104,7 @@ def test_a_snapshot_may_take_as_long_as_it_needs(tmp_path: Path) -> None:
     )
     (tmp_path / "etcdctl").chmod(0o755)
     of_host = Binaries(str(tmp_path))
-    of_host.save("snapshot.db")
+    of_host.save(str(tmp_path / "snapshot.db"))
     with pytest.raises(SnapshotError, match="deadline"):
         of_host.run_etcdctl("endpoint", "status")
 
@@ -207,7 +207,7 @@ def test_the_complete_error_for_a_failed_snapshot(tmp_path: Path) -> None:
     write_script(tmp_path / "etcdctl", "echo 'Error: connection refused' >&2; exit 1")
     for endpoint, named in (("", "http://127.0.0.1:2379"), ("http://n2", "http://n2")):
         with pytest.raises(SnapshotError) as raised:
-            Binaries(str(tmp_path)).save("snapshot.db", endpoint)
+            Binaries(str(tmp_path)).save(str(tmp_path / "snapshot.db"), endpoint)
         assert str(raised.value) == f"{named} returned no snapshot: connection refused."
 
 
@@ -215,7 +215,8 @@ def test_a_missing_login_is_named(tmp_path: Path) -> None:
     script = 'test "$ETCDCTL_USER" && echo [] && exit; echo "Error: etcdserver: user name is empty" >&2; exit 1'
     directory = str(write_script(tmp_path / "etcdctl", script).parent)
     anonymous, as_root = Binaries(directory), Binaries(directory, {"ETCDCTL_USER": "root"})
-    tried(lambda: anonymous.save("file"), lambda: as_root.save("file"), mentions=["login_user and login_password"])
+    file = str(tmp_path / "snapshot.db")
+    tried(lambda: anonymous.save(file), lambda: as_root.save(file), mentions=["login_user and login_password"])
     tried(lambda: anonymous.run_etcdctl("member", "list"), lambda: as_root.run_etcdctl("member", "list"))
 
 

@@ -36,7 +36,8 @@ def test_programs_end_with_a_module_that_is_killed(tmp_path: Path) -> None:
     code = (
         f"import sys; from {PACKAGE}.binaries import Binaries; from {PACKAGE}.server import run_temporary_server; "
         "programs = Binaries(sys.argv[1]); programs.owner = None; "
-        "run_temporary_server(programs, sys.argv[1]).__enter__() if sys.argv[2] == 'etcd' else programs.save('x')"
+        "run_temporary_server(programs, sys.argv[1]).__enter__() if sys.argv[2] == 'etcd' "
+        "else programs.save(sys.argv[1] + '/snapshot.db')"
     )
     for name in ("etcd", "etcdctl"):
         program, started = tmp_path / name, tmp_path / f"{name}.pid"

@@ -10,12 +10,14 @@ import contextlib
 import os
 import re
 import resource
+import socket
 import subprocess
 import threading
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -201,6 +203,12 @@ def test_different_versions_and_settings_and_a_low_file_limit_are_found(cluster:
     server.start(ETCD_HEARTBEAT_INTERVAL="150")
     cluster.wait_healthy()
     assert server.process is not None
-    limit = len(os.listdir(f"/proc/{server.process.pid}/fd")) + 6
-    resource.prlimit(server.process.pid, resource.RLIMIT_NOFILE, (limit, limit))
-    expect(cluster, ("open-files-high", "n2"), ("versions-differ", "main"), ("settings-differ", "main"))
+    descriptors = f"/proc/{server.process.pid}/fd"
+    with contextlib.ExitStack() as stack:
+        # With many open files, a high share of the limit still leaves room for the measurement's own connections.
+        for _connection in range(300):
+            stack.enter_context(socket.create_connection(("127.0.0.1", urlsplit(server.client_url).port)))
+        eventually(lambda: len(os.listdir(descriptors)) > 300, why="the server has accepted the connections")
+        limit = len(os.listdir(descriptors)) + 50
+        resource.prlimit(server.process.pid, resource.RLIMIT_NOFILE, (limit, limit))
+        expect(cluster, ("open-files-high", "n2"), ("versions-differ", "main"), ("settings-differ", "main"))

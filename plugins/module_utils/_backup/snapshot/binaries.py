@@ -183,7 +183,7 @@ class Binaries:
     def save(self, path: str, endpoint: str = "") -> None:
         """Save a snapshot of the member at ``endpoint``, by default ``self.endpoint``, to the file ``path``.
 
-        This does not block the member's clients. The directory of ``path`` must be private, see ``WritePacer``.
+        This does not block the member's clients. All files below the directory of ``path`` are flushed in steps.
 
         :raises SnapshotError: etcdctl failed.
         """
@@ -200,7 +200,7 @@ class Binaries:
         ``--mark-compacted``. The parent of ``data_dir`` must be private, see ``scratch_directory``.
 
         :param options: further arguments for ``snapshot restore``.
-        :param paced: whether a member on the same disk matters more than speed, see ``WritePacer``.
+        :param paced: whether to flush the database in steps, so that a member on the same disk keeps writing.
         :raises SnapshotError: the snapshot is damaged or unreadable, there is not enough disk space, or the binary
             fails for another reason.
         """

@@ -23,12 +23,12 @@ from ..._machine.owner_files import open_entry
 
 STEP_BYTES = 8 << 20
 _BLOCK_BYTES = 512  # the unit of st_blocks
-# A share does not compete with the member, and some FUSE file systems upload the whole file for each step.
+# A network file system does not use the member's disk, and some FUSE file systems upload the whole file for each step.
 _LOCAL_FILE_SYSTEMS = ("btrfs", "ext3", "ext4", "overlay", "xfs")
 
 
 class WritePacer:
-    """Flushes the files that a child process writes below a private directory, whenever they have grown by a step.
+    """Flushes the files that a child process writes below a directory, whenever they have grown by ``STEP_BYTES``.
 
     etcdctl and etcdutl flush a database only once, when it is complete.
     """
@@ -42,7 +42,7 @@ class WritePacer:
     def flush(self, process: subprocess.Popen[str]) -> None:
         """Flush the files if a step is due, and pause ``process`` meanwhile, because it writes faster than the disk.
 
-        :raises OSError: the disk reports an error. On old kernels, the process would no longer see that error.
+        :raises OSError: the flush has failed. Old kernels report that only once, so the process may not notice it.
         """
         if not self._is_local:
             return
@@ -81,7 +81,8 @@ def _is_last_reference(descriptor: int) -> bool:
     if os.fstat(descriptor).st_nlink:
         return False
     try:
-        # The kernel grants a write lease only to the sole user of a file. Its usual signal would end this process.
+        # The kernel grants a write lease only if no other descriptor has the file open. A broken lease sends SIGIO,
+        # which would end this process, whereas SIGURG is ignored.
         fcntl.fcntl(descriptor, fcntl.F_SETSIG, signal.SIGURG)
         fcntl.fcntl(descriptor, fcntl.F_SETLEASE, fcntl.F_WRLCK)
     except OSError:

@@ -11,8 +11,8 @@ import os
 import typing as t
 
 from .._core.model import ObservedDisk
-from .._machine.files import list_directory_strict, read_text
-from .._machine.mounts import Mount, find_mount, is_in_memory, parse_mountinfo, unmounted_parent
+from .._machine.files import list_directory_strict
+from .._machine.mounts import Mount, find_mount, is_in_memory, read_mounts, unmounted_parent
 
 _WAL_SUFFIXES = (".wal", ".tmp")  # etcd allocates the next WAL file in advance, as 0.tmp or 1.tmp
 _BLOCK_BYTES = 512  # the unit of st_blocks
@@ -20,7 +20,7 @@ _BLOCK_BYTES = 512  # the unit of st_blocks
 
 def observe_disks(directories: t.Iterable[str]) -> tuple[ObservedDisk, ...]:
     """Return the file system of each directory, which need not exist yet. Unknown file systems are left out."""
-    mounts = parse_mountinfo(read_text("/proc/self/mountinfo"))
+    mounts = read_mounts()
     disks = []
     for path in dict.fromkeys(map(os.path.normpath, filter(os.path.isabs, directories))):
         with contextlib.suppress(OSError):

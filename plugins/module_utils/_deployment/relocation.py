@@ -42,7 +42,7 @@ from .._machine.files import (
     write_atomically,
 )
 from .._machine.locks import try_lock
-from .._machine.mounts import is_below, missing_mounts, parse_mountinfo
+from .._machine.mounts import is_below, missing_mounts, read_mounts
 from .._machine.pinned_paths import UnsafeLinkError, descriptor_path, open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import Owner, ensure_private_directory, refuse_non_root_link
 from .data_locations import MOUNTS_UNREADABLE
@@ -145,7 +145,7 @@ def _total_size(directory: str) -> int:
 def _mount_point(path: str) -> str:
     """Return the mount point that contains ``path``. Hard links cannot cross mount points."""
     real = os.path.realpath(path)
-    points = [mount.path for mount in parse_mountinfo(read_text("/proc/self/mountinfo"))]
+    points = [mount.path for mount in read_mounts()]
     return max((point for point in points if is_below(real, point)), key=len, default="/")
 
 

@@ -41,10 +41,7 @@ def host_path(pid: int, path: str) -> str:
 
     Return an empty string if the file does not exist, or is not on a volume or bind mount that this host can see.
     """
-    inner, outer = (
-        parse_mountinfo(read_text(f"/proc/{pid}/mountinfo")),
-        parse_mountinfo(read_text("/proc/self/mountinfo")),
-    )
+    inner, outer = read_mounts(pid), read_mounts()
     # Try volume paths last: an engine may mount a host directory there only while the container runs.
     for candidate in sorted(
         host_path_candidates(os.path.normpath(path), inner, outer), key=lambda found: bool(containing_volume(found))
@@ -55,6 +52,11 @@ def host_path(pid: int, path: str) -> str:
         except OSError:
             continue
     return ""
+
+
+def read_mounts(pid: int | None = None) -> tuple[Mount, ...]:
+    """Return the mounts that a process sees, by default this process. An unreadable table has no mounts."""
+    return parse_mountinfo(read_text(f"/proc/{'self' if pid is None else pid}/mountinfo"))
 
 
 def parse_mountinfo(mountinfo: str) -> tuple[Mount, ...]:

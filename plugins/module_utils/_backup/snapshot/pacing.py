@@ -17,8 +17,8 @@ import signal
 import subprocess
 import typing as t
 
-from ..._machine.files import open_nofollow, read_text, remove_file
-from ..._machine.mounts import find_mount, parse_mountinfo
+from ..._machine.files import open_nofollow, remove_file
+from ..._machine.mounts import find_mount, read_mounts
 from ..._machine.owner_files import open_entry
 
 STEP_BYTES = 8 << 20
@@ -102,6 +102,6 @@ def _open_files_below(directory: str) -> t.Iterator[t.BinaryIO]:
 def _is_on_local_disk(path: str) -> bool:
     """Return whether a path is known to be on one of ``_LOCAL_FILE_SYSTEMS``."""
     with contextlib.suppress(OSError):
-        mount = find_mount(os.path.realpath(path), parse_mountinfo(read_text("/proc/self/mountinfo")))
+        mount = find_mount(os.path.realpath(path), read_mounts())
         return mount is not None and mount.file_system in _LOCAL_FILE_SYSTEMS
     return False

@@ -12,12 +12,13 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import disks
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.disks import observe_disks
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import parse_mountinfo
 
 ROOT_MOUNT = "1 0 0:999 / / rw shared:1 - ext4 /dev/sda1 rw"
 
 
 def use_mounts(monkeypatch: pytest.MonkeyPatch, *lines: str) -> None:
-    monkeypatch.setattr(disks, "read_text", lambda _path: "\n".join((ROOT_MOUNT, *lines)))
+    monkeypatch.setattr(disks, "read_mounts", lambda: parse_mountinfo("\n".join((ROOT_MOUNT, *lines))))
 
 
 @pytest.mark.parametrize(

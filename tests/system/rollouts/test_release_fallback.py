@@ -13,7 +13,15 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import MINOR_VERSIONS
-from ansible_collections.quorum.etcd.tests.system.harness import LAB, ROOT, Cluster, MakeCluster, Run, role_play
+from ansible_collections.quorum.etcd.tests.system.harness import (
+    LAB,
+    ROOT,
+    Cluster,
+    MakeCluster,
+    Run,
+    mirror_checksums,
+    role_play,
+)
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 pytestmark = pytest.mark.soak
@@ -51,6 +59,7 @@ def test_all_members_fall_back_if_the_mirror_of_one_member_lacks_the_default(
 ) -> None:
     cluster = make_cluster(members=2, rolled_out=False, etcd_version="")
     cluster.members["etcd2"]["etcd_release_sources"] = make_mirror(tmp_path, FALLBACK_3_7)
+    cluster.variables["etcd_release_checksums"] = mirror_checksums(FALLBACK_3_7)
 
     assert warns_of(cluster.site("--check"), FALLBACK_3_7, ETCD_3_7)
     assert warns_of(cluster.site(), FALLBACK_3_7, ETCD_3_7)
@@ -65,8 +74,10 @@ def test_all_members_fall_back_if_the_mirror_of_one_member_lacks_the_default(
 
 def test_an_upgrade_passes_through_the_fallback(make_cluster: MakeCluster, tmp_path: Path) -> None:
     cluster = make_cluster(members=1, etcd_version=ETCD_3_5)
+    sources = make_mirror(tmp_path, FALLBACK_3_6, ETCD_3_7)
+    cluster.variables["etcd_release_checksums"] = mirror_checksums(FALLBACK_3_6)
 
-    run = cluster.site(etcd_version=ETCD_3_7, etcd_release_sources=make_mirror(tmp_path, FALLBACK_3_6, ETCD_3_7))
+    run = cluster.site(etcd_version=ETCD_3_7, etcd_release_sources=sources)
 
     assert warns_of(run, FALLBACK_3_6, ETCD_3_6)
     assert running_versions(cluster) == {ETCD_3_7}
@@ -75,8 +86,10 @@ def test_an_upgrade_passes_through_the_fallback(make_cluster: MakeCluster, tmp_p
 def test_a_new_proxy_falls_back_and_keeps_its_release(make_cluster: MakeCluster, tmp_path: Path) -> None:
     cluster = make_cluster(members=1, rolled_out=False)
     plays = [role_play("proxy", "etcd", proxy_endpoints=["http://127.0.0.1:12379"])]
+    sources = make_mirror(tmp_path, FALLBACK_3_7)
+    cluster.variables["proxy_release_checksums"] = mirror_checksums(FALLBACK_3_7)
 
-    run = cluster.play(plays, proxy_release_sources=make_mirror(tmp_path, FALLBACK_3_7))
+    run = cluster.play(plays, proxy_release_sources=sources)
 
     assert warns_of(run, FALLBACK_3_7, ETCD_3_7)
     assert f"/opt/etcd/{FALLBACK_3_7}/etcd gateway" in cluster.hosts["etcd1"].run("pgrep --list-full etcd")

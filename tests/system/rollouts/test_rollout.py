@@ -15,12 +15,12 @@ import pytest
 from ansible_collections.quorum.etcd.tests.system.firmware import need_reboot, power
 from ansible_collections.quorum.etcd.tests.system.harness import (
     BAD_SETTINGS,
-    ROOT,
     Cluster,
     HostCommandError,
     MakeCluster,
     Run,
     Writer,
+    mirror_checksums,
     restarted,
 )
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
@@ -29,16 +29,10 @@ OLD, NEW = EARLIER_ETCD_3_6, ETCD_3_6
 PROXY = "http://192.0.2.1:3128"  # nothing answers there
 
 
-def checksum(version: str) -> str:
-    """Return the checksum of the mirror's archive, which is built locally and so differs from the upstream archive."""
-    return (ROOT / ".cache" / "mirror" / f"v{version}" / "SHA256SUMS").read_text().split()[0]
-
-
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
     """Return a cluster on machines whose environment sets an HTTP proxy."""
-    checksums = {version: {"amd64": checksum(version)} for version in (OLD, NEW)}
-    made = make_cluster(rolled_out=False, etcd_version=OLD, etcd_release_checksums=checksums)
+    made = make_cluster(rolled_out=False, etcd_version=OLD, etcd_release_checksums=mirror_checksums(OLD, NEW))
     for host in made.hosts.values():
         default = " ".join(f"{name}={PROXY}" for name in ("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"))
         host.write("/etc/systemd/system.conf.d/proxy.conf", f"[Manager]\nDefaultEnvironment={default}\n")

@@ -42,6 +42,7 @@ def back_up(world: World) -> None:
     (path,) = set(world.cluster.directory.glob(".etcd/backups/**/*.db")) - earlier
     eventually(lambda: time.time() > began + PRECISION_SECONDS, "later writes are clearly after the snapshot")
     world.snapshot_files.append(SnapshotFile(path, began))
+    world.has_stale_controller_record = False
 
 
 def _change_setting(world: World) -> None:
@@ -149,7 +150,12 @@ def _choose_time(world: World, *, from_repository: bool) -> tuple[str, float]:
 
 def _lose_all_machines(world: World, *, keep_addresses: bool) -> None:
     world.replace_machines(list(world.hosts), keep_addresses=keep_addresses)
-    _restore_on_blank_machines(world, world.cluster, may_ask=world.had_undeclared_drill and not keep_addresses)
+    may_ask = world.has_stale_controller_record or (world.had_undeclared_drill and not keep_addresses)
+    _restore_on_blank_machines(world, world.cluster, may_ask=may_ask)
+    # A backup has recorded the previous ID on the controller. Other runs update that record only with managed CAs or a
+    # standby, and without the new ID, this undeclared restore looks like a drill.
+    is_record_maintained = world.sequence.layout.tls is Tls.MANAGED or bool(world.standbys)
+    world.has_stale_controller_record = bool(world.snapshot_files) and not is_record_maintained
     if world.standbys:
         # Either data center may become the primary, because no member list is left.
         serving = eventually(

@@ -110,6 +110,7 @@ class World:
         self.former_addresses: list[str] = []
         self.drills: list[Host] = []
         self.had_undeclared_drill = False
+        self.has_stale_controller_record = False
         self._write_numbers = itertools.count(1)
 
     @property

@@ -284,6 +284,14 @@ def test_an_older_inventory_does_not_report_the_successor_of_a_machine_as_stoppe
     assert (scenario.untruths, scenario.results) == ([], ["bootstrap", "converge", "refused"])
 
 
+def test_the_quorum_is_unknown_if_only_an_unreachable_host_can_list_the_members() -> None:
+    """The unreachable host has a quorum with a member that has left the inventory."""
+    scenario = play(3, 1, [("unreachable", 1, 1), ("wipe", 0, 59), ("shrink", 2, 55), ("run", 0, 0)])
+    assert scenario.world.healthy(scenario.world.host("etcd2"))
+    assert [desired.host for desired in scenario.inventories[-1]] == ["etcd1", "etcd2"]
+    assert (scenario.untruths, scenario.results[-1]) == ([], "refused")
+
+
 @pytest.mark.parametrize(
     ("seed", "history"),
     [

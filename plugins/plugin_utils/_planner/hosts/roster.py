@@ -134,6 +134,11 @@ class Roster:
         members = [entry for entry in self.entries if entry.counts_as_member and not entry.is_learner]
         return [entry for entry in members if entry.member or not entry.observed or not self.member_list.members]
 
+    @property
+    def may_lack_members(self) -> bool:
+        """Whether only absent hosts can list the members, which may include members outside the inventory."""
+        return not self.member_list.members and any(entry.relation is Relation.ABSENT for entry in self.entries)
+
     def get_entry(self, host: str) -> RosterEntry:
         """Return the entry of a host, which must be in the roster."""
         return next(entry for entry in self.entries if entry.host == host)

@@ -522,6 +522,8 @@ def _may_serve(entry: RosterEntry) -> bool:
 
 def _quorum_without_member_list(roster: Roster) -> bool | None:
     """Return the quorum status if no member returned a linearizable member list: ``None`` (unknown) or ``False``."""
+    if roster.may_lack_members:
+        return None
     members = [entry for entry in roster.entries if entry.counts_as_member and not entry.is_learner]
     if any(entry.observed and entry.observed.local and entry.observed.local.healthy for entry in members):
         return None

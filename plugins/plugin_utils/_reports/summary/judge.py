@@ -54,6 +54,7 @@ class ClusterState:
     :ivar standbys: the members without a vote.
     :ivar has_lost_member: whether the run has taken down a member since any member last proved a quorum.
     :ivar without_data: the members whose servers have lost their data. They count for the quorum while they answer.
+    :ivar may_lack_members: whether the hosts that were not observed may know further members.
     """
 
     members: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
@@ -61,6 +62,7 @@ class ClusterState:
     alarms: tuple[str, ...] = ()
     has_lost_member: bool = False
     without_data: frozenset[str] = frozenset()
+    may_lack_members: bool = False
 
     @property
     def serves(self) -> bool | None:
@@ -70,7 +72,8 @@ class ClusterState:
         # A member is only healthy if it has a quorum.
         if healthy_count >= needed_count or (healthy_count and not self.has_lost_member):
             return True
-        return None if healthy_count + voters.count(UNKNOWN) >= needed_count else False
+        may_serve = self.may_lack_members or healthy_count + voters.count(UNKNOWN) >= needed_count
+        return None if may_serve else False
 
 
 def judge_progress(work: t.Iterable[Work], failures: t.Iterable[Failure]) -> Progress:

@@ -56,6 +56,7 @@ def classify_members(roster: Roster) -> ClusterState:
         without_data=frozenset(
             entry.label for entry in roster.entries if entry.observed and runs_without_data(entry.observed)
         ),
+        may_lack_members=roster.may_lack_members,
     )
 
 

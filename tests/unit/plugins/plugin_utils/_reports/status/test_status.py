@@ -212,11 +212,20 @@ def test_the_start_of_a_minority_is_not_advised() -> None:
     assert "quorum.etcd.site" not in format_status(found)
 
 
-def test_a_lost_quorum_is_reported() -> None:
-    found = status_of({"etcd1": stopped(1), "etcd2": stopped(2)}, {"etcd3": "is unreachable"})
-    assert not found.quorum
+@pytest.mark.parametrize(
+    ("members_in_wal", "quorum", "title"),
+    [((1, 2, 3), False, "0 of 3 healthy, no quorum"), ((), None, "quorum unknown: not all hosts were observed")],
+    ids=["the WAL lists the members", "no member list was read"],
+)
+def test_a_lost_quorum_is_reported_if_the_members_are_known(
+    members_in_wal: tuple[int, ...], title: str, *, quorum: bool | None
+) -> None:
+    urls = {f"{number}a": (f"http://192.0.2.{number}:2380",) for number in members_in_wal}
+    first = dataclasses.replace(stopped(1), data=dataclasses.replace(stopped(1).data, peer_urls=urls))
+    found = status_of({"etcd1": first, "etcd2": stopped(2)}, {"etcd3": "is unreachable"})
+    assert found.quorum is quorum
     assert [row.role for row in found.rows] == ["down", "down", "unobserved"]
-    assert "0 of 3 healthy, no quorum" in format_status(found)
+    assert title in format_status(found)
 
 
 NO_USER = "u rejected the credentials (Maintenance/Status): etcdserver: user name is empty."

@@ -292,6 +292,13 @@ def test_the_quorum_is_unknown_if_only_an_unreachable_host_can_list_the_members(
     assert (scenario.untruths, scenario.results[-1]) == ([], "refused")
 
 
+def test_a_member_is_healthy_once_its_peer_url_is_corrected() -> None:
+    """A failed move has left the member listed at a URL at which its server does not listen."""
+    failed_move = [("bad", 1, 34), ("run", 3, 9), ("move", 7, 25), ("run", 4, 20)]
+    scenario = play(3, 513668141, [*failed_move, ("run_with_older_inventory", 0, 0)])
+    assert (scenario.untruths, scenario.results[-2:]) == ([], ["converge!", "converge"])
+
+
 @pytest.mark.parametrize(
     ("seed", "history"),
     [

@@ -127,7 +127,8 @@ def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:
 
 def _find_effect(step: Step) -> str:
     """Return the state of a member after its step has succeeded, or an empty string if the state stays the same."""
-    if step.starts:
+    # After a change of the peer URLs, the step waits until the member is healthy, even without a restart.
+    if step.starts or step.move:
         return UNKNOWN if isinstance(step.options, StartWithoutWaiting) else HEALTHY
     if step.decommission:
         return REMOVED

@@ -220,7 +220,7 @@ def test_the_start_of_a_minority_is_not_advised() -> None:
 def test_a_lost_quorum_is_reported_if_the_members_are_known(
     members_in_wal: tuple[int, ...], title: str, *, quorum: bool | None
 ) -> None:
-    urls = {f"{number}a": (f"http://192.0.2.{number}:2380",) for number in members_in_wal}
+    urls: dict[str, tuple[str, ...]] = {f"{number}a": (f"http://192.0.2.{number}:2380",) for number in members_in_wal}
     first = dataclasses.replace(stopped(1), data=dataclasses.replace(stopped(1).data, peer_urls=urls))
     found = status_of({"etcd1": first, "etcd2": stopped(2)}, {"etcd3": "is unreachable"})
     assert found.quorum is quorum

@@ -18,7 +18,16 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import ObservedSchedule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import DAY_SECONDS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, Unauthenticated, Unreachable
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedData,
+    ObservedEndpoint,
+    ObservedFiles,
+    ObservedHost,
+    ObservedProcess,
+    ObservedService,
+    ObservedSystem,
+    Versions,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.crashes import (
     RESTART_SCHEDULED,
     STARTED,
@@ -26,17 +35,24 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.crashes impo
     count_crashes,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.warning_signs import with_warning_signs
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status import observed_hosts
 
 START, FAILED_START, CRASH = [STARTING, STARTED], [STARTING, RESTART_SCHEDULED], [RESTART_SCHEDULED, STARTING, STARTED]
 ROOT = Connection(user="root", password="secret")
+START_TIME = 1_700_000_000.0
+HEALTHY_HOST = ObservedHost(
+    nonce="n",
+    system=ObservedSystem("etcd1", "192.0.2.1", ("192.0.2.1",), "amd64", "Debian", "debian", "12", "systemd"),
+    service=ObservedService("etcd", True, True, "active", 7),
+    files=ObservedFiles(environment={}),
+    data=ObservedData("/var/lib/etcd", "/var/lib/etcd/member/wal", "initialised", "1a", "c1"),
+    process=ObservedProcess(7, "/opt/etcd/3.6.18/etcd", {}, START_TIME),
+    local=ObservedEndpoint("http://192.0.2.1:2379", True, "", Versions("3.6.18", "3.6.0")),
+)
 
 
 def restarted_host(restarts: int, uptime_seconds: float) -> ObservedHost:
-    host = observed_hosts.host(1)
-    assert host.process is not None
-    service = dataclasses.replace(host.service, restarts=restarts)
-    return dataclasses.replace(host, service=service, clock=host.process.started + uptime_seconds)
+    service = dataclasses.replace(HEALTHY_HOST.service, restarts=restarts)
+    return dataclasses.replace(HEALTHY_HOST, service=service, clock=START_TIME + uptime_seconds)
 
 
 @pytest.mark.parametrize(
@@ -73,7 +89,7 @@ def test_a_stable_member_costs_no_command_and_no_request(restarts: int, uptime_s
 
 
 def find_rejection(config_dir: Path, own: Connection, connect: t.Any) -> str:
-    host = dataclasses.replace(observed_hosts.host(1), schedule=ObservedSchedule())
+    host = dataclasses.replace(HEALTHY_HOST, schedule=ObservedSchedule())
     return with_warning_signs(host, str(config_dir), own, connect, mock.Mock()).internal.backup_login_rejection
 
 

@@ -19,7 +19,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_entries import snapshot_time
 from ansible_collections.quorum.etcd.tests.lab.writer import Gateway, User, to_base64
-from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Host, MakeCluster
+from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Host, MakeCluster, eventually
 
 pytestmark = pytest.mark.soak
 
@@ -28,6 +28,7 @@ STATUS, TOO_SMALL = "quorum.etcd.status", "[backup-disk-too-small]"
 DISK, DATA, BACKUPS, REPOSITORY = "/disk", "/disk/etcd", "/disk/backups", "/srv/restic"
 MAX_SNAPSHOT_GAP_SECONDS = 60  # a busy machine lets members miss their turns
 TEST_RESTORE_WAL_BYTES = 160 * MIB
+MAX_WALS = 5  # etcd's default
 
 # The client makes etcd use all of its WAL files. The values compress well, so the WAL archive stays small.
 KEY_COUNT, VALUE_BYTES, WRITES_PER_COMPACTION, WRITE_PAUSE_SECONDS = 10, 400_000, 20, 0.5
@@ -144,13 +145,25 @@ def leave_alone(cluster: Cluster, client: Client, scale: Scale) -> tuple[float, 
         print(host.run(f"df -m {DISK}; ls {BACKUPS} {DATA}/member/wal; journalctl --unit='etcd-backup*' --lines=25"))
     assert cluster.servers() == servers
     cluster.check()
+    # etcd deletes old WAL files only every 30 seconds. Until then, a surplus file takes a part of the free space.
+    eventually(lambda: max(map(count_wal_files, cluster.hosts.values())) <= MAX_WALS, "etcd has purged its WAL")
     return start, end
+
+
+def count_wal_files(host: Host) -> int:
+    return len(host.run(f"ls {DATA}/member/wal/*.wal").split())
 
 
 def list_local_snapshots(host: Host) -> list[dict[str, t.Any]]:
     """Return the descriptions of the snapshot files on a host."""
     lines = host.run(f"for file in {BACKUPS}/*.db; do tr -d '\\n' <$file.json; echo; done").splitlines()
     return [json.loads(line) for line in lines]
+
+
+def drop_newest_verified(snapshots: list[dict[str, t.Any]]) -> list[dict[str, t.Any]]:
+    """Return a host's snapshots except for its newest verified snapshot, which the host keeps at any age."""
+    newest_time = max((snapshot["time"] for snapshot in snapshots if snapshot["proven"]), default=None)
+    return [snapshot for snapshot in snapshots if snapshot["time"] != newest_time]
 
 
 def test_the_repository_keeps_what_the_disks_cannot_hold(
@@ -186,7 +199,7 @@ def test_the_repository_keeps_what_the_disks_cannot_hold(
     assert not any(code in status for code in (TOO_SMALL, "[disk-space-low]"))
 
     moment = int(end - scale.keep_seconds + 2 * scale.period_seconds)
-    assert moment < min(snapshot["time"] for snapshots in local for snapshot in snapshots)
+    assert moment < min(snapshot["time"] for snapshots in local for snapshot in drop_newest_verified(snapshots))
     for host in cluster.hosts.values():
         host.run(f"mount -o remount,size=2g {DISK}")
     source = time.strftime("restic@%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))

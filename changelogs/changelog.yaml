@@ -838,3 +838,304 @@ releases:
           name: is_lost_datacenter
           namespace: null
     release_date: '2027-01-03'
+  1.6.0:
+    changes:
+      bugfixes:
+        - auth_info - while authentication is disabled, no longer cause requests that
+          etcd's alerts count as failed.
+        - backup, defragment and usage playbooks, restore of keys - a wrong ``etcd_auth_password``
+          is refused as ``members-not-observable``, with the login as its remedy.
+          The refusal ``no-healthy-member`` used to advise starting or restoring the
+          cluster.
+        - backup, snapshot - name the login if etcd rejects the user, or requires
+          a user.
+        - defragment playbook - also defragment a database that only its unused space
+          keeps at 80 % of the quota or more.
+        - defragment playbook and module - report that the history was discarded if
+          the defragmentation of a full database then fails, for example because a
+          member is down. The summary said that nothing was changed.
+        - discovery_token - if only some members have registered, the remedy now says
+          how to finish the bootstrap, or to stop these members before another token
+          is used. The playbook in the guide to the modules can be repeated in that
+          case.
+        - documentation - ``SECURITY.md`` says that an adoption with ``-vvv`` can
+          show secrets from a server's configuration file, if the host lacks ``python3-yaml``.
+        - documentation - each module says that its host needs Python 3.8 or newer.
+        - documentation - say that etcd's official archives have not been tested.
+        - etcd role - a change of ``etcd_tls`` from ``true`` directly to ``false``,
+          with ``etcd_allow_downtime``, no longer fails because of an untrusted certificate.
+        - etcd role - omit ``no-new-privileges`` for Podman if AppArmor has a profile
+          for ``crun``, because the combination denies network sockets on Ubuntu 24.04.
+          Running members are not restarted.
+        - etcd role - show the JSON string to write if ``log-rotation-config-json``
+          is a mapping.
+        - etcd role - the unit that watches a member with fencing now returns after
+          ``SIGTERM``. The next run replaces that unit without restarting the member.
+        - etcd role, backup_schedule - a full disk no longer ends the scheduled snapshots
+          for good. A member makes room by deleting its oldest snapshots that have
+          expired, or that the restic repository holds. The WAL archive is kept for
+          all of ``etcd_backup_keep``.
+        - etcd role, backup_schedule - scheduled backups leave etcd the free space
+          that ``disk-space-low`` asks for. They could fill the disks of all members
+          at the same time, which ended the quorum. With less space, a snapshot is
+          not verified or fails, the WAL archive pauses, and an upload to a repository
+          on the member's file system fails.
+        - etcd role, server - the start check ``tls-file-unusable`` now detects certificate
+          requests in a CA file, and certificates with OpenSSL's trust settings. etcd
+          exits with both. The status reports such a file as ``start-blocked``.
+        - examples - all examples except ``kubernetes`` and ``local`` set ``auto-compaction-retention``,
+          and only ``local`` has a fixed ``etcd_bootstrap_token``. If you have copied
+          an example, make the same changes. A new setting causes a rolling restart,
+          whereas the removal of the token restarts no member.
+        - fencing - keep a restarting voter waiting if another restore of its cluster
+          has served. A voter that had been down for less than a minute started anyway.
+        - fencing - never let a boot complete a restore or a failover that has failed
+          or was interrupted. If the previous members had returned meanwhile, fencing
+          stopped them, and their acknowledged writes were missing from the cluster.
+          Restored members now get their first quorum only during a run, and version
+          1.5.0 cannot complete such a restore.
+        - fencing - remember the ID of a restore on the controller even if the restore
+          fails on some hosts. A later restore from other hosts could get a lower
+          ID, so that fencing stopped the later cluster in favour of the earlier cluster.
+        - fencing - start a voter after a short reboot or power cut despite an unidentified
+          server at another member's address, if running members of its cluster form
+          a majority with the voter. While such a server answers, an idle cluster
+          writes an empty entry each minute, from which a voter can tell how long
+          it was away.
+        - history_info, history playbook - from the restic repository, do not list
+          what a replaced cluster has archived after the restore or the failover.
+          To read these changes, name the ID of the replaced cluster.
+        - history_info, history playbook - read all stored changes from the restic
+          repository. Changes were reported as not known if the period began before
+          the first stored snapshot, or continued in the WAL archive of a new member
+          or of a restored cluster.
+        - member, cluster_info, leader - messages show the peer URLs of a member that
+          has never started. A promotion by name reports such a learner instead of
+          a wrong name.
+        - modules, kv lookup, members inventory plugin - read the ``ETCDCTL_*`` variables
+          as ``etcdctl`` does. Empty variables count as unset, ``ETCDCTL_USER`` is
+          not split at a colon if ``ETCDCTL_PASSWORD`` has another password, and ``ETCDCTL_INSECURE_TRANSPORT=false``
+          selects TLS for ``HOST:PORT``.
+        - playbooks - do not give a line of a traceback as the cause if a host shuts
+          down during a task.
+        - playbooks - the summary no longer calls a member healthy if its data was
+          deleted or moved while its server runs.
+        - restore - a dry run now ends with ``etcd_allow_data_loss`` whenever the
+          real run needs it, and the summary of a drill no longer advises restarting
+          the applications or erasing the original's members.
+        - restore - a repeated restore could record members that have fencing as members
+          without fencing.
+        - restore - if the old machines returned after a recovery without ``etcd_restore_as``,
+          a drill with ``etcd_restore_as=copy`` used their backups without asking.
+          The drill now asks for the cluster ID.
+        - restore and failover playbooks - keep the members that ``etcd_remove_members``
+          names in the record of left-behind members. The run deleted their entries,
+          so that the status did not report them when they returned as a second cluster.
+          If you have named dead machines in such a run, erase their data or disable
+          their etcd service.
+        - restore playbook - name the newest backup if ``etcd_restore=survivors``
+          finds no data, and name the hosts that could not be searched. The refusal
+          denied snapshots for which the run had not looked.
+        - restore playbook - say why the newest WAL archive in the restic repository
+          cannot restore a point in time. If another member's last upload ended earlier,
+          the error only gave the times of that upload, as if nothing later could
+          be restored.
+        - restore, failover - ``survivors@ID`` could choose a later restore of the
+          named cluster. Data with exactly that ID now takes precedence.
+        - restore, failover - if a run failed before the restore had taken effect,
+          its summary still said that fencing would stop the previous members. The
+          summary now says that the previous cluster may serve clients.
+        - restore, site - a restore, or a run that completes a failed restore, could
+          stop a previous cluster that served clients again, and lose its writes.
+          The run now asks the members that the restore leaves out, and is refused
+          as ``data-would-be-lost`` if they serve, unless you set ``etcd_allow_data_loss``.
+          While a restore is pending, ``etcd_restore_as=replacement`` does not override
+          that refusal.
+        - server and server_info modules - read etcd's log from the file in ``log-outputs``
+          if the journal does not get it. A failed start had no cause. The log of
+          a Procfile member is now also read in the formats other than JSON.
+        - server_info - fix a rare failure with ``RuntimeError`` and the message ``release
+          unlocked lock``.
+        - site - after a failed restore, the refusal ``clusters-mixed`` also offers
+          to keep the previous cluster.
+        - site - if an interrupted restore had left data on a new host, the refusal
+          ``unmanaged-member-down`` advised starting a server that never existed.
+          The refusal now names the pending restore.
+        - site - the summary no longer calls a member not healthy after the run has
+          repaired the member's peer URL.
+        - site and restore playbooks - do not repeat the run's ``etcd_remove_members``
+          and ``etcd_replace_members`` in notes and findings. On a later day, such
+          a command could remove a member that had taken one of these names.
+        - site and status playbooks - find the member of an unreachable host if another
+          member has the same name, as during a rename.
+        - site playbook - do not use the discovery service or the SRV records to start
+          a member that is already listed, or to resume a bootstrap. With discovery,
+          such a run left an unused token at the service and failed with ``'' is not
+          a valid discovery token``, for example after an interrupted join.
+        - site playbook - keep a left-behind member in the record when the removal
+          of a member with the same name is repeated. Once its name was reused, only
+          its address drops the left-behind member.
+        - site playbook - publish no SRV record for a host that only has a copy of
+          another member's data.
+        - site playbook - start members that are listed but have never started one
+          at a time. With etcd older than 3.6, two such members could block each other
+          until the run failed, for example after an interrupted bootstrap of five
+          members.
+        - site playbook - the remedies for data of the v2 API say to stop only one
+          member at a time for the check.
+        - site, status, defragment and restore playbooks - do not advise stopping
+          or replacing single members if a majority has lost, unreadable or corrupt
+          data. After the WAL files of all members were deleted, the advice led to
+          ``destroy``, although a backup and a restore keep all keys.
+        - snapshot, scheduled backups - flush and delete large files in small steps.
+          With a large database, a backup on the member's disk could delay the member's
+          writes for almost an election timeout.
+        - srv_info, resolv_conf and dnsmasq modules - name the Python interpreter
+          that lacks dnspython. On RHEL 8, the advised package is for another Python.
+        - status - a server in a restart loop is no longer described as waiting for
+          its start, and its error is shown.
+        - status - a snapshot that a member has contradicted is no longer described
+          as not compared with the members.
+        - status - report ``backup-stopped`` for a running voter that has ``etcd_backup_every``
+          but no backup timer, for example after an interrupted restore. The snapshots
+          of that voter's turns were missing without a finding.
+        - status playbook - do not advise regaining the quorum of one cluster while
+          the hosts are in several clusters. For a machine that had returned after
+          a restore, the advice was to bring back the rest of the previous cluster,
+          which can cause a split brain.
+        - status playbook - do not say that the member of an interrupted join is not
+          in the inventory if a host without data may own that member. With DNS names
+          or ``etcd_address``, the status advised only the member's removal.
+        - status playbook - mention drop-ins in the remedy of ``settings-differ``,
+          because ``site`` does not revert them.
+        - status, monitoring, modules, documentation - the advice for the alarm ``CORRUPT``
+          includes stopping the member and moving its data aside, without which ``etcd_replace_members``
+          keeps the member.
+        - status, site - report the quorum as unknown if a host was not observed and
+          no other host can list the members. A cluster that still served, with a
+          member outside the inventory, was reported as having no quorum.
+        - status, site - the finding ``disk-space-low`` no longer asks voters for
+          space for the larger database of a standby member.
+        - unadopt playbook - stop if a host becomes unreachable while its member is
+          returned. The playbook continued with the next member.
+      minor_changes:
+        - backup, snapshot - if two snapshots of a large database differ, the other
+          voters are compared too. The snapshot is kept if most of the compared members
+          agree with it.
+        - discovery_token_info - return ``environment``, with which the missing members
+          of an unfinished bootstrap can start.
+        - documentation - the README begins with the commands and the main limits.
+          Restores, your own certificates, the findings, the alert rules and the porting
+          guide have their own pages, and there is a new page of concepts.
+        - documentation - the reference of variables shows the effective default of
+          a variable that is not set.
+        - etcd role - give the number to write for a value such as ``5s`` or ``8GiB``
+          in a setting or a timeout that takes a plain number, and warn about settings
+          that are implausibly small for their unit.
+        - etcd role - warn if a container has no writable mount for a file in ``log-outputs``.
+          With log rotation, the whole log was lost silently.
+        - etcd role and server module - add the start check ``cluster-maybe-replaced``
+          to ``etcd_skip_start_checks`` and ``skip_start_checks``. Skipping it starts
+          all voters that fencing keeps waiting.
+        - examples - every example has a ``site.yml``, and the example ``two-clusters``
+          shows an inventory with several clusters.
+        - monitoring - add the alert ``etcdMemberCrashing``. Update your copy of ``etcd.rules.yml``.
+        - release - pin the checksums of the amd64 archives of etcd 3.5.35, 3.6.16
+          and 3.7.3. If your mirror has your own build of one of these versions, add
+          its checksum to ``etcd_release_checksums``.
+        - restore - if a restore may be a drill, its plan names ``etcd_restore_as``.
+        - restore, failover - the summary of a failed run says if the restore is pending.
+        - server_info module - return ``server.fence.record.replaced``, the addresses
+          of the left-behind members whose names were reused.
+        - site - the plan of a new cluster has a note if ``etcd_settings`` lacks ``auto-compaction-retention``.
+        - site - the summary of a run without changes names the findings, instead
+          of saying that nothing is left to do.
+        - site and restore playbooks - the plan says what each value of ``etcd_remove_members``
+          refers to, and the rest of the run keeps that meaning.
+        - site playbook - refuse a container engine that the unit cannot use, such
+          as Docker's snap, as ``engine-unsupported``. The run pulled the image, and
+          then failed to start the member.
+        - status, site - add the finding ``backup-disk-too-small``, which fails ``etcd_status_fail``.
+          It reports a backup schedule that will not fit on a member's disk, also
+          in the run that sets the schedule. If a repository keeps the snapshots that
+          do not fit, ``site`` only prints a note.
+        - status, site - add the findings ``database-nearly-full``, ``member-data-differs``,
+          ``member-crashing``, ``unit-disabled`` and ``backup-login-rejected``, each
+          of which fails ``etcd_status_fail``.
+        - status, site - report the findings ``fencing-stopped``, ``fencing-incomplete``
+          and ``restore-pending``, which make ``etcd_status_fail`` fail the status.
+        - status, site - the finding ``disk-space-low`` says how much of the file
+          system the backups hold.
+      release_summary: "Act on these points when you upgrade. ``docs/reference/porting.md``\
+        \ has all steps, and lists the new findings and\nrefusals.\n\n* Check the\
+        \ roles in which you have lowered a permission. If another permission of the\
+        \ role begins with the same key,\n  such as ``/app`` and ``/app*``, its users\
+        \ may still have the previous access.\n* If members have advertised HTTP URLs\
+        \ on a network that you do not trust, change the passwords. Tasks with HTTPS\n\
+        \  endpoints could send them to these URLs in clear text.\n* If you have named\
+        \ dead machines in ``etcd_remove_members`` during a restore or a failover,\
+        \ erase their data or\n  disable their etcd service. The status cannot report\
+        \ their return.\n* With scheduled backups, check the size of the disks. To\
+        \ leave etcd its free space, a member now deletes local\n  snapshots that\
+        \ the repository holds, and stops its backups earlier.\n* Run ``quorum.etcd.site``\
+        \ once for each cluster, which updates the backups and fencing on the hosts.\
+        \ The upgrade\n  itself restarts no member.\n* Run ``quorum.etcd.status``\
+        \ before a scheduled check does, because nine new findings fail ``etcd_status_fail``.\n\
+        * Check the scripts that restore a cluster. A restore now needs ``etcd_allow_data_loss``\
+        \ if members that it leaves out\n  serve clients. With fencing, a boot no\
+        \ longer completes a failed restore.\n\nWith this release, the status warns\
+        \ before a database is full or the backups run out of space, and reports members\n\
+        that keep crashing or have different data. Backups no longer fill a member's\
+        \ disk, and they flush and delete large\nfiles in small steps, so that the\
+        \ member's writes do not stall.\n\nThe release also fixes these four faults\
+        \ of 1.5.0:\n\n* With etcd older than 3.6, two members that had never started\
+        \ could block each other until the run failed, for\n  example after an interrupted\
+        \ bootstrap.\n* A run that started a listed member for the first time, or\
+        \ resumed a bootstrap, failed with discovery, and required\n  unnecessary\
+        \ SRV records with DNS.\n* The observation of a host could fail with ``release\
+        \ unlocked lock``.\n* ``history_info`` and ``quorum.etcd.history`` reported\
+        \ changes as not known although the restic repository had them.\n"
+      security_fixes:
+        - cluster_info, defragment, leader, member, snapshot, etcd role - if a task
+          uses HTTPS, its password and token are no longer sent in clear text to HTTP
+          URLs that the members advertise. This also applies to scheduled backups
+          and ``etcd-away``, once ``quorum.etcd.site`` has run. Change the password
+          if members have advertised HTTP URLs on a network that you do not trust.
+          To log in at a member without HTTPS, add its URL to ``endpoints``.
+        - discovery_token, discovery_token_info - with HTTPS endpoints, the login
+          is no longer sent to a token's HTTP URL.
+        - role, auth, etcd role - lowering a permission now takes the previous access
+          away if another permission of the role begins with the same key, such as
+          ``/app`` and ``/app*``. Before, the task succeeded, but users kept their
+          access. The next run that lists the role's permissions repairs the role,
+          and ``auth_info`` shows the access that etcd really grants. While such a
+          permission is lowered, requests for its keys can fail for a moment.
+    fragments:
+      - backup-disk-space.yml
+      - ca-file-labels.yml
+      - coming-failures.yml
+      - discarded-history.yml
+      - examples.yml
+      - fencing-rules.yml
+      - fitting-advice.yml
+      - history-from-repository.yml
+      - late-first-starts.yml
+      - logins-keep-tls.yml
+      - lowered-permissions.yml
+      - manual-structure.yml
+      - missing-backup-timer.yml
+      - paced-backups.yml
+      - pending-restores.yml
+      - pinned-checksums.yml
+      - point-in-time-cause.yml
+      - quorum-advice.yml
+      - release-summary.yml
+      - removal-targets.yml
+      - soak-marker.yml
+      - status-empty-host.yml
+      - summary-deleted-data.yml
+      - thread-pool-during-fork.yml
+      - true-reports.yml
+      - unadopt-lost-host.yml
+      - unfinished-joins.yml
+    release_date: '2027-01-05'

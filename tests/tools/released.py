@@ -36,6 +36,7 @@ RELEASES = (
     "928bb7e6",
     "96e72dc4",
     "a001c4f1",
+    "09ceef88",
 )
 """Commits or tags, the newest last."""
 

@@ -28,7 +28,8 @@ STATUS, TOO_SMALL = "quorum.etcd.status", "[backup-disk-too-small]"
 DISK, DATA, BACKUPS, REPOSITORY = "/disk", "/disk/etcd", "/disk/backups", "/srv/restic"
 MAX_SNAPSHOT_GAP_SECONDS = 60  # a busy machine lets members miss their turns
 TEST_RESTORE_WAL_BYTES = 160 * MIB
-MAX_WALS = 5  # etcd's default
+MAX_WALS = 5  # etcd's default for max-wals
+WAL_BYTES = (MAX_WALS + 2) * 64_000_000  # with the preallocated next file, and an old file that etcd has yet to delete
 
 # The client makes etcd use all of its WAL files. The values compress well, so the WAL archive stays small.
 KEY_COUNT, VALUE_BYTES, WRITES_PER_COMPACTION, WRITE_PAUSE_SECONDS = 10, 400_000, 20, 0.5
@@ -118,7 +119,7 @@ def shrink_disks(cluster: Cluster, scale: Scale, *, has_room_for_test_restore: b
     largest_bytes = max(sizes.values())
     for name, host in cluster.hosts.items():
         used_bytes = int(host.run(f"du --summarize --block-size=1 --exclude=wal {DATA}").split()[0])
-        etcd_bytes = used_bytes + 7 * 64_000_000 + largest_bytes + 16 * MIB
+        etcd_bytes = used_bytes + WAL_BYTES + largest_bytes + 16 * MIB
         # The next snapshot is expected to have the largest size. The fraction is for the WAL archive.
         backup_bytes = largest_bytes + round((scale.fitting_count - 0.2) * sizes[cluster.client_url(name)])
         backup_bytes += largest_bytes + TEST_RESTORE_WAL_BYTES if has_room_for_test_restore else 0

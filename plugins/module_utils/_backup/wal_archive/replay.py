@@ -18,6 +18,7 @@ import shutil
 import time
 import typing as t
 
+from ..._core.restore_space import REPLAY_RESERVE_BYTES, count_replay_bytes
 from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.wal_record import (
     CHECKSUM,
@@ -47,7 +48,6 @@ from .pieces import Content, Piece, committed_index, read_content, read_piece
 PORTION_BYTES = 32 << 20  # a portion ends after this many bytes of records; etcd needs several times as much memory
 _FILE = f"{0:016x}-{0:016x}.wal"
 _UNKNOWN_MEMBER_ID = 1  # a member ID that no cluster has
-_RESERVE_BYTES = 256 << 20  # left free for a member on the same disk
 # etcd may need these settings to start with a member's data. They have no other effect on the replay.
 _TOLERANT_SETTINGS: dict[str, t.Any] = {
     "ETCD_MAX_LEARNERS": str(1 << 20),
@@ -88,7 +88,7 @@ def create_data_dir(base: str, raft: Piece, data_dir: str) -> None:
     """
     database = DataDirectories.of(data_dir).snap
     os.makedirs(database, mode=0o700)
-    _verify_space(data_dir, (os.path.getsize(base) if base else 0) + 2 * PORTION_BYTES)
+    _verify_space(data_dir, count_replay_bytes(os.path.getsize(base) if base else 0))
     if base:
         copy = os.path.join(database, "db")
         with open_file(base) as source:
@@ -178,13 +178,12 @@ def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) 
             if _has_snapshot(database, index):
                 break
             server.verify_running(progress)
-            _verify_space(data_dir)
+            _verify_space(data_dir, REPLAY_RESERVE_BYTES)
         yield server
 
 
-def _verify_space(directory: str, needed: int = 0) -> None:
-    """Check that the disk has ``needed`` bytes free, plus a reserve for a member on the same disk."""
-    require_free_space(directory, needed + _RESERVE_BYTES, "replaying the WAL", SnapshotError)
+def _verify_space(directory: str, needed_bytes: int) -> None:
+    require_free_space(directory, needed_bytes, "replaying the WAL", SnapshotError)
 
 
 def _has_snapshot(database: str, index: int) -> bool:

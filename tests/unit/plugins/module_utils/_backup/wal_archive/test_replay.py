@@ -93,7 +93,7 @@ def test_a_replay_stops_before_it_fills_the_disk(
     etcd.server_delay_polls = 3
     monkeypatch.setattr(time, "sleep", lambda _seconds: setattr(disk, "free", 1 << 20))
     archived.archive(110)
-    with pytest.raises(SnapshotError, match="256 MiB"):
+    with pytest.raises(SnapshotError, match="192 MiB"):
         replay_all(etcd, archived)
 
 

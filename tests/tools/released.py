@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Record the interface of the released versions, from git's history, for ``tests/unit/collection/test_released.py``.
+"""Check out released commits, and record the last release for ``tests/unit/collection/test_released.py``.
 
 .venv/bin/python -m tests.tools.released
 """
@@ -21,8 +21,9 @@ import yaml
 
 from .environment import CACHE, COLLECTION, ROOT, lock
 
-RECORDS = ROOT / "tests" / "unit" / "fixtures" / "released"
-VERSIONS_FILE = RECORDS / "versions.yml"
+_RECORDS = ROOT / "tests" / "unit" / "fixtures" / "released"
+INTERFACE_FILE = _RECORDS / "interface.txt"
+RELEASE_FILE = _RECORDS / "release.yml"
 
 RELEASES = (
     "e451198",
@@ -32,57 +33,12 @@ RELEASES = (
     "3b8250f9",
     "31ba77ca",
     "8ff112c4",
-    "9c5b344f",
     "928bb7e6",
-    "96e72dc4",
-    "a001c4f1",
-    "09ceef88",
+    "03d880a8",
+    "3e607b62",
+    "43ad94d8",
 )
-"""Commits or tags, the newest last."""
-
-INTERNAL_PLUGINS = (
-    "filter container_nameservers",
-    "filter discovery_urls",
-    "filter is_lost_datacenter",
-    "lookup site",
-    "modules adopt",
-    "modules dns_changes",
-    "modules dns_names",
-    "modules dns_plan",
-    "modules find_releases",
-    "modules history",
-    "modules host_plan",
-    "modules observe",
-    "modules peer_listener",
-    "modules plan",
-    "modules reboots",
-    "modules reconnect",
-    "modules remedy",
-    "modules restore",
-    "modules server_state",
-    "modules show",
-    "modules status",
-    "modules stop_plan",
-    "modules summary",
-    "modules switchover",
-    "modules turn",
-    "modules users",
-)
-"""The plugins that serve only the collection's roles and playbooks, and that can change in any release."""
-
-FROZEN_INTERNAL_PLUGINS = (
-    "filter typed",
-    "lookup dns_hosts",
-    "lookup dns_usage",
-    "lookup required_group",
-    "modules peer_ports",
-    "modules run_module",
-    "modules validate",
-)
-"""The internal plugins that were released as public, and that must therefore stay compatible."""
-
-_REMOVED_INTERNAL_PLUGINS = ("modules clusters", "modules describe", "modules dns_marker")
-"""The internal plugins that only earlier releases have. Their interface would otherwise be recorded as public."""
+"""The commits that users have received, the newest last. What these commits have stored must still open."""
 
 Documentation = t.Dict[str, t.Any]
 
@@ -137,6 +93,11 @@ def documentation_of(path: Path) -> tuple[Documentation, Documentation]:
     return {**documentation, "options": options}, blocks.get("RETURN") or {}
 
 
+def is_internal(documentation: Documentation) -> bool:
+    """Return whether a plugin serves only the collection's roles and playbooks, and so can change in any release."""
+    return str(documentation["short_description"]).startswith("(internal) ")
+
+
 def _options(parent: str, options: Documentation) -> t.Iterator[str]:
     """Yield the lines that describe the options, for each name and alias."""
     for option, properties in options.items():
@@ -159,7 +120,7 @@ def _results(parent: str, results: Documentation) -> t.Iterator[str]:
 def _plugin(path: Path) -> t.Iterator[str]:
     name = f"{path.parent.name} {path.stem}"
     documentation, results = documentation_of(path)
-    internal = name in (*INTERNAL_PLUGINS, *_REMOVED_INTERNAL_PLUGINS)
+    internal = is_internal(documentation)
     if not internal:
         yield name
         yield from _options(f"{name} option", documentation["options"])
@@ -172,7 +133,7 @@ def interface(collection: Path) -> set[str]:
     playbooks = collection / "playbooks"
     lines = {f"playbook {path.relative_to(playbooks)}" for path in playbooks.rglob("[!_]*.*")}
     for group, actions in yaml.safe_load((collection / "meta" / "runtime.yml").read_text())["action_groups"].items():
-        lines |= {f"action group {group}: {action}" for action in actions}
+        lines |= {f"action group {group} {action}" for action in actions}
     for path in collection.glob("roles/*/meta/argument_specs.yml"):
         role = f"role {path.parts[-3]}"
         for entry_point, spec in yaml.safe_load(path.read_text())["argument_specs"].items():
@@ -180,23 +141,21 @@ def interface(collection: Path) -> set[str]:
     for kind in ("modules", "filter", "lookup", "inventory", "callback"):
         for path in (collection / "plugins" / kind).glob("*.*"):
             lines.update(_plugin(path))
-    for refusals in (collection / "docs").rglob("refusals.md"):  # The folder depends on the release.
-        lines |= {f"refusal {code}" for code in re.findall(r"(?m)^### (\S+)$", refusals.read_text())}
-    return lines
+    refusals = (collection / "docs" / "reference" / "refusals.md").read_text()
+    return lines | {f"refusal {code}" for code in re.findall(r"(?m)^### (\S+)$", refusals)}
 
 
 def main() -> None:
-    """Write a file for each release, with the lines of its interface that no newer release has, and the versions."""
-    recorded: set[str] = set()
-    for release in reversed(RELEASES):
-        lines = interface(checkout(release) / COLLECTION) - recorded
-        (RECORDS / f"{release}.txt").write_text("".join(f"{line}\n" for line in sorted(lines)))
-        recorded |= lines
-    versions = {
-        release: yaml.safe_load((checkout(release) / COLLECTION / "galaxy.yml").read_text())["version"]
-        for release in RELEASES
+    """Record the interface of the last release, its version, and the version of its host tool."""
+    collection = checkout(RELEASES[-1]) / COLLECTION
+    INTERFACE_FILE.write_text("".join(f"{line}\n" for line in sorted(interface(collection))))
+    installer = collection / "plugins" / "module_utils" / "_deployment" / "host_tool" / "installer.py"
+    release = {
+        "commit": RELEASES[-1],
+        "version": yaml.safe_load((collection / "galaxy.yml").read_text())["version"],
+        "host_tool_version": int(_constants(installer)["VERSION"]),
     }
-    VERSIONS_FILE.write_text(yaml.safe_dump(versions, explicit_start=True, sort_keys=False))
+    RELEASE_FILE.write_text(yaml.safe_dump(release, explicit_start=True, sort_keys=False))
 
 
 if __name__ == "__main__":

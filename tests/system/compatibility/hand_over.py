@@ -8,18 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
-import pytest
-
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
 
 def create(cluster: Cluster, release: str, *playbooks: str, **variables: t.Any) -> None:
     """Run ``site`` and then ``playbooks`` with a released version of the collection."""
-    try:
-        cluster.collections = checkout(release)
-    except LookupError as error:
-        pytest.skip(str(error))
+    cluster.collections = checkout(release)
     if release == RELEASES[0]:
         del cluster.variables["etcd_tls"], cluster.variables["etcd_tls_dir"]  # that release lacks these variables
     cluster.variables.update(variables)

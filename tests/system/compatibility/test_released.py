@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.tests.system.compatibility.hand_over import
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, MakeCluster, eventually
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
-FIRST, WITH_TLS, WITH_FENCING, WITH_HOST_TOOL = RELEASES[0], RELEASES[1], RELEASES[4], RELEASES[5]
+FIRST, WITH_TLS, WITH_FENCING, LAST = RELEASES[0], RELEASES[1], RELEASES[4], RELEASES[-1]
 DOMAIN = "one.test"
 RUNNER = """#!/bin/sh
 exec /bin/sh -c "$(sed -n "s/^$2: *//p" Procfile)"
@@ -48,7 +48,7 @@ def archived_spans(cluster: Cluster) -> list[dict[str, t.Any]]:
     return t.cast("list[dict[str, t.Any]]", run.results[-1].result["moments"])
 
 
-@pytest.mark.parametrize("release", [FIRST, pytest.param(WITH_TLS, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("release", [FIRST, pytest.param(WITH_TLS, marks=pytest.mark.soak), LAST])
 def test_a_static_cluster_is_taken_over_without_a_restart(cluster: Cluster, release: str) -> None:
     create(cluster, release)
     cluster.etcdctl("put color green")
@@ -81,12 +81,13 @@ def test_a_dns_cluster_is_taken_over_and_dnsmasq_is_removed_cleanly(cluster: Clu
 
 
 @pytest.mark.soak
-def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster) -> None:
+@pytest.mark.parametrize("release", RELEASES[RELEASES.index(WITH_TLS) :])
+def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster, release: str) -> None:
     users = {"app": {"password": "the app's password", "readwrite": ["/app/*"]}, "audit": {"certificate": True}}
     cluster.variables.update(etcd_auth=True, etcd_auth_password="the root password", etcd_users=users)
-    create(cluster, WITH_TLS, etcd_tls=True, etcd_backup_every="1h")
+    create(cluster, release, etcd_tls=True, etcd_backup_every="1h")
     cluster.etcdctl("put color green")
-    cluster.collections = checkout(WITH_TLS)
+    cluster.collections = checkout(release)
     cluster.play("quorum.etcd.backup")
     cluster.collections = ROOT / ".cache"
     cluster.variables["etcd_backup_log_every"] = 0  # otherwise, "latest" would include the next write
@@ -142,7 +143,7 @@ def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> N
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("release", [WITH_FENCING, WITH_HOST_TOOL])
+@pytest.mark.parametrize("release", RELEASES[RELEASES.index(WITH_FENCING) :])
 def test_a_cluster_that_has_failed_over_stays_fenced(cluster: Cluster, release: str) -> None:
     """The release has written the fence record, and its watcher is running when this version arrives."""
     del cluster.members["etcd3"]

@@ -92,10 +92,7 @@ def resolve(host: Host, name: str) -> str:
 
 def create_with_release(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as patch:
-        try:
-            patch.setattr(cluster, "collections", checkout(LAST_RELEASE_THAT_DOUBLES_THE_DOMAIN))
-        except LookupError as error:
-            pytest.skip(str(error))
+        patch.setattr(cluster, "collections", checkout(LAST_RELEASE_THAT_DOUBLES_THE_DOMAIN))
         cluster.site()
 
 

@@ -10,16 +10,14 @@ import re
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.tests.tools.released import RECORDS, RELEASES, documentation_of
+from ansible_collections.quorum.etcd.tests.tools.released import INTERFACE_FILE, documentation_of
 
 MODULES = Path(__file__).resolve().parents[3] / "plugins" / "modules"
-RELEASED = {
-    line.partition(":")[0] for release in RELEASES for line in (RECORDS / f"{release}.txt").read_text().splitlines()
-}
+RELEASED = {line.partition(":")[0] for line in INTERFACE_FILE.read_text().splitlines()}
 
 
 def undated(parent: str, entries: t.Mapping[str, t.Any]) -> t.Iterator[str]:
-    """Yield the entries that are newer than the first release and lack ``version_added``.
+    """Yield the entries that are newer than the last release and lack ``version_added``.
 
     The entries nested in a new entry inherit its version.
     """

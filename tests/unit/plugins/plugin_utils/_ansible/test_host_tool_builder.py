@@ -31,11 +31,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_bui
     pack_entries,
     tool_checksum,
 )
-from ansible_collections.quorum.etcd.tests.tools.released import RELEASES
 from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
 
-RELEASES_WITHOUT_TOOL = 5
-UNLISTED_RELEASES = ("03d880a8", "3e607b62")  # 1.4.0 and 1.5.0 with later fixes, and a higher version of the tool
 MAX_SIZE_BYTES = 550_000
 
 
@@ -44,10 +41,6 @@ def test_the_archive_is_small_and_reproducible(monkeypatch: pytest.MonkeyPatch) 
     monkeypatch.setattr("time.time", lambda: 2e9)
     assert pack_entries(dict(reversed(collect_entries().items()))) == first
     assert len(base64.b64decode(first)) < MAX_SIZE_BYTES
-
-
-def test_the_version_increases_with_each_release() -> None:
-    assert len(RELEASES) + len(UNLISTED_RELEASES) - RELEASES_WITHOUT_TOOL + 1 == VERSION
 
 
 def test_the_tool_has_all_that_it_imports_and_nothing_of_ansible() -> None:

@@ -86,16 +86,25 @@ options:
     elements: str
     required: true
   overwrite:
-    description: Whether to overwrite keys that now have a different value. If V(false), only missing keys are written.
+    description:
+      - Whether to overwrite keys that now have a different value. If V(false), only missing keys are written.
+      - If the option is not set and such keys exist, the module changes nothing, fails, and returns the keys in
+        RV(newer). This also applies in check mode. Before version 2.0.0, the default was V(true).
     type: bool
-    default: true
   delete:
     description: Whether to delete keys that have one of the O(prefixes) but are not in the snapshot.
     type: bool
     default: false
+  expired:
+    description:
+      - Whether to also restore keys whose lease in the snapshot has expired or was revoked, such as released locks.
+      - These keys are created without a lease, so they never expire.
+    type: bool
+    default: false
+    version_added: 2.0.0
 notes:
-  - A key that had a lease is restored without a lease, so it does not expire. A key that still exists keeps its current
-    lease.
+  - A key that still exists keeps its current lease. A missing key gets its lease from the snapshot, if the cluster
+    still has that lease.
 seealso:
   - module: quorum.etcd.snapshot
   - module: quorum.etcd.usage_info
@@ -118,6 +127,7 @@ EXAMPLES = r"""
     config_dir: /etc/etcd
     moment: 2026-12-21 14:05
     prefixes: /app/
+    overwrite: true
     delete: true
   check_mode: true
   diff: true
@@ -160,10 +170,16 @@ surplus:
   type: dict
   contains: *keys
 newer:
-  description: The keys that have a different value but were not overwritten, if O(overwrite=false).
+  description: The keys that have a different value but were not overwritten.
+  returned: success, or if the module fails because O(overwrite) is not set
+  type: dict
+  contains: *keys
+expired:
+  description: The keys that were left out because their lease in the snapshot has ended, if O(expired=false).
   returned: success
   type: dict
   contains: *keys
+  version_added: 2.0.0
 unleased:
   description: The restored keys that had a lease in the snapshot and now have no lease.
   returned: success
@@ -196,8 +212,15 @@ from ..module_utils._backup.module_binaries import connected_binaries, module_bi
 from ..module_utils._backup.restore.key_source import existing_snapshot, temporary_snapshot
 from ..module_utils._backup.schedule import Schedule
 from ..module_utils._client.keys import open_clients
-from ..module_utils._cluster.keys.restore import MAX_NAMED_KEYS, Restored, Restorer, distinct_prefixes, format_restored
-from ..module_utils._core.model import RunCommand
+from ..module_utils._cluster.keys.restore import (
+    MAX_NAMED_KEYS,
+    Restored,
+    RestorePolicy,
+    Restorer,
+    distinct_prefixes,
+    format_restored,
+)
+from ..module_utils._core.model import RunCommand, dataclass_from_mapping
 from ..module_utils._module_support.argspec import (
     ArgumentSpec,
     backups_spec,
@@ -215,8 +238,9 @@ def argument_spec() -> ArgumentSpec:
         "moment": {"type": "str"},
         "service": {"type": "str"},
         "prefixes": {"type": "list", "elements": "str", "required": True, "no_log": False},
-        "overwrite": {"type": "bool", "default": True},
+        "overwrite": {"type": "bool"},
         "delete": {"type": "bool", "default": False},
+        "expired": {"type": "bool", "default": False},
     }
     one = [["snapshot", "moment"]]
     return ArgumentSpec(own, backups_spec(), connection_spec(), required_one_of=one, mutually_exclusive=one)
@@ -237,9 +261,6 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
     Return what was changed, a note about the backup if it had to be converted to a snapshot, and a sentence for each
     prefix that matches no key in the snapshot.
 
-    Missing keys are created. The option ``overwrite`` also resets changed keys, and ``delete`` deletes keys that the
-    snapshot does not have. Check mode writes no keys.
-
     The snapshot is the option ``snapshot``, or is built from the WAL archive for ``moment``. With ``discard``, the file
     ``snapshot`` is deleted afterwards; see ``existing_snapshot`` for the exceptions.
     """
@@ -248,7 +269,7 @@ def restore(params: t.Mapping[str, t.Any], run: RunCommand, *, check_mode: bool)
     with source as snapshot, open_backup(snapshot, lambda: module_binaries(params)) as (database, note), open_clients(
         params["endpoints"], connection_from_params(params), params["transport"]
     ) as clients:
-        restorer = Restorer(database, clients, overwrite=params["overwrite"], delete=params["delete"])
+        restorer = Restorer(database, clients, dataclass_from_mapping(RestorePolicy, params))
         return restorer.run(prefixes, check_mode=check_mode), note, restorer.describe_unmatched(prefixes)
 
 

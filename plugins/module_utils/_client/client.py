@@ -473,6 +473,10 @@ class Client:
         """
         self._change("Lease/LeaseRevoke", {"ID": str(lease)}, timeout)
 
+    def has_lease(self, lease: int) -> bool:
+        """Return whether a lease exists, which means that it has neither expired nor been revoked."""
+        return int(self._read("Lease/LeaseTimeToLive", {"ID": str(lease)}, None).get("TTL", 0)) >= 0
+
     def count_leases(self, *, timeout: float | None = None) -> int:
         """Return the number of leases in the cluster."""
         return len(self._read("Lease/LeaseLeases", {}, timeout).get("leases", ()))

@@ -42,6 +42,7 @@ _OTHER_PATHS = {
     "Auth/UserChangePassword": "auth/user/changepw",
     "KV/Compact": "kv/compaction",
     "KV/DeleteRange": "kv/deleterange",
+    "Lease/LeaseTimeToLive": "lease/timetolive",
     "Maintenance/HashKV": "maintenance/hashkv",
     "Maintenance/MoveLeader": "maintenance/transfer-leadership",
 }

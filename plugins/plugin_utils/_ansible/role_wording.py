@@ -97,6 +97,10 @@ PHRASES_BY_MODULE: t.Mapping[str, Phrases] = {
     "resolv_conf": {
         "at least one, or use state: absent": "dnsmasq_nameservers, or set dnsmasq_manage_resolv_conf to false"
     },
+    "restore_keys": {
+        "set overwrite to false": "add -e etcd_restore_keys_overwrite=false",
+        "set overwrite to true": "add -e etcd_restore_keys_overwrite=true",
+    },
     "server": {"Use phase=start before phase=wait, or phase=turn.": "Run again."},
 }
 

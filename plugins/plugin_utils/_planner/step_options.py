@@ -157,14 +157,16 @@ class RestoreKeysOptions:
     """Write the keys with certain prefixes from a backup to the running cluster.
 
     :ivar source: with ``ProvideOptions``, the host first makes a snapshot, which it discards afterwards.
-    :ivar overwrite: whether keys that now have another value are overwritten.
+    :ivar overwrite: whether keys that now have another value are overwritten. With ``None``, the host refuses.
     :ivar delete: whether keys that are not in the source are deleted.
+    :ivar expired: whether keys whose lease has ended are restored.
     """
 
     source: KeySource
     prefixes: tuple[str, ...]
-    overwrite: bool
+    overwrite: bool | None
     delete: bool
+    expired: bool = False
 
 
 # --- Other operations ---

@@ -14,6 +14,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.transactions import is_lease_missing
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NotFound
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.bolt import Database
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.revisions import revisions, sort_by_key
 from ansible_collections.quorum.etcd.tests.integration.module_calls import run
@@ -90,7 +92,10 @@ def test_deleted_keys_come_back(clusters: Clusters, tmp_path: Path, version: str
     client.put(b"/app/later", b"new")
     client.put(b"/other", b"new")
 
-    options = {"snapshot": snapshot, "prefixes": ["/app/"]}
+    options: dict[str, t.Any] = {"snapshot": snapshot, "prefixes": ["/app/"]}
+    refused = run("restore_keys", *cluster.endpoints, **options)
+    assert (refused["failed"], refused["newer"]["names"]) == (True, ["/app/001"])
+    options["overwrite"] = True
     planned = run("restore_keys", *cluster.endpoints, **options, _ansible_check_mode=True)
     assert (planned["changed"], planned["created"]["count"], planned["updated"]["names"]) == (True, 302, ["/app/001"])
     assert len(content(client)) == 3
@@ -98,9 +103,32 @@ def test_deleted_keys_come_back(clusters: Clusters, tmp_path: Path, version: str
     for name in ("created", "updated", "surplus", "unleased"):
         assert restored[name] == planned[name]
     assert content(client) == {**before, b"/app/later": b"new", b"/other": b"new"}
-    assert (restored["surplus"]["names"], restored["unleased"]["names"]) == (["/app/later"], ["/app/lock"])
+    assert (restored["surplus"]["names"], restored["unleased"]["names"]) == (["/app/later"], [])
     again = run("restore_keys", *cluster.endpoints, **options)
     assert (again["changed"], again["created"]["count"], again["updated"]["count"]) == (False, 0, 0)
+
+
+@pytest.mark.parametrize("version", [OLDEST_VERSION, NEWEST_VERSION])
+@pytest.mark.parametrize("transport", ["gateway", "grpc"])
+def test_a_key_returns_only_with_its_lease(clusters: Clusters, tmp_path: Path, version: str, transport: str) -> None:
+    cluster = clusters(version).bootstrap(1)
+    client = cluster.client()
+    ended, running = client.lease_grant(600), client.lease_grant(600)
+    client.write_if([Write(b"/app/lock", b"me", 0, ended), Write(b"/app/service", b"up", 0, running)])
+    options = {"snapshot": snapshot_of(cluster, tmp_path / "snapshot", version), "prefixes": ["/app/"]}
+    client.lease_revoke(ended)
+    client.delete(b"/app/service")
+    with pytest.raises(NotFound) as caught:
+        client.write_if([Write(b"/app/lock", b"me", 0, ended)])
+    assert is_lease_missing(caught.value)
+
+    def leases() -> dict[bytes, int]:
+        return {entry.key: entry.lease for entry in client.get_prefix(b"/app/").entries}
+
+    restored = run("restore_keys", *cluster.endpoints, **options, transport=transport)
+    assert (restored["expired"]["names"], leases()) == (["/app/lock"], {b"/app/service": running})
+    restored = run("restore_keys", *cluster.endpoints, **options, transport=transport, expired=True)
+    assert (restored["unleased"]["names"], leases()) == (["/app/lock"], {b"/app/lock": 0, b"/app/service": running})
 
 
 def test_keys_are_restored_within_the_request_limits_of_the_cluster(clusters: Clusters, tmp_path: Path) -> None:

@@ -268,7 +268,7 @@ def test_writing_keys_that_is_killed_at_any_point_is_completed_by_the_next_run(
         client.write_if(writes[first : first + 100])
     options = {"endpoints": cluster.endpoints, "programs": str(release(ETCD_3_6)), "path": str(tmp_path)}
     snapshot = modules.run("snapshot", **options)["snapshot"]["path"]
-    options = {"endpoints": cluster.endpoints, "snapshot": snapshot, "prefixes": ["/app/"]}
+    options = {"endpoints": cluster.endpoints, "snapshot": snapshot, "prefixes": ["/app/"], "overwrite": True}
     client.delete(b"/app/", prefix=True)
     longest, chance, partly = duration("restore_keys", **options), random.Random(17), 0
     for _kill in range(kill_count):

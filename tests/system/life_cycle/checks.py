@@ -60,7 +60,7 @@ def check_site_changes_nothing(world: World) -> None:
 def check_test_restore(world: World, source: str) -> None:
     """Check that a test restore from a source finds the current keys, so that restoring them would change nothing."""
     variables = {"etcd_restore": source, "etcd_restore_keys": PREFIX, "etcd_restore_keys_delete": True}
-    if world.play("restore", "--check", **variables).changes:
+    if world.play("restore", "--check", **variables, etcd_restore_keys_overwrite=True).changes:
         raise Violation(f"etcd_restore={source} would not restore the newest writes")
 
 

@@ -126,7 +126,13 @@ def _restore_survivors(world: World) -> None:
 def _restore_keys(world: World) -> None:
     source, target = _choose_time(world, from_repository=world.chance.random() < 0.5)
     prefix = world.chance.choice(APPLICATIONS)
-    world.play("restore", etcd_restore=source, etcd_restore_keys=prefix, etcd_restore_keys_delete=True)
+    world.play(
+        "restore",
+        etcd_restore=source,
+        etcd_restore_keys=prefix,
+        etcd_restore_keys_overwrite=True,
+        etcd_restore_keys_delete=True,
+    )
     world.oracle.restore(target, time.time(), prefix)
 
 

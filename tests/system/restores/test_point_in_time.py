@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import base64
 import re
+import shlex
 import time
 import typing as t
 
@@ -64,6 +65,12 @@ def test_deleted_keys_and_the_whole_cluster_are_restored_to_a_point_in_time(clus
     assert values(cluster) == {"/app/later": "1"}
     cluster.play(RESTORE, **keys)
     assert values(cluster) == {"/app/color": "blue", "/app/later": "1", "/app/size": "7"}
+    cluster.etcdctl("del /app/color", "put /app/size 8")
+    assert "[keys-differ]" in cluster.play(RESTORE, fails=True, **keys).messages
+    assert values(cluster) == {"/app/later": "1", "/app/size": "8"}
+    printed_options = re.findall(r"quorum.etcd.restore (-e .*=\w+)", history)[0]
+    cluster.play(RESTORE, *shlex.split(printed_options))
+    assert values(cluster) == {"/app/color": "blue", "/app/later": "1", "/app/size": "8"}
     refused = cluster.play(RESTORE, fails=True, etcd_restore="2020-01-01 00:00", etcd_allow_data_loss=True)
     assert "2020-01-01" in refused.messages
     assert moment[:4] in refused.messages, "the time range that can be restored"

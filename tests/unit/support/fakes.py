@@ -155,6 +155,9 @@ class FakeTransport:
                 "leases": [{"ID": str(one)} for one in set(cluster.leased.values())]
             },
             "Lease/LeaseRevoke": self._lease_revoke,
+            "Lease/LeaseTimeToLive": lambda _member, request: {
+                "TTL": "60" if int(request["ID"]) in cluster.unrevoked_leases else "-1"
+            },
             "Maintenance/Alarm": self._alarm,
             "Maintenance/Defragment": self._defragment,
             "Maintenance/Downgrade": self._downgrade,

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import bisect
 import dataclasses
+import functools
 import heapq
 import itertools
 import operator
@@ -16,12 +17,12 @@ import typing as t
 from ..._client.client import Client, KeyPage, KeyValue, Write, next_page_size
 from ..._client.cluster import request_from_any
 from ..._client.key_range import KeyRange
-from ..._core.errors import InvalidInput, Rejected
+from ..._core.errors import InvalidInput, NotFound, Refused, Rejected
 from ..._core.text import key_text, shortened
 from ..._data_directory.bolt import Database
 from ..._data_directory.key_prefixes import describe_unmatched_prefix
 from ..._data_directory.revisions import KeyRevision, latest_revisions, revisions, sort_by_key
-from .transactions import batches, is_too_large
+from .transactions import batches, is_lease_missing, is_too_large
 
 # --- Read any number of keys of a cluster in order, in bounded memory ---
 
@@ -161,15 +162,36 @@ def _has_value(present: KeyValue, stored: KeyRevision, value_of: t.Callable[[Key
     return len(present.value) == stored.size and present.value == value_of(stored)
 
 
-def restoring_write(difference: Difference, value_of: t.Callable[[KeyRevision], bytes]) -> Write:
+def restoring_write(
+    difference: Difference, value_of: t.Callable[[KeyRevision], bytes], *, is_expired: bool = False
+) -> Write:
     """Build the conditional write that resets a key to its value in the snapshot, or deletes it if it was not there.
 
-    The write succeeds only if the key has not changed since the comparison. The lease in the snapshot has expired or is
-    about to, so an existing key keeps its current lease, and a recreated key has no lease.
+    An existing key keeps its current lease. A recreated key gets its lease from the snapshot, unless that has ended.
     """
     key, stored, present = difference
     value = None if stored is None else value_of(stored)
-    return Write(key, value, 0, 0) if present is None else Write(key, value, present.mod_revision, present.lease)
+    if present is not None:
+        return Write(key, value, present.mod_revision, present.lease)
+    return Write(key, value, 0, 0 if stored is None or is_expired else stored.lease)
+
+
+@dataclasses.dataclass(frozen=True)
+class RestorePolicy:
+    """The options of the module ``restore_keys`` that select what a restore writes besides the missing keys."""
+
+    overwrite: bool | None = None
+    delete: bool = False
+    expired: bool = False
+
+    def reason_to_skip(self, difference: Difference, *, is_expired: bool) -> str:
+        """Return the field of ``Restored`` that lists a key which must stay as it is, or else an empty string."""
+        if difference.stored is None:
+            return "" if self.delete else "surplus"
+        # This also protects a lock that another client holds by now from getting its previous owner's value.
+        if is_expired and not self.expired:
+            return "expired"
+        return "newer" if difference.present is not None and not self.overwrite else ""
 
 
 # --- Restore the keys ---
@@ -179,6 +201,7 @@ def restoring_write(difference: Difference, value_of: t.Callable[[KeyRevision], 
 
 MAX_NAMED_KEYS = 100  # the maximum number of key names of each kind in the result
 _MAX_SHOWN_KEYS = 5  # the same in the summary text
+_MAX_CACHED_LEASES = 10_000
 
 
 @dataclasses.dataclass
@@ -206,6 +229,7 @@ class Restored:
 
     :param surplus: keys that the snapshot does not have, and that were kept.
     :param newer: keys with a different value than in the snapshot, which were not overwritten.
+    :param expired: keys that were left out because their lease in the snapshot has ended.
     :param unleased: keys that had a lease in the snapshot, and were restored without a lease.
     :param conflicts: keys that were skipped because another client changed them during the restore.
     :param oversized: keys that were skipped because they are too large for this cluster.
@@ -216,6 +240,7 @@ class Restored:
     deleted: Keys = dataclasses.field(default_factory=Keys)
     surplus: Keys = dataclasses.field(default_factory=Keys)
     newer: Keys = dataclasses.field(default_factory=Keys)
+    expired: Keys = dataclasses.field(default_factory=Keys)
     unleased: Keys = dataclasses.field(default_factory=Keys)
     conflicts: Keys = dataclasses.field(default_factory=Keys)
     oversized: Keys = dataclasses.field(default_factory=Keys)
@@ -241,6 +266,7 @@ _TEXTS = {
     "deleted": "deleted",
     "unleased": "restored without their lease, so they do not expire",
     "newer": "kept with a different value than in the snapshot",
+    "expired": "left out, because their lease has ended",
     "surplus": "kept, although the snapshot does not have them",
     "conflicts": "skipped, because other clients changed them during the restore",
     "oversized": "skipped, because they are larger than this cluster's max-request-bytes",
@@ -258,20 +284,28 @@ def format_restored(restored: Restored, *, check_mode: bool) -> str:
     return "\n  ".join(lines)
 
 
+def _differing_keys_error(newer: Keys) -> Refused:
+    """Build the refusal that asks what to do with keys whose values differ from the snapshot."""
+    subject = "1 key has" if newer.count == 1 else f"{newer.count:,} keys have"
+    return Refused(
+        f"No key was restored, because {subject} a different value than in the snapshot: {newer}",
+        code="keys-differ",
+        remedy="To keep the current values and restore only the missing keys, set overwrite to false. To replace the "
+        "current values, set overwrite to true.",
+        newer=dataclasses.asdict(newer),
+    )
+
+
 class Restorer:
-    """A restore of keys from a snapshot's database into a running cluster, with its counts in ``restored``.
+    """A restore of keys from a snapshot's database into a running cluster, with its counts in ``restored``."""
 
-    Missing keys are always created. With ``overwrite``, keys with a different value are reset. With ``delete``, keys
-    that the snapshot does not have are deleted.
-    """
-
-    def __init__(self, database: Database, clients: t.Sequence[Client], *, overwrite: bool, delete: bool) -> None:
-        """Store the snapshot's database, the clients and the options, and start with an empty result."""
+    def __init__(self, database: Database, clients: t.Sequence[Client], policy: RestorePolicy) -> None:
+        """Store the arguments, and start with an empty result."""
         self._database = database
         self._clients = clients
-        self._overwrite = overwrite
-        self._delete = delete
+        self._policy = policy
         self._matched: set[bytes] = set()
+        self._has_ended = functools.lru_cache(_MAX_CACHED_LEASES)(self._ask_whether_ended)
         self.restored = Restored()
 
     def run(self, prefixes: t.Sequence[bytes], *, check_mode: bool) -> Restored:
@@ -280,14 +314,20 @@ class Restorer:
         In check mode, even a key that is too large counts as restored.
 
         :param prefixes: sorted and not overlapping, as from ``distinct_prefixes``.
+        :raises Refused: keys have different values, and the policy does not say whether to overwrite them.
         :raises ClientError: the cluster does not accept writes. The restore can be repeated.
         """
+        is_undecided = self._policy.overwrite is None
+        if check_mode or is_undecided:
+            for write in self._plan_writes(prefixes):
+                self.restored.add(write)
+            if is_undecided and self.restored.newer.count:
+                raise _differing_keys_error(self.restored.newer)
+            if check_mode or not self.restored.changed:
+                return self.restored
+            self.restored = Restored()
         for batch in batches(self._plan_writes(prefixes)):
-            if check_mode:
-                for write in batch:
-                    self.restored.add(write)
-            else:
-                self._apply_writes(batch)
+            self._apply_writes(batch)
         return self.restored
 
     def describe_unmatched(self, prefixes: t.Sequence[bytes]) -> list[str]:
@@ -316,47 +356,54 @@ class Restorer:
         read = reader_at_one_revision(self._clients)
         present = itertools.chain.from_iterable(walk(read, KeyRange.of_prefix(prefix)) for prefix in prefixes)
         for difference in differences(stored, present, self._value):
-            if not self._check_skip_and_count(difference):
-                yield restoring_write(difference, self._value)
+            stored_lease = difference.stored.lease if difference.stored else 0
+            is_expired = bool(stored_lease) and self._has_ended(stored_lease)
+            reason = self._policy.reason_to_skip(difference, is_expired=is_expired)
+            if reason:
+                getattr(self.restored, reason).add(difference.key)
+                continue
+            write = restoring_write(difference, self._value, is_expired=is_expired)
+            if stored_lease and not write.lease:
+                self.restored.unleased.add(write.key)
+            yield write
 
-    def _check_skip_and_count(self, difference: Difference) -> bool:
-        """Return whether a differing key must be skipped, and count the key in ``restored`` if it is a special case."""
-        key, stored, present = difference
-        if stored is None:
-            if not self._delete:
-                self.restored.surplus.add(key)
-            return not self._delete
-        if present is not None and not self._overwrite:
-            self.restored.newer.add(key)
-            return True
-        if stored.lease and not (present and present.lease):
-            self.restored.unleased.add(key)
-        return False
+    def _ask_whether_ended(self, lease: int) -> bool:
+        return not request_from_any(self._clients, lambda client: client.has_lease(lease))
 
     def _apply_writes(self, writes: t.Sequence[Write]) -> None:
         """Apply the writes in one transaction, and count them in ``restored``.
 
-        If the transaction is too large, or another client has changed one of the keys, split the writes in half and try
-        each half.
+        A transaction that fails because of some of its keys is split in half until these keys are found.
         """
-        kind = self.restored.conflicts
-        try:
-            if request_from_any(self._clients, lambda client: client.write_if(writes)) is not None:
-                for write in writes:
-                    self.restored.add(write)
-                return
-        except Rejected as error:
-            if not is_too_large(error):
-                raise
-            kind = self.restored.oversized
-        if len(writes) > 1:
+        kind = self._try_transaction(writes)
+        if kind is None:
+            for write in writes:
+                self.restored.add(write)
+        elif len(writes) > 1:
             middle = len(writes) // 2
             self._apply_writes(writes[:middle])
             self._apply_writes(writes[middle:])
         elif kind is self.restored.conflicts and self._is_written(writes[0]):
             self.restored.add(writes[0])
+        elif kind is self.restored.expired and self._policy.expired:
+            self.restored.unleased.add(writes[0].key)
+            self._apply_writes([writes[0]._replace(lease=0)])
         else:
             kind.add(writes[0].key)
+
+    def _try_transaction(self, writes: t.Sequence[Write]) -> Keys | None:
+        """Send one transaction, and return ``None`` if it was applied, or else the list for a key that prevents it."""
+        try:
+            revision = request_from_any(self._clients, lambda client: client.write_if(writes))
+        except Rejected as error:
+            if not is_too_large(error):
+                raise
+            return self.restored.oversized
+        except NotFound as error:
+            if not is_lease_missing(error):
+                raise
+            return self.restored.expired
+        return self.restored.conflicts if revision is None else None
 
     def _is_written(self, write: Write) -> bool:
         """Return whether the cluster already reflects the write, as it does if only the response was lost."""

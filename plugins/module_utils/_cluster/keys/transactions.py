@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._client.client import Write
-from ..._core.errors import Rejected
+from ..._core.errors import NotFound, Rejected
 
 # etcd's defaults allow transactions of 128 operations and 1.5 MiB.
 _MAX_TRANSACTION_WRITES, _MAX_TRANSACTION_BYTES = 128, 1 << 20
@@ -43,3 +43,8 @@ def batches(writes: t.Iterable[Write]) -> t.Iterator[list[Write]]:
 def is_too_large(error: Rejected) -> bool:
     """Return whether a request has exceeded the server's ``max-txn-ops`` or ``max-request-bytes``."""
     return any(text in str(error.details.get("reason")) for text in _TOO_LARGE_ERRORS)
+
+
+def is_lease_missing(error: NotFound) -> bool:
+    """Return whether a transaction has failed because the lease of one of its writes has ended."""
+    return "lease not found" in str(error.details.get("reason"))

@@ -128,6 +128,7 @@ def _encode_restore_keys(options: RestoreKeysOptions) -> dict[str, t.Any]:
         "prefixes": list(options.prefixes),
         "overwrite": options.overwrite,
         "delete": options.delete,
+        "expired": options.expired,
     }
     source = options.source
     if isinstance(source, SnapshotOnHost):

@@ -66,7 +66,11 @@ def draft_key_restore(view: ClusterView) -> Draft:
         turns.append(Turn((provide,), "no data is changed yet"))
         key_source = SnapshotOnController()
     options = RestoreKeysOptions(
-        key_source, view.options.keys, overwrite=view.options.overwrite_keys, delete=view.options.delete_keys
+        key_source,
+        view.options.keys,
+        overwrite=view.options.overwrite_keys,
+        delete=view.options.delete_keys,
+        expired=view.options.expired_keys,
     )
     turns.append(Turn((Step(host, RESTORE_KEYS, ", ".join(view.options.keys), options=options),), "no server stops"))
     messages: list[Message] = [PlanNote(f"from {source}")]

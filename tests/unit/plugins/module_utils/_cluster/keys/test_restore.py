@@ -14,11 +14,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys import t
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.keys.restore import (
     Keys,
     Restored,
+    RestorePolicy,
     Restorer,
     distinct_prefixes,
     format_restored,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NoSpace, Rejected
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import NoSpace, NotFound, Refused, Rejected
 from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 from ansible_collections.quorum.etcd.tests.unit.support.stored_keys import StoredKeys
@@ -43,12 +44,13 @@ def restore(
     cluster: FakeCluster,
     snapshot: StoredKeys,
     *,
-    overwrite: bool = True,
+    overwrite: bool | None = True,
     delete: bool = False,
+    expired: bool = False,
     check_mode: bool = False,
 ) -> Restored:
     clients = [cluster.client("n1"), cluster.client("n2")]
-    return Restorer(snapshot, clients, overwrite=overwrite, delete=delete).run([b"/app/"], check_mode=check_mode)
+    return Restorer(snapshot, clients, RestorePolicy(overwrite, delete, expired)).run([b"/app/"], check_mode=check_mode)
 
 
 def content(cluster: FakeCluster) -> dict[bytes, bytes]:
@@ -64,7 +66,7 @@ def test_keys_are_created_reset_and_deleted_as_the_options_say(cluster: FakeClus
     client.put(b"/app/later", b"new")
     before = content(cluster)
 
-    planned = restore(cluster, snapshot, check_mode=True)
+    planned = restore(cluster, snapshot, expired=True, check_mode=True)
     assert content(cluster) == before
     assert (planned.created.count, planned.updated.names) == (8, ["/app/1"])
     assert (planned.surplus.names, planned.unleased.names) == (["/app/later"], ["/app/lock"])
@@ -76,7 +78,7 @@ def test_keys_are_created_reset_and_deleted_as_the_options_say(cluster: FakeClus
         "  1 kept, although the snapshot does not have them: /app/later",
     ]
 
-    missing = restore(cluster, snapshot, overwrite=False)
+    missing = restore(cluster, snapshot, overwrite=False, expired=True)
     assert (missing.created, missing.newer.names) == (planned.created, ["/app/1"])
     assert content(cluster)[b"/app/1"] == b"new"
     assert restore(cluster, snapshot, delete=True).deleted.names == ["/app/later"]
@@ -93,7 +95,7 @@ def test_keys_are_created_reset_and_deleted_as_the_options_say(cluster: FakeClus
 def test_a_prefix_without_keys_is_named_and_never_widened(
     cluster: FakeCluster, snapshot: StoredKeys, prefix: bytes, suggested: list[str]
 ) -> None:
-    restorer = Restorer(snapshot, [cluster.client("n1")], overwrite=True, delete=False)
+    restorer = Restorer(snapshot, [cluster.client("n1")], RestorePolicy())
     prefixes = sorted([prefix, b"/other"])
     assert restorer.run(prefixes, check_mode=False).created.names == ["/other"]
     (sentence,) = restorer.describe_unmatched(prefixes)
@@ -186,8 +188,75 @@ def test_key_that_has_a_lease_keeps_it(cluster: FakeCluster, snapshot: StoredKey
         snapshot.put(key, b"old", lease=5)
         cluster.client("n1").put(key, b"new")
     cluster.leased[b"/app/1"] = 9
-    assert restore(cluster, snapshot).unleased.names == ["/app/2"]
+    assert restore(cluster, snapshot, expired=True).unleased.names == ["/app/2"]
     assert cluster.leased == {b"/app/1": 9}
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+@pytest.mark.parametrize("delete", [False, True])
+def test_differing_keys_are_listed_before_any_change(
+    cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch, delete: bool, check_mode: bool
+) -> None:
+    monkeypatch.setattr(transactions, "_MAX_TRANSACTION_WRITES", 3)
+    cluster.client("n1").put(b"/app/00", b"later")
+    cluster.client("n1").put(b"/app/9", b"new")
+    before = content(cluster)
+    with pytest.raises(Refused, match="/app/9") as caught:
+        restore(cluster, snapshot, overwrite=None, delete=delete, check_mode=check_mode)
+    assert content(cluster) == before
+    assert caught.value.details["newer"] == {"count": 1, "names": ["/app/9"]}
+    assert [refusal["code"] for refusal in caught.value.details["refusals"]] == ["keys-differ"]
+
+
+def test_remedy_for_differing_keys(cluster: FakeCluster, snapshot: StoredKeys) -> None:
+    cluster.client("n1").put(b"/app/9", b"new")
+    tried(
+        lambda: restore(cluster, snapshot, overwrite=None),
+        lambda: restore(cluster, snapshot, overwrite=False),
+        lambda: restore(cluster, snapshot, overwrite=True),
+        mentions=["overwrite"],
+    )
+
+
+def test_missing_keys_need_no_decision(cluster: FakeCluster, snapshot: StoredKeys) -> None:
+    cluster.client("n1").put(b"/app/1", b"old")
+    cluster.client("n1").put(b"/app/later", b"new")
+    restored = restore(cluster, snapshot, overwrite=None)
+    assert (restored.created.count, restored.surplus.count, len(cluster.keys)) == (9, 1, 11)
+
+
+@pytest.mark.parametrize("overwrite", [None, False, True])
+def test_keys_whose_lease_has_ended_are_left_out(
+    cluster: FakeCluster, snapshot: StoredKeys, overwrite: bool | None
+) -> None:
+    client = cluster.client("n1")
+    lease = client.lease_grant(60)
+    snapshot.put(b"/app/leader", b"previous", lease=55)
+    snapshot.put(b"/app/lock", b"previous", lease=55)
+    snapshot.put(b"/app/service", b"running", lease=lease)
+    client.write_if([Write(b"/app/leader", b"current", 0, lease)])
+    restored = restore(cluster, snapshot, overwrite=overwrite)
+    assert (restored.expired.names, restored.unleased.count) == (["/app/leader", "/app/lock"], 0)
+    assert (content(cluster)[b"/app/leader"], b"/app/lock" in cluster.keys) == (b"current", False)
+    assert cluster.leased == {b"/app/leader": lease, b"/app/service": lease}
+
+
+@pytest.mark.parametrize("expired", [False, True])
+def test_a_lease_may_end_during_the_restore(
+    cluster: FakeCluster, snapshot: StoredKeys, monkeypatch: pytest.MonkeyPatch, expired: bool
+) -> None:
+    snapshot.put(b"/app/lock", b"me", lease=cluster.client("n1").lease_grant(60))
+    write_if = Client.write_if
+
+    def without_leases(self: Client, writes: t.Sequence[Write], **options: t.Any) -> int | None:
+        if any(write.lease for write in writes):
+            raise NotFound("not found", reason="etcdserver: requested lease not found")
+        return write_if(self, writes, **options)
+
+    monkeypatch.setattr(Client, "write_if", without_leases)
+    restored = restore(cluster, snapshot, expired=expired)
+    assert (restored.unleased if expired else restored.expired).names == ["/app/lock"]
+    assert restored.created.count == len(cluster.keys) == 10 + expired
 
 
 def test_all_keys_are_counted_but_only_the_first_are_named(cluster: FakeCluster, snapshot: StoredKeys) -> None:

@@ -65,7 +65,8 @@ def test_a_member_with_the_snapshot_writes_the_keys() -> None:
         "cluster_id": "c1",
         "snapshot": "/srv/x.db",
         "prefixes": ["/app/"],
-        "overwrite": True,
+        "overwrite": None,
+        "expired": False,
         "delete": True,
     }
     assert set(call.options) <= set(restore_keys.argument_spec()["argument_spec"])

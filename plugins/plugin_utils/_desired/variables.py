@@ -173,7 +173,8 @@ class MemberSpec:
     switchover_to: t.Annotated[str, Scope.EQUAL] = ""
     failover_to: t.Annotated[str, Scope.EQUAL, Consent.RESTORE, Needed.OBSERVATION, Needed.USERS] = ""
     restore_keys: t.Annotated[tuple[str, ...] | None, Scope.EQUAL, Consent.RESTORE, Needed.PRELIMINARY] = None
-    restore_keys_overwrite: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = True
+    restore_keys_overwrite: t.Annotated[bool | None, Scope.CLUSTER, Consent.RESTORE_KEYS] = None
+    restore_keys_expired: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = False
     restore_keys_delete: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = False
     allow_data_loss: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
     destroy: t.Annotated[tuple[str, ...], Scope.EQUAL, Consent.DESTROY, Items("clusters")] = ()

@@ -167,7 +167,8 @@ class PlanOptions:
     :ivar elsewhere: the names of other clusters' members, which are also valid in ``remove`` and ``replace``.
     :ivar source: what a restore restores from.
     :ivar keys: the prefixes of the keys to restore. Without prefixes, the whole cluster is restored.
-    :ivar overwrite_keys: whether a restore of keys overwrites keys that now have another value.
+    :ivar overwrite_keys: whether a restore of keys overwrites keys that now have another value, or ``None`` to ask.
+    :ivar expired_keys: whether a restore of keys includes keys whose lease has ended.
     :ivar delete_keys: whether a restore of keys deletes keys that are not in the source.
     :ivar restore_skip_entries: the entries of the restic repository that may be unreadable.
     :ivar switchover_to: the data center that takes over in a switchover.
@@ -195,7 +196,8 @@ class PlanOptions:
     operation: str = CONVERGE
     source: Source = Source()
     keys: tuple[str, ...] = ()
-    overwrite_keys: bool = True
+    overwrite_keys: bool | None = None
+    expired_keys: bool = False
     delete_keys: bool = False
     restore_skip_entries: tuple[str, ...] = ()
     allow_data_loss: bool = False

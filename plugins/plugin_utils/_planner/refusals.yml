@@ -167,6 +167,11 @@ Backups and restores:
       reason: the cluster has no quorum, and a reboot could delay its recovery
       remedy: Run quorum.etcd.site to start the members. To reboot anyway, set etcd_allow_downtime to true.
 
+  keys-differ:
+    page: |
+      Some keys have changed since the backup, so a
+      [restore of keys](../guides/restore.md#keys-were-deleted-by-mistake) needs to know which values to keep.
+
   destroy-unconfirmed:
     page: |
       `etcd_destroy` does not name the

@@ -147,7 +147,8 @@ etcd_restore: ""
 etcd_restore_as: ""
 etcd_restore_skip_entries: []
 etcd_restore_keys:
-etcd_restore_keys_overwrite: true
+etcd_restore_keys_overwrite:
+etcd_restore_keys_expired: false
 etcd_restore_keys_delete: false
 
 # The playbooks switchover and failover

@@ -682,10 +682,17 @@ argument_specs:
         elements: str
       etcd_restore_keys_overwrite:
         description:
-          - Whether O(etcd_restore_keys) also overwrites keys whose current value differs. Otherwise, only missing keys
-            are restored.
+          - Whether O(etcd_restore_keys) also overwrites keys whose current value differs. With V(false), only missing
+            keys are restored.
+          - If the variable is not set and such keys exist, the run lists them, and changes nothing.
         type: bool
-        default: true
+      etcd_restore_keys_expired:
+        description:
+          - Whether O(etcd_restore_keys) also restores keys whose lease has ended, such as released locks. These keys
+            are created without a lease, so they never expire.
+        type: bool
+        default: false
+        version_added: 2.0.0
       etcd_restore_keys_delete:
         description: Whether O(etcd_restore_keys) also deletes keys with these prefixes that are not in the snapshot.
         type: bool

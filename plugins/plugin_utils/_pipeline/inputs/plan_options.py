@@ -32,6 +32,7 @@ def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool 
         source=cluster.source,
         keys=common.restore_keys or (),
         overwrite_keys=common.restore_keys_overwrite,
+        expired_keys=common.restore_keys_expired,
         delete_keys=common.restore_keys_delete,
         restore_skip_entries=common.restore_skip_entries,
         delete_data=common.destroy_data,

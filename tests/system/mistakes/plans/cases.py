@@ -290,6 +290,7 @@ _WITHOUT_EFFECT = (
         etcd_restore_as="copy",
         etcd_restore_keys=["/app/"],
         etcd_restore_keys_delete=True,
+        etcd_restore_keys_expired=True,
         etcd_restore_keys_overwrite=False,
         etcd_restore_skip_entries=["0a1b2c3d"],
         etcd_status_fail=True,

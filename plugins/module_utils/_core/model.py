@@ -522,6 +522,8 @@ class ObservedBackup:
     size: int = 0
     version: str = ""
     proven: bool = False
+    proven_at: float = 0.0
+    unproven: str = ""
     count: int = 0
     damaged: t.Tuple[str, ...] = ()
     moments: t.Tuple[t.Tuple[float, float], ...] = ()

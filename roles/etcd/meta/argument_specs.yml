@@ -718,6 +718,7 @@ argument_specs:
           - backup-not-stored
           - backup-overdue
           - backup-stopped
+          - backup-unverified
           - ca-key-locked
           - ca-rotation-unfinished
           - certificate-expired

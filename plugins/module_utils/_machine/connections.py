@@ -15,6 +15,7 @@ import re
 import typing as t
 
 from . import process as _process
+from .files import read_text
 
 _ESTABLISHED = "01"
 _CONTAINER_ID = re.compile(r"(?<![0-9a-f])[0-9a-f]{64}(?![0-9a-f])")
@@ -47,7 +48,9 @@ def read_network_namespace(pid: int, *, root: str = "/proc") -> str:
 def read_sockets(pid: int, ports: t.Collection[int], *, root: str = "/proc") -> list[Socket]:
     """Return the established sockets in a process's network namespace that have one of ``ports`` at either end."""
     suffixes = tuple(f":{port:04X}" for port in ports)
-    rows = [line.split() for table in ("tcp", "tcp6") for line in _read(f"{root}/{pid}/net/{table}").splitlines()[1:]]
+    rows = [
+        line.split() for table in ("tcp", "tcp6") for line in read_text(f"{root}/{pid}/net/{table}").splitlines()[1:]
+    ]
     return [
         Socket(_parse_endpoint(row[1]), _parse_endpoint(row[2]), f"socket:[{row[9]}]")
         for row in rows
@@ -79,8 +82,8 @@ def find_owners(links: t.AbstractSet[str], *, root: str = "/proc") -> dict[str, 
 def _describe_process(pid: int, root: str) -> SocketOwner:
     """Return the command name, systemd service and container ID of a process, from its ``comm`` and cgroup."""
     # The machine may be a container itself.
-    outer_ids = _CONTAINER_ID.findall(_read(f"{root}/1/cgroup"))
-    ids = [found for found in _CONTAINER_ID.findall(_read(f"{root}/{pid}/cgroup")) if found not in outer_ids]
+    outer_ids = _CONTAINER_ID.findall(read_text(f"{root}/1/cgroup"))
+    ids = [found for found in _CONTAINER_ID.findall(read_text(f"{root}/{pid}/cgroup")) if found not in outer_ids]
     command, unit = _process.command_and_unit(pid, root)
     return SocketOwner(pid, command, unit, ids[-1] if ids else "")
 
@@ -96,8 +99,3 @@ def _parse_address(digits: str) -> str:
     """Parse a hexadecimal address from ``/proc/net``. An IPv4 address on an IPv6 socket is returned as IPv4."""
     address = ipaddress.ip_address(_process.parse_hex_address(digits))
     return str(getattr(address, "ipv4_mapped", None) or address)
-
-
-def _read(path: str) -> str:
-    """Return the content of a file, or an empty string if the file cannot be read."""
-    return _process.read_or_empty(path).decode(errors="replace")

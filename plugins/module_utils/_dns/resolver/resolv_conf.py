@@ -26,6 +26,7 @@ from ..._machine.files import (
     write_atomically,
 )
 from ..._machine.locks import directory_lock
+from ..._machine.mounts import parse_mountinfo
 from ..._machine.process import all_pids
 from ..queries.resolver import Resolver, SystemAnswer, check_nameservers, system_addresses
 from .resolv_conf_text import (
@@ -508,8 +509,8 @@ class ResolvConf:
             return "link"
         if not os.path.exists(self._path):
             return "missing"
-        mounts = (line.split() for line in read_text(self._rooted_path("/proc/self/mounts")).splitlines())
-        return "mount" if any(len(words) > 1 and words[1] == PATH for words in mounts) else "file"
+        mounts = parse_mountinfo(read_text(self._rooted_path("/proc/self/mountinfo")))
+        return "mount" if any(mount.path == PATH for mount in mounts) else "file"
 
     def _is_running(self, name: str) -> bool:
         """Return whether a process with this command name is running."""

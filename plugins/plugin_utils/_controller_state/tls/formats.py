@@ -7,8 +7,8 @@
 from __future__ import annotations
 
 import base64
-import codecs
 import contextlib
+import json
 import re
 import typing as t
 
@@ -35,12 +35,8 @@ def to_text(data: bytes) -> str:
     """
     if _DER.match(data):
         return _from_der(data)
-    encoding = "utf-8-sig"
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        encoding = "utf-16"
-    elif b"\0" in data[:2]:
-        encoding = "utf-16-be" if data[:1] == b"\0" else "utf-16-le"
-    return separate_certificate_markers(_PKCS7.sub(_from_pkcs7, data.decode(encoding, errors="replace")))
+    text = data.decode(json.detect_encoding(data), errors="replace")
+    return separate_certificate_markers(_PKCS7.sub(_from_pkcs7, text))
 
 
 def _from_pkcs7(block: re.Match[str]) -> str:

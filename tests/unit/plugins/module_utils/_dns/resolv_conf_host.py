@@ -89,7 +89,7 @@ class Host:
         self.write(MEASURE, "# Kept by Ansible (quorum.etcd).\n[main]\ndns=none\nrc-manager=unmanaged\n")
 
     def mount(self, monkeypatch: pytest.MonkeyPatch) -> None:
-        self.write("/proc/self/mounts", "tmpfs / tmpfs rw 0 0\ntmpfs /etc/resolv.conf tmpfs rw 0 0\n")
+        self.write("/proc/self/mountinfo", "2 1 0:2 /resolv.conf /etc/resolv.conf rw - tmpfs tmpfs rw\n")
         break_call(monkeypatch, "replace", str(self.path("/etc/resolv.conf")), errno.EBUSY)
 
     @property

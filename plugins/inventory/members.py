@@ -54,7 +54,6 @@ from ..module_utils._client.cluster import request_from_any
 from ..module_utils._core.address import parse_url
 from ..module_utils._core.errors import QuorumError, with_outage_remedy
 from ..plugin_utils._ansible.compat import mark_unsafe
-from ..plugin_utils._ansible.inventory_dir import existing_path
 from ..plugin_utils._ansible.plugin_connection import open_plugin_clients, warn_about_unknown_options
 
 _FILES = ("ca_path", "client_cert", "client_key")
@@ -77,7 +76,12 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
         super().parse(inventory, loader, path, cache)
         config = self._read_config_data(path)
         warn_about_unknown_options(f"The inventory plugin {self.NAME}", config, self.get_options())
-        self._files = {name: self._resolve_path(name, config[name], path) for name in _FILES if config.get(name)}
+        directory = os.path.dirname(os.path.abspath(path))
+        self._files = {
+            name: os.path.join(directory, os.path.expandvars(os.path.expanduser(str(config[name]))))
+            for name in _FILES
+            if config.get(name)
+        }
         key = self.get_cache_key(path)
         use = cache and self.get_option("cache")
         members = self._cache.get(key) if use else None
@@ -87,19 +91,6 @@ class InventoryModule(BaseInventoryPlugin, Cacheable):
                 self._cache[key] = members
         for member in members:
             self._add(mark_unsafe(member))  # the cache does not preserve the mark that prevents templating
-
-    def _resolve_path(self, option: str, value: str, inventory: str) -> str:
-        """Return the path ``value`` of the option named ``option``, resolved relative to the inventory file.
-
-        For compatibility with earlier versions, a missing file is also looked for with or without ``.etcd`` in its
-        path, and then relative to the working directory.
-
-        :param inventory: the path of the inventory file.
-        """
-        named = os.path.expandvars(os.path.expanduser(str(value)))
-        path = existing_path(os.path.join(os.path.dirname(os.path.abspath(inventory)), named))
-        former = str(self.get_option(option))
-        return former if os.path.exists(former) and not os.path.exists(path) else path
 
     def _fetch_members(self) -> list[dict[str, t.Any]]:
         """Query the cluster for each member's ``name``, ``id``, ``role``, ``peer_urls`` and ``client_urls``."""

@@ -19,11 +19,6 @@ options:
     type: list
     elements: str
     required: true
-  instead:
-    description: Names of alternative groups. The required group may be missing if every host is in one of these groups.
-    type: list
-    elements: str
-    default: []
 author:
   - The quorum.etcd authors (@quorum-etcd)
 """
@@ -59,5 +54,5 @@ class LookupModule(LookupBase):
         sources = (variables or {}).get("ansible_inventory_sources") or ()
         names: list[str] = flatten_terms(terms)
         for name in names:
-            require_hosts(groups, name, self.get_option("instead"), sources)
+            require_hosts(groups, name, (), sources)
         return names

@@ -353,8 +353,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Return the cluster's members, health and alarms. With ``wait_for``, first poll until that condition holds."""
     params = module.params
     validate_durations(params, "wait_timeout")
-    if params["wait_for"]:
-        require_endpoints(params["endpoints"])
+    require_endpoints(params["endpoints"])
     connection = connection_from_params(params)
     with contextlib.closing(create_cluster_client(params, connection, whole=params["cluster"])) as cluster_client:
         check_timeout = min(HEALTH_CHECK_TIMEOUT_SECONDS, connection.timeout)

@@ -88,19 +88,6 @@ previous:
       description: The hexadecimal member ID.
       type: str
       sample: 91bc3c398fb3c146
-former:
-  description: An alias of RV(previous).
-  returned: success
-  type: dict
-  contains:
-    name:
-      description: The name of the member.
-      type: str
-      sample: infra1
-    id:
-      description: The hexadecimal member ID.
-      type: str
-      sample: 91bc3c398fb3c146
 remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
@@ -147,7 +134,6 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         "changed": previous.id != leader.id,
         "leader": _name_and_id(leader),
         "previous": _name_and_id(previous),
-        "former": _name_and_id(previous),
         "diff": {"before": {"leader": previous.label}, "after": {"leader": leader.label}},
     }
 

@@ -37,7 +37,6 @@ options:
         is added to its environment.
       - Required if O(state=started).
     type: str
-    aliases: [definition]
   listen_address:
     description: The IP address or host name at which the proxy in O(unit) listens.
     type: str
@@ -133,7 +132,7 @@ def main() -> None:
     """Parse the options, start, update or remove the proxy's systemd service, and exit with the result."""
     own = {
         "service": {"type": "str", "default": "etcd-proxy"},
-        "unit": {"type": "str", "aliases": ["definition"]},
+        "unit": {"type": "str"},
         "listen_address": {"type": "str", "default": "127.0.0.1"},
         "port": {"type": "int", "default": 2379},
         "state": {"type": "str", "choices": ["started", "absent"], "default": "started"},

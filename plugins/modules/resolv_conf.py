@@ -84,7 +84,6 @@ options:
     type: list
     elements: str
     default: []
-    aliases: [prove]
   timeout:
     description: Seconds to wait for each answer of a nameserver.
     type: float
@@ -249,7 +248,7 @@ def main() -> None:
         "fallback": {"type": "bool", "default": True},
         "search": {"type": "list", "elements": "str"},
         "resolver_options": {"type": "list", "elements": "str"},
-        "verify_names": {"type": "list", "elements": "str", "default": [], "aliases": ["prove"]},
+        "verify_names": {"type": "list", "elements": "str", "default": []},
         "timeout": {"type": "float", "default": 3.0},
         "usage": {"type": "dict"},
     }

@@ -112,7 +112,6 @@ options:
   unit:
     description: The content of the systemd unit, or the whole line of the Procfile entry.
     type: str
-    aliases: [definition]
   group:
     description: The system group of the server. Defaults to the group that has the same name as O(owner).
     type: str
@@ -135,11 +134,10 @@ options:
   action:
     description:
       - The planned action. V(bootstrap) is a first start, V(start) starts a stopped server, V(restart) restarts a
-        server with changed settings, and V(sync_files) only corrects files, without a restart. V(settle) is an alias of
-        V(sync_files).
+        server with changed settings, and V(sync_files) only corrects files, without a restart.
       - A server that already runs with the desired configuration is never restarted.
     type: str
-    choices: [bootstrap, start, restart, sync_files, settle]
+    choices: [bootstrap, start, restart, sync_files]
     default: restart
   member_id:
     description: The expected member ID. The module fails if the data belongs to another member.
@@ -150,7 +148,6 @@ options:
       - Does not apply to a server that is down.
     type: bool
     default: true
-    aliases: [gated]
   simultaneous:
     description:
       - Whether other servers of the cluster start at the same time, as in a bootstrap. No server becomes healthy until
@@ -159,7 +156,6 @@ options:
       - If the server has become healthy in the meantime, the module fails instead of restarting it with the others.
     type: bool
     default: false
-    aliases: [together]
   allow_downtime:
     description:
       - Whether to restart the member even if the cluster loses its quorum. The cluster then accepts no writes until the
@@ -195,7 +191,6 @@ options:
     type: list
     elements: str
     default: []
-    aliases: [handover]
   downgrade:
     description:
       - The minor version to downgrade the cluster to, such as V(3.6). The downgrade is enabled in etcd, and the server
@@ -485,10 +480,6 @@ peer_urls:
   type: list
   elements: str
   version_added: 1.3.0
-put_back:
-  description: An alias of RV(rolled_back).
-  returned: when the server did not become healthy
-  type: bool
 remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
@@ -549,18 +540,18 @@ def server_spec() -> ArgumentSpec:
         "bootstrap_environment": {"type": "dict"},
         "bootstrap_secrets": {"type": "dict", "no_log": True},
         "etcdctl_environment": {"type": "dict", "default": {}},
-        "unit": {"type": "str", "aliases": ["definition"]},
+        "unit": {"type": "str"},
         "group": {"type": "str"},
         "enabled": {"type": "bool", "default": True},
         "phase": {"type": "str", "choices": ["turn", "start", "wait", "check"], "default": "turn"},
         "action": {
             "type": "str",
-            "choices": ["bootstrap", "start", "restart", "sync_files", "settle"],
+            "choices": ["bootstrap", "start", "restart", "sync_files"],
             "default": "restart",
         },
         "member_id": {"type": "str"},
-        "wait_for_quorum": {"type": "bool", "default": True, "aliases": ["gated"]},
-        "simultaneous": {"type": "bool", "default": False, "aliases": ["together"]},
+        "wait_for_quorum": {"type": "bool", "default": True},
+        "simultaneous": {"type": "bool", "default": False},
         "allow_downtime": {"type": "bool", "default": False},
         "skip_start_checks": {
             "type": "list",
@@ -568,7 +559,7 @@ def server_spec() -> ArgumentSpec:
             "choices": list(SKIPPABLE_START_CHECKS),
             "default": [],
         },
-        "transfer_to": {"type": "list", "elements": "str", "default": [], "aliases": ["handover"]},
+        "transfer_to": {"type": "list", "elements": "str", "default": []},
         "downgrade": {"type": "str"},
         "snapshot_index": {"type": "int", "default": 0},
         "disarm": {"type": "bool", "default": False},
@@ -613,7 +604,6 @@ def build_request(params: t.Mapping[str, t.Any]) -> UpdateRequest:
     is_rolling_restart = params["action"] == "restart" and params["wait_for_quorum"]
     return UpdateRequest.from_options(
         params,
-        action="sync_files" if params["action"] == "settle" else params["action"],
         environment=environment,
         data_dir=environment.get("ETCD_DATA_DIR") or params["data_dir"],
         bootstrap=bootstrap,

@@ -10,7 +10,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import math
 import os
 import subprocess
@@ -23,7 +22,6 @@ from .._machine.waiting import poll_until
 from .member import change_state
 
 _EXIT_LATER = 75  # EX_TEMPFAIL of sysexits.h
-_EXIT_PROTOCOL = 76  # EX_PROTOCOL
 _EXIT_INTERRUPTED = 130  # as in shells
 _POLL_SECONDS = 0.2
 
@@ -35,8 +33,6 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
     for other failures.
     """
     options = _parse(arguments)
-    if options.module:
-        return _answer_previous_version(config_dir)
     # A systemd unit calls CONFIG/away, and stops only its own member. Under any other name, the command stops all
     # members of the machine.
     is_unit = options.called_as == launcher.COMMAND
@@ -86,7 +82,6 @@ def _parse(arguments: t.Sequence[str]) -> argparse.Namespace:
     then.add_argument("--reboot", action="store_true", help="reboot afterwards; if that fails, start the members again")
     then.add_argument("--back", action="store_true", help="start the members again instead of rebooting")
     parser.add_argument("--called-as", default="", help=argparse.SUPPRESS)
-    parser.add_argument("--module", help=argparse.SUPPRESS)
     options = parser.parse_args(arguments)
     if not 0 <= options.wait < float("inf"):
         parser.exit(1, f"--wait: {options.wait:g} is not a valid number of seconds.\n")
@@ -156,19 +151,3 @@ def _reboot(stopped: t.Sequence[str], wait_seconds: float) -> int:
     sys.stderr.write("The reboot failed, so the members are started again.\n")
     _start_again(stopped, wait_seconds)
     return _EXIT_INTERRUPTED if status == _EXIT_INTERRUPTED else 1
-
-
-def _answer_previous_version(config_dir: str) -> int:
-    """Stop or start this member for the ``etcd-away`` of another instance that release 3b8250f9 still manages.
-
-    That command calls ``CONFIG/away --module server``, and sends the line ``{}`` and a JSON request on stdin. The
-    answer is written to stdout as JSON, and the exit status is 0 even if the change has failed. A controller with that
-    release sends checksums in the first line instead. It receives only the exit status 76, and then uses its own code.
-    """
-    if sys.stdin.readline().strip() != "{}":
-        return _EXIT_PROTOCOL
-    request = json.load(sys.stdin)["ANSIBLE_MODULE_ARGS"]
-    outcome = change_state(config_dir, request["state"], request["gate_timeout"])
-    answer = {"failed": bool(outcome.error), "msg": outcome.error, "temporary": outcome.temporary}
-    json.dump({**answer, "actions": outcome.lines, "notes": []}, sys.stdout)
-    return 0

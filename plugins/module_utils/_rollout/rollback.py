@@ -229,7 +229,6 @@ class Rollback:
             remedy=remedy,
             log=list(log),
             rolled_back=rolled_back,
-            put_back=rolled_back,
             peer_urls=self._configured_peer_urls(),
             changed=True,
             actions=list(self.result.actions),

@@ -232,14 +232,13 @@ def test_dual_stack_hosts_in_a_play_with_serial(start_hosts: StartHosts) -> None
     join_new_member(cluster, [{**play, "serial": [1, 1, 2]}])
 
 
-def read_configuration(cluster: Cluster) -> dict[str, list[str]]:
-    """Return the process IDs of each host's servers, and the checksums of the files in its ``/etc``."""
-    command = "pidof etcd dnsmasq; find /etc -type f -not -name changes.log -exec sha256sum {} + | sort"
-    return {name: host.run(command).splitlines() for name, host in cluster.hosts.items()}
+def read_pids(cluster: Cluster) -> dict[str, str]:
+    """Return the process IDs of each host's members, proxies and nameservers."""
+    return {name: host.run("pidof etcd dnsmasq") for name, host in cluster.hosts.items()}
 
 
 @pytest.mark.parametrize("bootstrap", ["static", "discovery", "dns"])
-def test_no_file_of_the_last_release_changes(start_hosts: StartHosts, bootstrap: str) -> None:
+def test_no_server_of_the_last_release_restarts(start_hosts: StartHosts, bootstrap: str) -> None:
     """etcd1 runs under systemd, and etcd2 in a bridge network. With discovery, etcd3 runs a proxy."""
     cluster = start_hosts(4 if bootstrap == "discovery" else 2)
     cluster.members["etcd2"].update(install_docker(cluster, [cluster.hosts["etcd2"]]), etcd_container_network="bridge")
@@ -255,10 +254,10 @@ def test_no_file_of_the_last_release_changes(start_hosts: StartHosts, bootstrap:
             host.run(f"{APT} dnsmasq-base python3-dnspython")
     keep_all_queries_in_lab(cluster)
     create(cluster, RELEASES[-1], etcd_bootstrap=bootstrap)
-    before = read_configuration(cluster)
+    before = read_pids(cluster)
     assert ("--dns=" in cluster.hosts["etcd2"].run("systemctl cat etcd")) == (bootstrap == "dns")
 
     for core in ("2.16", "2.22"):
         use_ansible(cluster, environment.CORES[core])
         cluster.site()
-        assert read_configuration(cluster) == before
+        assert read_pids(cluster) == before

@@ -31,21 +31,16 @@ from .installer import HostTool, is_stable_interpreter, stable_interpreter_path
 COMMAND, OPTIONS = "away", "away.json"
 LINK = "/usr/local/sbin/etcd-away"
 
-# This is a shell script, because fapolicyd denies Python scripts outside the directories that it trusts. It is also
-# valid Python, which sees the shell commands as a string: an etcd-away from a release without the host tool runs this
-# file with Python.
+# This is a shell script, because fapolicyd denies Python scripts outside the directories that it trusts.
 _SCRIPT = """\
 #!/bin/sh
 # Managed by quorum.etcd. Starts the host tool for this instance.
-''':'
 python={python}
 if [ "$1" = --fence ]; then
   shift
   exec "$python" -I -B -X utf8 {tool} fence {config_dir} "$@"
 fi
 exec "$python" -I -B -X utf8 {tool} drain {config_dir} --called-as "${{0##*/}}" "$@"
-'''
-__import__("os").execv("/bin/sh", ["sh", *__import__("sys").argv])
 """
 _INTERPRETER = re.compile(r"^python=(.*)$", re.MULTILINE)
 

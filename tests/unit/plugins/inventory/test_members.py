@@ -79,18 +79,8 @@ def test_members_that_share_a_name_are_hosts_of_their_own(tmp_path: Path, monkey
     ]
 
 
-@pytest.mark.parametrize(
-    ("file", "read"),
-    [
-        ("inventories/pki/ca.crt", "inventories/pki/ca.crt"),
-        ("inventories/.etcd/pki/ca.crt", "inventories/.etcd/pki/ca.crt"),
-        ("pki/ca.crt", "pki/ca.crt"),  # relative to the working directory, as in earlier versions
-        ("unrelated", "inventories/pki/ca.crt"),
-    ],
-)
-def test_paths_are_relative_to_the_inventory(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, file: str, read: str
-) -> None:
+@pytest.mark.parametrize("file", ["inventories/pki/ca.crt", "pki/ca.crt"])
+def test_paths_are_relative_to_the_inventory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, file: str) -> None:
     (tmp_path / file).parent.mkdir(parents=True, exist_ok=True)
     (tmp_path / file).write_text("no certificate")
     path = tmp_path / "inventories" / "etcd_members.yml"
@@ -98,7 +88,7 @@ def test_paths_are_relative_to_the_inventory(
     path.write_text("plugin: quorum.etcd.members\nendpoints: ['https://127.0.0.1:1']\nca_path: pki/ca.crt\n")
     monkeypatch.chdir(tmp_path)
     plugin = inventory_loader.get("quorum.etcd.members")
-    with pytest.raises(AnsibleParserError, match=f"in {re.escape(str(tmp_path / read))} ") as refused:
+    with pytest.raises(AnsibleParserError, match=f"in {re.escape(str(path.parent / 'pki/ca.crt'))} ") as refused:
         plugin.parse(InventoryData(), DataLoader(), str(path))
     assert refused.value.__cause__ is None, "Ansible prints causes, too"
 

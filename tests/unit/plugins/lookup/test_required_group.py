@@ -4,21 +4,15 @@
 
 from __future__ import annotations
 
-import typing as t
-
 import pytest
 from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.loader import lookup_loader
 
-SERVICES = ("dns", "etcd_discovery")
 
-
-def required_group(
-    groups: dict[str, list[str]], name: str, instead: t.Sequence[str] = (), sources: list[str] | None = None
-) -> str:
+def required_group(groups: dict[str, list[str]], name: str, sources: list[str] | None = None) -> str:
     module = lookup_loader.get("quorum.etcd.required_group")
-    (found,) = module.run([name], {"groups": groups, "ansible_inventory_sources": sources}, instead=list(instead))
+    (found,) = module.run([name], {"groups": groups, "ansible_inventory_sources": sources})
     return str(found)
 
 
@@ -39,15 +33,7 @@ def test_the_reason_for_missing_hosts_is_reported(
     reason: str,
 ) -> None:
     with pytest.raises(AnsibleError, match=reason):
-        required_group(groups, "etcd", SERVICES, inventory)
-
-
-def test_an_inventory_may_have_services_only() -> None:
-    assert required_group({"all": ["ns1"], "dns": ["ns1"]}, "etcd", SERVICES) == "etcd"
-    with pytest.raises(AnsibleError):
-        required_group({"all": ["ns1"], "dns": ["ns1"]}, "etcd")
-    with pytest.raises(AnsibleError):
-        required_group({"all": ["ns1", "etcd1"], "dns": ["ns1"]}, "etcd", SERVICES)
+        required_group(groups, "etcd", inventory)
 
 
 @pytest.mark.parametrize("option", ["syntax", "listhosts", "listtasks", "listtags"])

@@ -47,7 +47,6 @@ def test_a_transfer_is_idempotent(cluster: FakeCluster, capfd: pytest.CaptureFix
     first = call(capfd, to="n3", _ansible_diff=True)
     assert (first["changed"], first["leader"], first["previous"]["name"]) == (True, {"name": "n3", "id": "a3"}, "n1")
     assert first["diff"] == {"before": {"leader": "n1"}, "after": {"leader": "n3"}}
-    assert first["former"] == first["previous"]
     assert cluster.leader == "n3"
     second = call(capfd, to="n3")
     assert (second["changed"], second["leader"], second["previous"]) == (False, first["leader"], first["leader"])

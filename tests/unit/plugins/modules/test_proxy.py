@@ -67,5 +67,5 @@ def test_a_failure_returns_the_log_and_the_remedy(call: Call, monkeypatch: pytes
 
     assert "unit" in call()["msg"]
     monkeypatch.setattr(proxy, "ensure_running", run)
-    answer = call(definition="[Service]")
+    answer = call(unit="[Service]")
     assert (answer["failed"], answer["log"], answer["remedy"]) == (True, ["line"], "Look.")

@@ -35,6 +35,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
     ("module", "options"),
     [
         (auth, {"state": "enabled", "password": "secret"}),
+        (cluster_info, {}),
         (cluster_info, {"wait_for": "healthy"}),
         (kv, {"key": "k", "value": "v"}),
         (kv_info, {"key": "k"}),
@@ -58,14 +59,6 @@ def test_an_empty_list_is_refused_at_once(
     assert answer["failed"]
     assert answer["msg"].startswith("endpoints ")
     assert "endpoints" in answer["remedy"]
-
-
-def test_information_on_no_endpoint_is_empty(capfd: pytest.CaptureFixture[str]) -> None:
-    """As in the released versions."""
-    with patch_module_args({"endpoints": []}), pytest.raises(SystemExit):
-        cluster_info.main()
-    answer = json.loads(capfd.readouterr().out)
-    assert (answer["healthy"], answer["members"], answer.get("failed")) == (False, [], None)
 
 
 def test_only_a_member_of_the_host_is_defragmented(

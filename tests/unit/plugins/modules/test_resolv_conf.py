@@ -80,7 +80,6 @@ def test_the_file_is_managed_and_restored(path: Path, capfd: pytest.CaptureFixtu
     [
         ({"nameservers": ["dns.example.com"]}, "dns.example.com"),
         ({"nameservers": ["127.0.0.1"], "verify_names": ["a.test"]}, "a.test"),
-        ({"nameservers": ["127.0.0.1"], "prove": ["a.test"]}, "a.test"),
         ({}, "nameservers"),
         ({"nameservers": []}, "nameservers"),
         ({"nameservers": ["127.0.0.1"], "search": ["a b"]}, "'a b'"),

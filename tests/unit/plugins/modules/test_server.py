@@ -58,15 +58,6 @@ def test_the_defaults_are_the_safe_choices() -> None:
     assert (request.data_dir, request.wal_dir, request.member_id) == ("/var/lib/etcd", None, "")
 
 
-def test_options_have_the_names_of_released_versions_too() -> None:
-    options = {name: value for name, value in REQUIRED.items() if name != "unit"}
-    released = {"definition": "unit", "gated": False, "together": True, "handover": ["infra2"], "action": "settle"}
-    result = ArgumentSpecValidator(**server.server_spec()).validate({**options, **released})
-    renamed = {"wait_for_quorum": False, "simultaneous": True, "transfer_to": ["infra2"], "action": "sync_files"}
-    assert result.error_messages == []
-    assert server.build_request(result.validated_parameters) == server.build_request(params(**renamed))
-
-
 def test_details_of_a_plan_need_no_option_of_their_own() -> None:
     details = {"excused_peers": ["b2"], "repairs_connections": True}
     request = server.build_request(params(internal=details))

@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import io
-import json
 import os
 from pathlib import Path
 
@@ -109,18 +107,6 @@ def test_an_invalid_wait_stops_nothing(machine: Machine, seconds: str) -> None:
     with pytest.raises(SystemExit, match="1"):
         machine.call(f"--wait={seconds}")
     assert (machine.root / "calls").read_text() == ""
-
-
-def test_only_the_command_of_the_previous_release_gets_an_answer(
-    machine: Machine, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    request = json.dumps({"ANSIBLE_MODULE_ARGS": {"state": "away", "gate_timeout": 60}})
-    monkeypatch.setattr("sys.stdin", io.StringIO(f"{{}}\n{request}"))
-    assert machine.call("--module", "server", name="away") == (0, ["etcd away"])
-    assert json.loads(capsys.readouterr().out)["actions"] == ["done"]
-    monkeypatch.setattr("sys.stdin", io.StringIO(f'{{"server.py": 7}}\n{request}'))
-    assert machine.call("--module", "server", name="away") == (76, [])
-    assert capsys.readouterr().out == ""
 
 
 def test_damaged_options_are_an_error_of_that_instance_only(tmp_path: Path) -> None:

@@ -41,13 +41,3 @@ def test_another_user_cannot_block_a_run_and_runs_still_exclude_each_other(tmp_p
     first, second = Files(str(tmp_path)), Files(str(tmp_path))
     with locked_by(65534, tmp_path), first.locked(0), pytest.raises(Refused, match="Another run"), second.locked(0):
         pass
-
-
-def test_a_run_waits_for_an_earlier_release_that_locks_the_directory(tmp_path: Path) -> None:
-    with locked_by(0, tmp_path), pytest.raises(Refused, match="Another run"), Files(str(tmp_path)).locked(0.1):
-        pass
-
-
-def test_an_earlier_release_waits_for_a_run(tmp_path: Path) -> None:
-    with Files(str(tmp_path)).locked(0):
-        assert subprocess.run(["flock", "--nonblock", tmp_path, "true"], check=False).returncode == 1

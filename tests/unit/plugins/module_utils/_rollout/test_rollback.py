@@ -45,7 +45,7 @@ def test_failed_update_is_rolled_back(formed: Host, behaviour: str) -> None:
     before = formed.files.read("etcd.env")
     with pytest.raises(ServerFailed) as caught:
         update(formed, request_for(formed, "3.6.16", unit="unit 2", settings={"ETCD_BEHAVE": behaviour}))
-    assert caught.value.details["rolled_back"] is caught.value.details["put_back"] is True
+    assert caught.value.details["rolled_back"] is True
     assert str(running(formed).pid) in caught.value.message
     assert formed.files.read("etcd.env") == before
     assert formed.files.release() == formed.release("3.6.14")

@@ -54,8 +54,6 @@ def test_the_script_starts_the_tool_in_isolated_mode(tmp_path: Path) -> None:
     assert run(command.link, "--back") == [1, "drain", config_dir, "--called-as", "etcd-away", "--back"]
     assert run(command.path, "--wait=5") == [1, "drain", config_dir, "--called-as", "away", "--wait=5"]
     assert run(command.path, "--fence", "--watch") == [1, "fence", config_dir, "--watch"]
-    as_python = run(sys.executable, "-I", command.path, "--module", "server")
-    assert as_python == [1, "drain", config_dir, "--called-as", "away", "--module", "server"]
 
 
 def test_the_script_is_a_shell_script(tmp_path: Path) -> None:

@@ -74,6 +74,12 @@ def list_users(named: t.Mapping[t.Any, t.Mapping[str, t.Any]]) -> list[dict[str,
     return users
 
 
+def list_present_users(named: t.Mapping[t.Any, t.Any]) -> list[str]:
+    """Return the names of the users in ``etcd_users`` that are to exist."""
+    absent = [name for name, options in named.items() if isinstance(options, dict) and options.get("state") == "absent"]
+    return [str(name) for name in named if name not in absent]
+
+
 def list_users_to_read(value: t.Any, *, with_passwords: bool) -> list[dict[str, t.Any]] | None:
     """Convert the value of ``etcd_users`` to the option ``users`` of ``server_info``.
 

@@ -43,7 +43,7 @@ def list_user_changes(cluster: Cluster, cluster_plan: Plan, hosts: t.Sequence[Ho
 
 def note_unread_users(cluster: Cluster, cluster_plan: Plan) -> list[str]:
     """Return a note with the reason if a host has tried to read the users, and has failed."""
-    accounts = _find_accounts(cluster, cluster_plan)
+    accounts = find_accounts(cluster, cluster_plan)
     return [f"the users could not be read: {accounts.problem}"] if accounts is not None and accounts.problem else []
 
 
@@ -62,10 +62,10 @@ def note_restored_password(cluster: Cluster, cluster_plan: Plan) -> list[str]:
 def _plan_cluster_users(cluster: Cluster, cluster_plan: Plan) -> UsersPlan:
     request = build_auth_request(cluster_values(cluster.specs))
     is_new = cluster_plan.kind == "bootstrap"
-    return plan_users(request, empty_accounts(request) if is_new else _find_accounts(cluster, cluster_plan))
+    return plan_users(request, empty_accounts(request) if is_new else find_accounts(cluster, cluster_plan))
 
 
-def _find_accounts(cluster: Cluster, cluster_plan: Plan) -> ObservedAccounts | None:
+def find_accounts(cluster: Cluster, cluster_plan: Plan) -> ObservedAccounts | None:
     """Return a successful reading of the cluster's users, or else a failed reading, or ``None`` if no host tried."""
     readings = [
         observed.accounts

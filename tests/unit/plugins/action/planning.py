@@ -24,6 +24,7 @@ from ansible.playbook.task import Task
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action import plan as action
+from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import ObservedAccounts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import play_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import gather_clusters
@@ -103,6 +104,19 @@ def run_of(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **options: t.An
         pytest.fail("nothing is evaluated again, and no directory is opened")
 
     return Run(hosts=everyone, errors=errors, variables=known, evaluate=unexpected, open_directory=unexpected, **given)
+
+
+def run_in_check_mode(observed: t.Mapping[str, ObservedHost], spec: dict[str, t.Any], **known: t.Any) -> Run:
+    """Return a run in which all hosts have the same further fields in their specs."""
+    theirs = hostvars(observed, **dict.fromkeys(HOSTS, spec))
+    made = run_of(HOSTS, {**variables(theirs), "groups": {}, "playbook_dir": "/", **known})
+    return made._replace(check_mode=True, open_directory=mock.MagicMock())
+
+
+def observe_with_accounts(accounts: ObservedAccounts | None) -> dict[str, ObservedHost]:
+    """Observe a running cluster whose first host has read these users."""
+    observed = observe(world(formed=True))
+    return {**observed, "etcd1": dataclasses.replace(observed["etcd1"], accounts=accounts)}
 
 
 def gather(host: str, hosts: t.Sequence[str], known: t.Mapping[str, t.Any], *, rounds: int = 0) -> Cluster:

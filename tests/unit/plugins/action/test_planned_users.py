@@ -32,10 +32,9 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action import observing
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     gather,
-    hostvars,
     observe,
-    run_of,
-    variables,
+    observe_with_accounts,
+    run_in_check_mode,
     world,
 )
 
@@ -140,18 +139,11 @@ def test_a_later_round_keeps_the_users_only_of_the_same_cluster() -> None:
 
 
 def build_run(observed: t.Mapping[str, ObservedHost], spec: dict[str, t.Any] = SPEC, **known: t.Any) -> Run:
-    theirs = hostvars(observed, **dict.fromkeys(HOSTS, spec))
-    run = run_of(HOSTS, {**variables(theirs), "groups": {}, "playbook_dir": "/", **known})
-    return run._replace(check_mode=True, open_directory=mock.MagicMock())
+    return run_in_check_mode(observed, spec, **known)
 
 
 def plan(run: Run, *, has_tried_fallbacks: bool = False) -> dict[str, t.Any]:
     return plan_run(run, None, ["read_users"] if has_tried_fallbacks else [])
-
-
-def with_accounts(accounts: ObservedAccounts | None) -> dict[str, ObservedHost]:
-    observed = observe(world(formed=True))
-    return {**observed, "etcd1": dataclasses.replace(observed["etcd1"], accounts=accounts)}
 
 
 def user_changes(result: t.Mapping[str, t.Any]) -> list[tuple[str, bool]]:
@@ -164,14 +156,14 @@ def managed_users(result: t.Mapping[str, t.Any]) -> dict[str, list[str]]:
 
 
 def test_unchanged_users_need_no_task() -> None:
-    result = plan(build_run(with_accounts(UNCHANGED)))
+    result = plan(build_run(observe_with_accounts(UNCHANGED)))
     assert (user_changes(result), managed_users(result)) == ([], {})
     assert {"tasks": "manage_users"} not in result["tasks"]
 
 
 def test_the_task_gets_only_the_users_that_change() -> None:
     outdated = (ObservedUser("app", ("app",), (), "refused"), *UNCHANGED.users[1:])
-    result = plan(build_run(with_accounts(dataclasses.replace(UNCHANGED, users=outdated))))
+    result = plan(build_run(observe_with_accounts(dataclasses.replace(UNCHANGED, users=outdated))))
     assert user_changes(result) == [("user-password", True)]
 
     loader = DataLoader()
@@ -189,7 +181,7 @@ def test_a_new_cluster_has_its_users_in_the_plan() -> None:
 
 
 def test_turning_authentication_off_is_an_ansible_warning() -> None:
-    result = plan(build_run(with_accounts(UNCHANGED), {**SPEC, "auth": False}))
+    result = plan(build_run(observe_with_accounts(UNCHANGED), {**SPEC, "auth": False}))
     assert [change["code"] for change in result["changes"] if change["removes_protection"]] == ["auth-disable"]
     assert len(result["warnings"]) == 1
     assert managed_users(result) == {"etcd1": []}
@@ -197,21 +189,21 @@ def test_turning_authentication_off_is_an_ansible_warning() -> None:
 
 @pytest.mark.parametrize("accounts", [None, ObservedAccounts(problem="the login timed out")])
 def test_unread_users_are_neither_refused_nor_taken_as_unchanged(accounts: ObservedAccounts | None) -> None:
-    result = plan(build_run(with_accounts(accounts)), has_tried_fallbacks=accounts is None)
+    result = plan(build_run(observe_with_accounts(accounts)), has_tried_fallbacks=accounts is None)
     assert {certain for _code, certain in user_changes(result)} == {False}
     assert managed_users(result) == {"etcd1": list(USERS)}
     assert ("the login timed out" in result["msg"]) is (accounts is not None)
 
 
 def test_the_users_of_another_cluster_do_not_count() -> None:
-    cluster = gather("etcd1", HOSTS, build_run(with_accounts(UNCHANGED)).variables)
+    cluster = gather("etcd1", HOSTS, build_run(observe_with_accounts(UNCHANGED)).variables)
     changes = list_user_changes(cluster, Plan("etcd", "converge", (), cluster_id="0123"), [mock.Mock(users=True)])
     assert {change.certain for change in changes} == {False}
 
 
 @pytest.mark.parametrize(("operation", "is_announced"), [("restore", True), ("switchover", False)])
 def test_a_restore_announces_the_users_of_its_next_round(operation: str, is_announced: bool) -> None:
-    cluster = gather("etcd1", HOSTS, build_run(with_accounts(None)).variables)._replace(operation=operation)
+    cluster = gather("etcd1", HOSTS, build_run(observe_with_accounts(None)).variables)._replace(operation=operation)
     changes = list_user_changes(cluster, Plan("etcd", operation, ()), [mock.Mock(users=False, again=tuple(HOSTS))])
     assert {change.certain for change in changes} == ({False} if is_announced else set())
 
@@ -226,7 +218,7 @@ def test_a_restore_announces_the_users_of_its_next_round(operation: str, is_anno
     ],
 )
 def test_a_fallback_gives_the_passwords_to_no_second_host(first: str, expected: dict[str, t.Any]) -> None:
-    observed = with_accounts(None)
+    observed = observe_with_accounts(None)
     if first == "down":
         observed["etcd1"] = dataclasses.replace(observed["etcd1"], process=None, local=None)
     elif first == "blank":
@@ -240,7 +232,7 @@ def test_a_fallback_gives_the_passwords_to_no_second_host(first: str, expected: 
 
 
 def test_no_fallback_is_tried_without_a_use_or_without_a_member_that_answers() -> None:
-    observed = with_accounts(None)
+    observed = observe_with_accounts(None)
     down = {host: dataclasses.replace(state, process=None, local=None) for host, state in observed.items()}
     for run in (
         build_run(down),
@@ -263,5 +255,7 @@ def test_no_fallback_is_tried_without_a_use_or_without_a_member_that_answers() -
 def test_the_plan_says_that_a_backup_has_its_own_password(
     kind: str, source: str, spec: dict[str, t.Any], is_noted: bool
 ) -> None:
-    cluster = gather("etcd1", HOSTS, build_run(with_accounts(None), spec).variables)._replace(source=Source(source))
+    cluster = gather("etcd1", HOSTS, build_run(observe_with_accounts(None), spec).variables)._replace(
+        source=Source(source)
+    )
     assert bool(note_restored_password(cluster, Plan("etcd", kind))) == is_noted

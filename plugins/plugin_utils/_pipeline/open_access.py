@@ -1,0 +1,56 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Refuse variables that would let others into a cluster, unless the user asks for that. This module does no I/O."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .._desired.spec_fields import cluster_values
+from .._desired.users import list_present_users
+from .._planner.plan import CONVERGE, Plan
+from .._planner.refusals import Refusals
+from .plan_users import find_accounts
+from .split_by_host import Cluster
+
+
+def refuse_open_access(cluster: Cluster, cluster_plan: Plan) -> None:
+    """Raise ``PlanRefused`` if the plan leaves access open that the inventory does not explicitly leave open.
+
+    A plan that recovers a cluster or a member is never refused.
+    """
+    if _is_recovery(cluster, cluster_plan):
+        return
+    refusals = Refusals(cluster.name)
+    if _has_unenforced_permissions(cluster, cluster_plan):
+        is_new = cluster_plan.kind == "bootstrap"
+        refusals.add("permissions-not-enforced/new" if is_new else "permissions-not-enforced/running", cluster.name)
+    refusals.raise_if_any()
+
+
+def note_unenforced_permissions(cluster: Cluster, cluster_plan: Plan) -> t.Iterator[str]:
+    """Yield a note for a recovery that continues although the permissions in ``etcd_users`` have no effect."""
+    if _has_unenforced_permissions(cluster, cluster_plan):
+        yield "the permissions in etcd_users have no effect, because authentication is off: set etcd_auth"
+
+
+def _is_recovery(cluster: Cluster, cluster_plan: Plan) -> bool:
+    """Return whether the plan brings a cluster or a stopped member back, or continues an earlier plan of the run."""
+    if cluster.round or cluster.operation != CONVERGE:
+        return True
+    if cluster_plan.kind == "bootstrap":
+        return False
+    starts = [step for turn in cluster_plan.turns for step in turn.steps if step.action == "start"]
+    starts_stopped_member = any(cluster.observed[step.host].process is None for step in starts)
+    return starts_stopped_member or cluster_plan.kind not in (CONVERGE, "nothing")
+
+
+def _has_unenforced_permissions(cluster: Cluster, cluster_plan: Plan) -> bool:
+    """Return whether the inventory has users, while ``etcd_auth`` is unset and authentication is known to be off."""
+    common = cluster_values(cluster.specs)
+    if common.auth is not None or not list_present_users(common.users):
+        return False
+    accounts = find_accounts(cluster, cluster_plan)
+    return cluster_plan.kind == "bootstrap" or (accounts is not None and not accounts.problem and not accounts.enabled)

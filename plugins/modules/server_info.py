@@ -79,10 +79,6 @@ options:
     description: The name of the cluster in O(backup_dir).
     type: str
     default: etcd
-  backup_digest:
-    description: A digest of the desired backup timer, see RV(server.backup.current).
-    type: str
-    default: ""
   schedule_digests:
     description:
       - The digests of the desired backup schedule's files and variables, see RV(server.schedule.differences).
@@ -451,20 +447,12 @@ server:
           description: The content of the unit, or the Procfile entry. V(null) if it does not exist.
           type: str
           sample: "[Unit]\n..."
-        definition:
-          description: An alias of RV(server.files.unit).
-          type: str
-          sample: "[Unit]\n..."
         release:
           description: The target of the release link. V(null) if it does not exist.
           type: str
           sample: /opt/etcd/3.6.18
         previous:
           description: Whether an interrupted update has left a copy of the previous files.
-          type: bool
-          sample: false
-        former:
-          description: An alias of RV(server.files.previous).
           type: bool
           sample: false
         past_changes:
@@ -854,7 +842,7 @@ server:
           type: bool
           sample: true
         current:
-          description: Whether the backup timer is up to date, see O(schedule_digests) and O(backup_digest).
+          description: Whether the backup timer matches O(schedule_digests). V(false) without that option.
           type: bool
           sample: true
         failed:
@@ -1901,7 +1889,6 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     backup = BackupQuery(
         directory=params["backup_dir"],
         cluster=params["cluster"],
-        digest=params["backup_digest"],
         verifies=params["verify_backup"],
         moment=params["moment"],
         schedule_digests=params["schedule_digests"],
@@ -1955,7 +1942,6 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
         missing = not is_installed(params["python_requirements"])
     server = encode(observed)
-    server["files"].update(definition=observed.files.unit, former=observed.files.previous)
     if params["performance"]:
         from ..module_utils._instance.performance import measure  # imported late: few runs need it
 
@@ -1997,7 +1983,6 @@ def main() -> None:
         "wal_dir": {"type": "path"},
         "backup_dir": {"type": "path"},
         "cluster": {"type": "str", "default": "etcd"},
-        "backup_digest": {"type": "str", "default": "", "no_log": True},
         "schedule_digests": {"type": "dict", "no_log": True},
         "schedule_keep_seconds": {"type": "int", "default": 0},
         "host_tool_checksum": {"type": "str"},

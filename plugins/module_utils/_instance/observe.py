@@ -111,14 +111,13 @@ _RESTIC_PATHS = ("/usr/local/bin/restic", "/usr/bin/restic")
 class BackupQuery(t.NamedTuple):
     """The backups to observe: the backups of ``cluster`` in ``directory``.
 
-    ``digest`` is the digest of the desired backup timer. With ``verifies``, the content of the newest snapshot is
-    verified. ``moment`` is the point in time to restore, in seconds since the epoch. ``schedule_digests`` and
-    ``keep_seconds`` describe the desired schedule, if the installed schedule is to be compared with it.
+    With ``verifies``, the content of the newest snapshot is verified. ``moment`` is the point in time to restore, in
+    seconds since the epoch. ``schedule_digests`` and ``keep_seconds`` describe the desired schedule, if the installed
+    schedule is to be compared with it.
     """
 
     directory: str
     cluster: str
-    digest: str
     verifies: bool
     moment: float | None = None
     schedule_digests: t.Mapping[str, str] | None = None
@@ -270,7 +269,7 @@ def observe(
             [uses, {**uses, **_tls_variables(tls_files or {})}], instance.config_dir, on_host, owner
         ),
         clock=time.time(),
-        backup=_observe_backup(instance, run, backup, backups, schedule) if backup else None,
+        backup=_observe_backup(instance, run, backups, schedule) if backup else None,
         schedule=schedule,
         repository=backups.proof,
         auth_enabled=_observe_authentication(process, local, connect) if process and local else None,
@@ -581,7 +580,7 @@ def _observe_schedule(
 
 
 def _observe_backup(
-    instance: Instance, run: RunCommand, wanted: BackupQuery, backups: _Backups, compared: ObservedSchedule | None
+    instance: Instance, run: RunCommand, backups: _Backups, compared: ObservedSchedule | None
 ) -> ObservedBackup | None:
     """Return the backups of the host's cluster, combined with the state of the backup timer and of the last upload.
 
@@ -591,10 +590,7 @@ def _observe_backup(
     foreign_units = tuple(schedule.foreign_units())
     if backups.own is None and not backups.problem and not schedule.exists and not foreign_units:
         return None
-    if compared is not None and compared.differences is not None:
-        is_current = not compared.differences
-    else:
-        is_current = schedule.exists and schedule.digest() == wanted.digest
+    is_current = compared is not None and compared.differences == ()
     has_failed = schedule.exists and schedule.has_failed()
     return dataclasses.replace(
         backups.own or ObservedBackup(),

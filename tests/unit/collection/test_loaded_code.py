@@ -78,7 +78,7 @@ observed = observe.observe(
     connect=None,
     version="3.6.0",
     wal_dir=wal_dir,
-    backup=observe.BackupQuery(os.path.abspath("backups"), "etcd", "", verifies=False),
+    backup=observe.BackupQuery(os.path.abspath("backups"), "etcd", verifies=False),
 )
 assert observed.local.healthy and observed.data.initialised
 """

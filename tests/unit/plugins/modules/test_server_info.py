@@ -55,8 +55,6 @@ def test_a_blank_host_has_no_data_and_no_process(tmp_path: Path, capfd: pytest.C
     assert answer["changed"] is False
     observed = decode(ObservedHost, answer["server"])
     assert (observed.data.state, observed.process, observed.local) == ("absent", None, None)
-    files = answer["server"]["files"]
-    assert (files["definition"], files["former"]) == (files["unit"], files["previous"]) == (None, False)
     assert list(tmp_path.iterdir()) == before
 
 
@@ -120,8 +118,6 @@ def test_every_field_is_documented() -> None:
     """Types come from the data model, whose fields have no other texts than these."""
     documented = yaml.safe_load(server_info.RETURN)["server"]["contains"]
     fields = {**_fields(ObservedHost), "performance": _shape(ObservedPerformance), "internal": {"type": "dict"}}
-    files = fields["files"]["contains"]
-    files.update(definition=files["unit"], former=files["previous"])
     assert _documented(documented) == fields
     assert not [name for name, entry in _all(documented) if not entry["description"] or "sample" not in entry]
 

@@ -144,14 +144,14 @@ def test_a_damaged_archive_does_not_prevent_a_restore(instance: Instance, tmp_pa
     hour = tmp_path / "etcd.log" / "19700101T000000Z-1f-f1" / "19700101T00"
     hour.mkdir(parents=True)
     (hour / "00000000-19700101T000001Z-7-0.gz").write_bytes(b"damaged")
-    place = BackupQuery(str(tmp_path), "etcd", "", verifies=False, moment=1e11)
+    place = BackupQuery(str(tmp_path), "etcd", verifies=False, moment=1e11)
     backup = observe(instance, run=no_command, connect=no_server, backup=place).backup
     assert backup is not None
     assert (backup.revision, backup.reached) == (7, 0)
 
 
 def test_the_disk_of_the_backups_is_observed_before_a_schedule_exists(instance: Instance, tmp_path: Path) -> None:
-    place = BackupQuery(str(tmp_path / "backups"), "etcd", "", verifies=False)
+    place = BackupQuery(str(tmp_path / "backups"), "etcd", verifies=False)
     assert observe(instance, run=no_command, connect=no_server, backup=place).internal.backup_disk is None
     place = place._replace(schedule_digests={"config": "digest"})
     disk = observe(instance, run=no_command, connect=no_server, backup=place).internal.backup_disk
@@ -166,7 +166,7 @@ def test_the_disk_of_the_backups_is_observed_before_a_schedule_exists(instance: 
 
 def test_backups_below_a_missing_mount_are_unknown(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_observe, "unmounted_parent", lambda _path: "/mnt/share")
-    place = BackupQuery("/mnt/share/etcd", "etcd", "", verifies=False)
+    place = BackupQuery("/mnt/share/etcd", "etcd", verifies=False)
     backup = observe(instance, run=no_command, connect=no_server, backup=place).backup
     assert backup is not None
     assert "/mnt/share" in backup.problem

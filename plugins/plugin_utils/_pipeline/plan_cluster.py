@@ -83,6 +83,7 @@ from .gather_clusters import (
 from .inputs.backup_directory import with_own_backup_directory
 from .inputs.consents import refuse_disputed_consents, without_objected_permissions
 from .inputs.plan_options import plan_options
+from .open_access import note_unenforced_permissions, refuse_open_access
 from .peer_proof import with_tests_for_check_mode
 from .plan_data import encode_host_plan
 from .plan_users import note_restored_password, note_unread_users, with_planned_users
@@ -326,6 +327,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *cluster_plan.warnings,
         *note_kept_nameservers(common, cluster_plan),
         *note_unread_users(cluster, cluster_plan),
+        *note_unenforced_permissions(cluster, cluster_plan),
         *note_restored_password(cluster, cluster_plan),
         *list_client_notes(cluster, cluster_plan, desired, run.variables, secured.client_ca),
     ]
@@ -424,6 +426,7 @@ def plan_with_tls(
     secured, desired, cluster_plan = plan_with_present_cas()
     if cluster_plan.kind == "bootstrap":
         raise_if_invalid(tls.cluster, check_tls_settings_take_effect(tls.cluster.specs))
+    refuse_open_access(tls.cluster, cluster_plan)
     notes = [*tls.notes, *secured.update_notes]
     writes_cas = secured.update is not None and bool(cluster_plan.turns)
     if secured.update is not None and writes_cas and not check_mode:

@@ -209,6 +209,22 @@ Variables:
         issues are not valid for {hostnames}
       remedy: Add the name to etcd_tls_names.
 
+  permissions-not-enforced:
+    page: |
+      The inventory has users in `etcd_users`, but `etcd_auth` is unset, and authentication is off. etcd then ignores
+      all permissions. Restores, failovers and runs that start a stopped member are never refused for this reason. See
+      [Enable authentication](../guides/authentication.md#enable-authentication).
+    new:
+      reason: every client could read and delete all keys, because etcd_users has no effect without authentication
+      remedy: >-
+        Set etcd_auth to true, and etcd_auth_password to a password for root. To only create the users, set etcd_auth
+        to false.
+    running:
+      reason: every client can read and delete all keys, because etcd_users has no effect while authentication is off
+      remedy: >-
+        Set etcd_auth to false until all clients have their credentials. Then set etcd_auth to true, and
+        etcd_auth_password to a password for root.
+
   installed-version-differs:
     page: |
       The installed binary or package differs from `etcd_version`. An unexpected newer etcd could convert the data to a

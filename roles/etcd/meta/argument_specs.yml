@@ -183,7 +183,8 @@ argument_specs:
         description:
           - Whether authentication (RBAC) is enabled in the cluster. A run enables or disables authentication after it
             has changed the members.
-          - If the variable is not set, authentication stays as it is.
+          - If the variable is not set, authentication stays as it is. A run then refuses O(etcd_users) for a new
+            cluster, and if authentication is off.
         type: bool
       etcd_auth_user:
         description:

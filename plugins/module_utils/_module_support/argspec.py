@@ -131,7 +131,7 @@ def connection_from_params(params: t.Mapping[str, t.Any]) -> Connection:
         option = "login_password" if "login_user" in params else "password"
         raise InvalidInput(f"The user {params['user']} has no password.", remedy=f"Set {option}.")
     check_timeout(params["timeout"])
-    files = {name: resolve_moved_pki_path(params[name]) for name in ("ca_path", "client_cert", "client_key")}
+    files = {name: params[name] or None for name in ("ca_path", "client_cert", "client_key")}
     cluster_id = parse_id(params["cluster_id"], "cluster") if params["cluster_id"] else ""
     return dataclass_from_mapping(
         Connection,
@@ -141,18 +141,6 @@ def connection_from_params(params: t.Mapping[str, t.Any]) -> Connection:
         cluster_id=cluster_id,
         task_urls=tuple(params["endpoints"] or ()),
     )
-
-
-def resolve_moved_pki_path(path: str | None) -> str | None:
-    """Return the path of a certificate or key, or its new location if the role has moved the file.
-
-    On the controller, the role moves the directory ``pki`` of earlier versions to ``.etcd/pki``.
-    """
-    if not path or os.path.exists(path):
-        return path or None
-    inventory, _slash, name = os.path.abspath(path).rpartition("/pki/")
-    moved = os.path.join(inventory, ".etcd/pki", name)
-    return moved if os.path.exists(moved) else path
 
 
 def parse_id(text: str, what: str) -> str:

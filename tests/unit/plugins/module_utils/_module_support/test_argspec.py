@@ -9,7 +9,6 @@ import json
 import locale
 import os
 import typing as t
-from pathlib import Path
 
 import pytest
 from ansible.module_utils.basic import AnsibleModule
@@ -22,7 +21,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspe
     connection_from_params,
     connection_spec,
     diff_entry,
-    resolve_moved_pki_path,
     run_module,
 )
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
@@ -112,23 +110,6 @@ def test_empty_variables_count_as_unset(validated: t.Callable[..., t.Any]) -> No
     result = validated(dict.fromkeys(names, ""))
     assert not result.error_messages
     assert connection_from_params(result.validated_parameters) == Connection(task_urls=("http://127.0.0.1:2379",))
-
-
-def test_certificates_are_found_where_the_role_has_moved_them(
-    validated: t.Callable[..., t.Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """Playbooks for earlier versions name ``pki`` beside the inventory."""
-    monkeypatch.chdir(tmp_path)
-    present = tmp_path / ".etcd/pki/etcd/ca.crt"
-    present.parent.mkdir(parents=True)
-    present.touch()
-    for path in (f"{tmp_path}/pki/etcd/ca.crt", "pki/etcd/ca.crt"):
-        assert connection_from_params(validated({}, ca_path=path).validated_parameters).ca_path == str(present)
-    former = tmp_path / "pki/etcd/ca.crt"
-    assert resolve_moved_pki_path(f"{former}x") == f"{former}x"
-    former.parent.mkdir(parents=True)
-    former.touch()
-    assert resolve_moved_pki_path(str(former)) == str(former)
 
 
 def test_the_connection_can_come_from_etcdctl_variables(validated: t.Callable[..., t.Any]) -> None:

@@ -797,9 +797,19 @@ server:
           sample: 3.6.18
         proven:
           description:
-            - Whether the snapshot was verified, which means that its content matched the content of the members.
+            - Whether the snapshot was verified, see RV(quorum.etcd.snapshot#module:snapshot.proven).
           type: bool
           sample: true
+        proven_at:
+          description: When the latest verified snapshot was taken, in seconds since the epoch. V(0) if there is none.
+          type: float
+          version_added: 2.0.0
+          sample: 1790000000.0
+        unproven:
+          description: Why the snapshot is not verified, or an empty string.
+          type: str
+          version_added: 2.0.0
+          sample: ""
         count:
           description: The number of snapshots of the cluster.
           type: int

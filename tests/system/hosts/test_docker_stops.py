@@ -84,7 +84,7 @@ def test_etcdctl_prints_no_warning_without_tls(host: Host) -> None:
 def test_an_existing_member_learns_to_return_without_a_restart(cluster: Cluster, host: Host) -> None:
     host.run(f"sed --in-place '/^# .*-resume /,/done\"/d' {UNIT}; systemctl daemon-reload")
     before = cluster.servers()
-    assert "after a stop and a start of Docker" in cluster.site().output
+    assert "ExecStopPost" in cluster.site().output
     assert restarted(before, cluster.servers()) == []
     for command in ("systemctl stop docker; systemctl start docker", "systemctl restart docker"):
         host.run(f"{command}; systemctl reset-failed docker")

@@ -23,10 +23,10 @@ DIGEST = "QUORUM_CONFIG_DIGEST"
 _MANAGED_PREFIXES = ("ETCD_", "QUORUM_")
 # The comment and the command of ``units/resume.conf``.
 _RESUME_LINES = re.compile(r"(?m)^# .*-resume .*\nExecStopPost=(?:.*\\\n)*.*\n")
-# Lines that later versions of the collection added to units. A server that was started without them needs no restart:
-# proxy variables are detected in its environment, it would have failed if it lacked a capability that it needs, and how
-# it is stopped or restarted does not affect the running process.
-_ADDED_LATER = re.compile(
+# A server that was started without these lines needs no restart: proxy variables are detected in its environment, it
+# would have failed if it lacked a capability that it needs, and how it is stopped or restarted does not affect the
+# running process. The digests in running processes omit these lines, so removing a pattern restarts every member.
+_LINES_THAT_NEED_NO_RESTART = re.compile(
     r"(?m)^UnsetEnvironment=HTTP_PROXY .*\n|^  --env=HTTP_PROXY= .*\n|\bunset HTTP_PROXY [^;]*; "
     r"|^ExecStop=-\+/bin/sh .*/away --wait=.*\nTimeoutStopSec=.*\n"
     r"|^RestartForceExitStatus=.*\n"
@@ -96,9 +96,6 @@ def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
     if not written:
         return (Change("unit", None, "written"),)
     changes = []
-    if _RESUME_LINES.search(desired) and not _RESUME_LINES.search(written) and "Requires=docker.service" in written:
-        changes.append(Change("after a stop and a start of Docker", "stays down", "starts again"))
-        desired = _RESUME_LINES.sub("", desired)
     before, after = _joined_directives(written), _joined_directives(desired)
     for name in dict.fromkeys([*before, *after]):
         if _NOT_SHOWN.fullmatch(name) and before.get(name) != after.get(name):
@@ -206,5 +203,5 @@ def conflicting_drop_ins(
 def _significant_lines(unit: str) -> str:
     """Return the unit without comments and without the lines that do not require a restart."""
     unit = unit.replace(_WITHOUT_NO_NEW_PRIVILEGES, _WITH_NO_NEW_PRIVILEGES)
-    lines = _ADDED_LATER.sub("", _RESUME_LINES.sub("", unit)).splitlines()
+    lines = _LINES_THAT_NEED_NO_RESTART.sub("", _RESUME_LINES.sub("", unit)).splitlines()
     return "\n".join(line for line in lines if not line.startswith("#"))

@@ -11,15 +11,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import r
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 
-def test_an_existing_member_gets_the_lines_without_a_restart_and_the_plan_names_the_effect() -> None:
+def test_an_existing_member_gets_the_lines_without_a_restart() -> None:
     desired = render_unit(spec(deployment="docker"))
     released = desired.replace(render_template("resume.conf", service="etcd"), "")
     assert "etcd-resume" in desired
     assert "etcd-resume" not in released
     assert digest(released) == digest(desired)
-    assert [(change.before, change.after) for change in unit_changes(desired, released)] == [
-        ("stays down", "starts again")
-    ]
+    assert "desired ExecStopPost" in [change.after for change in unit_changes(desired, released)]
 
 
 def test_only_docker_needs_the_lines() -> None:

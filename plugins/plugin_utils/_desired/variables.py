@@ -211,6 +211,8 @@ class MemberSpec:
     newer_data: t.Annotated[bool, Parsed.NEVER] = False
     stands_by: t.Annotated[bool, Parsed.NEVER] = False
     had_learners: t.Annotated[bool, Parsed.NEVER] = False
+    # The settings for compaction that apply without a retention in etcd_settings. None means off, for lack of proof.
+    compaction: t.Annotated[t.Mapping[str, str] | None, Parsed.NEVER] = dataclasses.field(default_factory=dict)
     hosts_entries: t.Annotated[str, Parsed.NEVER] = ""  # the value of QUORUM_HOSTS_ENTRIES
     confines_crun: t.Annotated[bool, Parsed.NEVER] = False  # the host's AppArmor has a profile for Podman's runtime
 
@@ -295,6 +297,7 @@ def role_settings(spec: MemberSpec) -> dict[str, object]:
         "advertise-client-urls": [build_url(spec.address, spec.client_port, scheme) for scheme in schemes],
         "listen-peer-urls": [build_url(listen, spec.peer_port, spec.connections.peers)],
         **(_tls_settings(spec) if spec.connections.files else {}),
+        **(spec.compaction or {}),
         **({READS_NEWER_DATA: True} if spec.newer_data else {}),
         # A member replays its WAL when it starts, and exits if that has more learners than the limit allows.
         **({"max-learners": MAX_LEARNERS} if spec.datacenter or spec.had_learners else {}),

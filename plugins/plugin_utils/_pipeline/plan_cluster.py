@@ -32,6 +32,7 @@ from .._controller_state.ownership import claim_snapshot_directory
 from .._controller_state.tls.directory import Directory
 from .._controller_state.tls.secure import Secured, with_connections
 from .._controller_state.tls.trust_changes import DesiredCas
+from .._desired.compaction import note_unknown_compaction
 from .._desired.datacenters import check_failover, check_fencing, check_switchover, datacenter_names
 from .._desired.member import desired_member
 from .._desired.releases.fallback import Answers
@@ -322,6 +323,9 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *note_unread_variable_files(cluster, run),
         *_warn_of_variables(cluster, voters, is_new=cluster_plan.kind == "bootstrap"),
         *note_single_dns_host(common, voters, cluster.observed.values(), changes_resolvers=changes_resolvers),
+        *note_unknown_compaction(
+            specs, {step.host for turn in cluster_plan.turns for step in turn.steps if step.starts}
+        ),
         *secured.notes,
         *filter(None, [authorities_note]),
         *cluster_plan.warnings,

@@ -163,7 +163,7 @@ snapshot:
       type: str
       sample: 3.6.18
     revision:
-      description: The revision of the last write in the snapshot. V(0) if the snapshot was not verified.
+      description: The revision of the last write in the snapshot.
       type: int
       sample: 53201
     time:
@@ -175,7 +175,7 @@ snapshot:
       type: int
       sample: 25165856
     hash:
-      description: etcd's hash of the content (HashKV). V(0) if the snapshot was not verified.
+      description: etcd's hash of the content (HashKV). V(0) if the snapshot was not restored as a test.
       type: int
       sample: 2816474862
     former_ids:
@@ -196,7 +196,9 @@ snapshot:
       sample: {"infra1": ["http://192.0.2.11:2380"]}
       version_added: 1.1.0
     proven:
-      description: Whether the snapshot was verified, which means that its content matched the content of the members.
+      description:
+        - Whether the snapshot was verified. A verified snapshot was restored as a test, and at least one other voter
+          had the same content. With only one voter, the test restore suffices.
       type: bool
       sample: true
     problem:

@@ -150,7 +150,7 @@ class Benchmark:
     def back_up(self) -> None:
         copies = self.cluster.directory / "backups"
         output = self._measure("backup", "quorum.etcd.backup", etcd_backup_fetch_dir=str(copies))
-        assert "the same content as the members" in output
+        assert ", verified" in output
         shutil.rmtree(copies)
         self._run_on_all_hosts("rm -rf /var/backups/etcd")
 

@@ -120,6 +120,11 @@ KINDS = {
         "the backups on the hosts are overdue",
         "Run `journalctl --unit='*-backup*'` on the members, and remove the cause of the failed backups.",
     ),
+    "backup-unverified": Kind(
+        "the snapshots stay unverified",
+        "Free space for the test restore if it is lacking, and let each voter reach the client URL of another voter. "
+        "Then run quorum.etcd.backup.",
+    ),
     "repository-overdue": Kind(
         "the backups in the repository are overdue",
         "Run `journalctl --unit='*-backup*'` on the members, and remove the cause of the failed or slow uploads.",

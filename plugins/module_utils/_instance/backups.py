@@ -78,6 +78,8 @@ def _summarize(kept: ClusterBackups, *, verifies: bool, moment: float | None) ->
     merged = History(kept.traces).summarize(kept.traces[0].cluster_id)
     return ObservedBackup(
         **{name: getattr(newest, name) for name in shown if newest is not None},
+        proven_at=max((snapshot.time for snapshot in newest_first if snapshot.proven), default=0.0),
+        unproven=newest.problem if newest is not None else "",
         count=len(newest_first),
         damaged=tuple(damaged),
         moments=restorable_spans(all_chains, newest_first),

@@ -44,7 +44,9 @@ class FakePrograms(Binaries):
             return [{"Status": {"version": "3.6.16", "dbSize": 5, "header": {"member_id": self._own}}}]
         if words[:2] == ("endpoint", "hashkv"):
             self.hashed += 1
-            return [{"Endpoint": "u1", "HashKV": {"hash": 1, "compact_revision": self.compacted}}]
+            return [
+                {"Endpoint": url, "HashKV": {"hash": 1, "compact_revision": self.compacted}} for url in ("u1", "u2")
+            ]
         if words[:2] == ("endpoint", "health"):
             return [{"endpoint": f"u{one}", "health": not error, "error": error} for one, error in self._health.items()]
         members = [

@@ -6,6 +6,8 @@
 
 To verify a snapshot, it is restored into a temporary directory, which checks its checksum, and etcd is started there.
 The server's hash of all keys and revisions (HashKV) must match the hash of the cluster's members at the same revision.
+A damaged member confirms its own snapshot, so at least one other voter must confirm the hash as a witness. The snapshot
+of a cluster's only voter needs just the test restore.
 
 While a member computes this hash, it applies no writes and answers no reads (etcd 3.4 to 3.7). That takes minutes if
 the keys are not in memory, because etcd reads its file in random order. Members are therefore not asked for the hash of
@@ -16,6 +18,7 @@ If the two snapshots differ, snapshots of further members show which member is w
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import os
 import shutil
 import tempfile
@@ -32,6 +35,7 @@ from .binaries import Binaries
 from .difference_note import read_difference, record_comparison
 from .directory import lock_backup_directory, make_directory, require_mounted, service_user_name
 from .files import PARTIAL, Snapshot, SnapshotError, move_snapshot_into, required_space, safe_file_name, verify
+from .order import read_position
 from .pacing import remove_in_steps
 from .server import Hash, run_temporary_server
 from .unprivileged import scratch_directory
@@ -39,6 +43,7 @@ from .unprivileged import scratch_directory
 NO_SPACE_REMEDY = "Free space there, or shorten etcd_backup_keep."
 MAX_ATTEMPTS = 3  # a compaction in the meantime makes the hashes incomparable
 DISCARDED = "not compared with the members, which have discarded the history since then"
+NO_WITNESS = "not compared with another voter, because no other voter has returned its data"
 MAX_STALL_SECONDS = 0.5  # how long a member may stop writing to compute a hash
 _MAX_REPEATABLE_SECONDS = 60.0  # a slower snapshot is not repeated, because a compaction would overtake each attempt
 
@@ -135,6 +140,28 @@ class Cluster:
             ids = [self._own]
         return format(ids[0], "x") if len(ids) == 1 else ""
 
+    @property
+    def _voter_ids(self) -> list[int]:
+        return sorted(int(member["ID"]) for member in self._members if not member.get("isLearner"))
+
+    @property
+    def is_voter(self) -> bool:
+        """Whether the member that was asked is a voter."""
+        return self._own in self._voter_ids
+
+    @property
+    def is_only_voter(self) -> bool:
+        """Whether the member that was asked is the cluster's only voter."""
+        return self._voter_ids == [self._own]
+
+    def turn_position(self) -> int:
+        """Return how many voters have a lower ID than the member that was asked."""
+        return sum(voter_id < self._own for voter_id in self._voter_ids)
+
+    def is_witness(self, url: str) -> bool:
+        """Return whether a client URL certainly leads to another voter, or to the cluster's only voter."""
+        return self.is_only_voter or self.identify_voter(url) not in ("", format(self._own, "x"))
+
     def group_voters(self, content: Hash, hashes: t.Mapping[str, Hash], moment: float) -> Comparison:
         """Group the voters by their ``hashes``, which are given by endpoint, as far as ``content`` is comparable."""
         by_id = {self.identify_voter(url): each.value for url, each in _select_comparable(content, hashes).items()}
@@ -147,7 +174,7 @@ class Cluster:
         return {
             int(entry["ID"]): url
             for entry in self._members
-            for url in self._client_urls(entry)
+            for url in sorted(self._client_urls(entry), key=self.is_witness)  # prefer a URL that no other voter shares
             if not entry.get("isLearner")
             and (int(entry["ID"]) == self._own or (url in answers and _is_healthy(answers[url])))
         }
@@ -167,7 +194,7 @@ class Cluster:
         return self._programs.run_etcdctl("endpoint", command, *options, endpoint=",".join(urls))
 
     def hashes(self, revision: int) -> dict[str, Hash]:
-        """Return the HashKV at a revision of every member that answers in time, by endpoint."""
+        """Return the HashKV of every member that answers in time, by endpoint. Revision 0 is the latest revision."""
         try:
             answers = self._ask_members("hashkv", f"--rev={revision}") or ()
         except SnapshotError:
@@ -180,7 +207,9 @@ class Cluster:
                 )
         return {
             entry["Endpoint"]: Hash(
-                revision, int(entry["HashKV"]["hash"]), int(entry["HashKV"].get("compact_revision", 0))
+                revision or int(entry["HashKV"]["header"]["revision"]),
+                int(entry["HashKV"]["hash"]),
+                int(entry["HashKV"].get("compact_revision", 0)),
             )
             for entry in answers
         }
@@ -190,16 +219,23 @@ MakeRoom = t.Callable[[Cluster], SnapshotNeeds]
 
 
 def take_verified_snapshot(
-    programs: Binaries, directory: str, cluster: str, *, prove: bool = True, room: MakeRoom | None = None
+    programs: Binaries,
+    directory: str,
+    cluster: str,
+    *,
+    prove: bool = True,
+    room: MakeRoom | None = None,
+    name_suffix: str = "",
 ) -> Snapshot:
     """Take a snapshot of the cluster into ``directory``, verify it against the members, and return its description.
 
     The snapshot only appears there after the verification. If ``prove`` is false, or there is no space for a test
-    restore, only the checksum is verified, and the result's revision and hash are 0.
+    restore, only the checksum is verified, and the result's hash is 0.
 
     A snapshot that could not be compared is still kept, and its ``problem`` says why.
 
     :param room: called under the lock of the directory. It may free space, and returns how much must be free.
+    :param name_suffix: the end of the file name, before ``.db``.
     :raises SnapshotError: there is no quorum or not enough disk space, or the snapshot's content differs from the
         cluster's.
     """
@@ -215,7 +251,7 @@ def take_verified_snapshot(
         while True:
             attempts += 1
             with _partial_directory(directory) as temporary:
-                snapshot = _save_and_verify(programs, seen, cluster, temporary, needs, prove=prove)
+                snapshot = _save_and_verify(programs, seen, cluster, temporary, needs, name_suffix, prove=prove)
                 if (
                     snapshot.problem != DISCARDED
                     or attempts == MAX_ATTEMPTS
@@ -237,26 +273,29 @@ def _partial_directory(directory: str) -> t.Iterator[str]:
 
 
 def _save_and_verify(
-    programs: Binaries, seen: Cluster, cluster: str, directory: str, needs: SnapshotNeeds, *, prove: bool
+    programs: Binaries,
+    seen: Cluster,
+    cluster: str,
+    directory: str,
+    needs: SnapshotNeeds,
+    name_suffix: str,
+    *,
+    prove: bool,
 ) -> Snapshot:
     """Save one snapshot into ``directory``, a temporary directory in the backup directory, and describe it."""
     moment = time.time()
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
-    path = os.path.join(directory, f"{safe_file_name(cluster)}-{stamp}-{safe_file_name(seen.member)}.db")
+    path = os.path.join(directory, f"{safe_file_name(cluster)}-{stamp}-{safe_file_name(seen.member)}{name_suffix}.db")
     programs.save(path)
     content, problem = Hash(0, 0, 0), "it was not restored for a test"
     if prove:
-        content, members, problem = (
-            _hash_other_snapshots(programs, seen, path, directory, needs)
-            if seen.size > LARGE_DATABASE_BYTES
-            else _hash_members(programs, seen, path, directory)
-        )
+        content, members, problem = _collect_hashes(programs, seen, path, directory, needs)
         comparison = seen.group_voters(content, members, moment)
         record_comparison(os.path.dirname(directory), seen.ids[0], comparison, seen.member_ids)
-        problem = problem or _compare(content, members)
+        problem = problem or _compare(seen, content, members)
     else:
         verify(path)
-    return Snapshot(
+    snapshot = Snapshot(
         path=path,
         cluster=cluster,
         cluster_id=seen.ids[0],
@@ -272,6 +311,7 @@ def _save_and_verify(
         members=seen.urls,
         branches=seen.branches,
     )
+    return snapshot if prove else dataclasses.replace(snapshot, revision=read_position(snapshot).revision)
 
 
 class _Hashes(t.NamedTuple):
@@ -282,6 +322,16 @@ class _Hashes(t.NamedTuple):
     obstacle: str = ""
 
 
+def _collect_hashes(programs: Binaries, seen: Cluster, path: str, directory: str, needs: SnapshotNeeds) -> _Hashes:
+    """Restore a snapshot as a test, and collect the hashes with which to compare it."""
+    if seen.is_only_voter:
+        content = hash_snapshot(programs, path, directory, paced=True)
+        return _Hashes(content, {programs.endpoint: content})
+    if seen.size > LARGE_DATABASE_BYTES:
+        return _hash_other_snapshots(programs, seen, path, directory, needs)
+    return _hash_members(programs, seen, path, directory)
+
+
 def _hash_members(programs: Binaries, seen: Cluster, path: str, directory: str) -> _Hashes:
     """Hash a snapshot, and ask the running members for their hashes.
 
@@ -289,7 +339,7 @@ def _hash_members(programs: Binaries, seen: Cluster, path: str, directory: str) 
     """
     content = hash_snapshot(programs, path, directory, paced=True)
     stall = _describe_stall(content)
-    return _Hashes(content, {} if stall else seen.hashes(content.revision), stall)
+    return _Hashes(content, {} if stall else seen.hashes(_revision_to_request(content)), stall)
 
 
 def _hash_other_snapshots(
@@ -313,8 +363,9 @@ def _hash_other_snapshots(
     with contextlib.suppress(SnapshotError):  # the first snapshot is still usable without the second
         programs.save(second, other)
     content = hash_snapshot(programs, path, directory, paced=True)
+    revision = _revision_to_request(content)
     with contextlib.suppress(SnapshotError):
-        members[other] = hash_snapshot(programs, second, directory, content.revision, paced=True)
+        members[other] = hash_snapshot(programs, second, directory, revision, paced=True)
     if not _select_comparable(content, members):
         return _Hashes(content, members)
     members[programs.endpoint] = content
@@ -324,7 +375,7 @@ def _hash_other_snapshots(
         remove_in_steps(second)  # there may be no space for a third snapshot
         with contextlib.suppress(SnapshotError):
             programs.save(second, url)
-            members[url] = hash_snapshot(programs, second, directory, content.revision, paced=True)
+            members[url] = hash_snapshot(programs, second, directory, revision, paced=True)
     return _Hashes(content, members)
 
 
@@ -350,12 +401,20 @@ def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int =
 def compare_with_cluster(seen: Cluster, hashed: Hash) -> str:
     """Compare a snapshot's hash with the hashes of the running members, unless hashing would block them for too long.
 
-    Return an empty string if all comparable hashes match. Otherwise return why nothing was compared, or which members
-    differ.
+    Return an empty string if the snapshot is verified. Otherwise return why it has no witness, or which members differ.
 
     :raises SnapshotError: at least half of the compared members have different data.
     """
-    return _describe_stall(hashed) or _compare(hashed, seen.hashes(hashed.revision))
+    return _describe_stall(hashed) or _compare(seen, hashed, seen.hashes(_revision_to_request(hashed)))
+
+
+def _revision_to_request(content: Hash) -> int:
+    """Return the revision at which to request a hash that is comparable with ``content``, or 0 for the latest.
+
+    An idle cluster compacts its latest revision. Asked for that revision by number, etcd answers with an error, or
+    since 3.5.5 with a cached hash from before the compaction, which only members that have not restarted have.
+    """
+    return 0 if content.compacted == content.revision else content.revision
 
 
 def _describe_stall(hashed: Hash) -> str:
@@ -366,28 +425,32 @@ def _describe_stall(hashed: Hash) -> str:
 
 
 def _select_comparable(proof: Hash, members: t.Mapping[str, Hash]) -> dict[str, Hash]:
-    """Return the hashes that have the same compacted revision as ``proof``."""
-    return {endpoint: member for endpoint, member in members.items() if member.compacted == proof.compacted}
+    """Return the hashes that have the same revision and the same compacted revision as ``proof``."""
+    return {
+        endpoint: member
+        for endpoint, member in members.items()
+        if (member.revision, member.compacted) == (proof.revision, proof.compacted)
+    }
 
 
-def _compare(proof: Hash, members: t.Mapping[str, Hash]) -> str:
+def _compare(seen: Cluster, proof: Hash, members: t.Mapping[str, Hash]) -> str:
     """Compare a snapshot's hash with the hashes of members by endpoint. Return the problem, or an empty string.
 
     :raises SnapshotError: at least half of the comparable members have different data.
     """
-    if not members:
-        return "not compared with the members, which did not return their data"
     comparable = _select_comparable(proof, members)
-    if not comparable:
-        return DISCARDED
     other = [endpoint for endpoint, member in comparable.items() if member.value != proof.value]
-    if 2 * len(other) >= len(comparable):
+    if other and 2 * len(other) >= len(comparable):
         raise SnapshotError(
             f"The snapshot does not have the same content as {', '.join(other)} at revision {proof.revision}. The data "
             "of a member is damaged. Replace a member only if a majority agrees against it, as quorum.etcd.status or "
             "`etcdctl endpoint hashkv --cluster` shows."
         )
-    return f"{', '.join(other)} has other data at revision {proof.revision}: see quorum.etcd.status" if other else ""
+    if other:
+        return f"{', '.join(other)} has other data at revision {proof.revision}: see quorum.etcd.status"
+    if any(map(seen.is_witness, comparable)):
+        return ""
+    return DISCARDED if any(map(seen.is_witness, members)) else NO_WITNESS
 
 
 def _is_healthy(answer: t.Mapping[str, t.Any]) -> bool:

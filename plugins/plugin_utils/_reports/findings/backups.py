@@ -162,6 +162,7 @@ def diagnose_backups(cluster: str, evidence: BackupEvidence, repository: Reposit
         return
     yield from _diagnose_units(evidence)
     yield from _diagnose_local_age(cluster, evidence)
+    yield from _diagnose_verification(cluster, evidence)
     yield from _diagnose_space(evidence)
     if evidence.unreadable:
         yield NotChecked(f"the backups on {', '.join(evidence.unreadable)}", "their directory cannot be read")
@@ -215,6 +216,18 @@ def _diagnose_local_age(cluster: str, evidence: BackupEvidence) -> t.Iterator[Pr
     elif _is_overdue(evidence, archive_end, max(schedule.log_every for schedule in schedules)):
         age = f"the WAL archive ends {_age(evidence, archive_end)} ago" if archive_end else "there is no WAL archive"
         yield finding("backup-overdue", cluster, age)
+
+
+def _diagnose_verification(cluster: str, evidence: BackupEvidence) -> t.Iterator[Problem]:
+    """Yield a finding if snapshots are taken on time, but the latest verified snapshot is overdue."""
+    backups = [backup for _host, backup in evidence.own.backups]
+    latest = max(backups, key=lambda backup: _latest([backup.time], evidence.now), default=ObservedBackup())
+    verified_time = _latest((backup.proven_at for backup in backups), evidence.now)
+    interval_seconds = max(member.schedule.every for member in evidence.scheduled)
+    is_on_time = not _is_overdue(evidence, latest.time, interval_seconds)
+    if latest.unproven and is_on_time and _is_overdue(evidence, verified_time, interval_seconds):
+        age = f"the latest verified snapshot is {_age(evidence, verified_time)} old; " if verified_time else ""
+        yield finding("backup-unverified", cluster, f"{age}the snapshot of {latest.member}: {latest.unproven}")
 
 
 def _diagnose_repository(cluster: str, evidence: BackupEvidence, repository: Repository) -> Results:

@@ -186,10 +186,11 @@ def _backup_text(status: ClusterStatus, now: float) -> t.Iterator[str]:
     unseen = [row.host for row in status.rows if row.host and "unobserved" in row.role]
     others += f"; not known on {', '.join(unseen)}" if unseen else ""
     if backup is not None:
-        doubt = "a member had other data" if backup.differs else "not compared with the members"
+        doubt = "a member had other data" if backup.differs else "not verified"
         proof = "verified" if backup.proven else doubt
         count = f"{backup.count} kept{others}"
-        yield f"  backup: {_ago(backup.time, now)} on {backup.host}, revision {backup.revision:,}, {proof}; {count}"
+        revision = f"revision {backup.revision:,}, " if backup.revision else ""
+        yield f"  backup: {_ago(backup.time, now)} on {backup.host}, {revision}{proof}; {count}"
     elif status.backups_unknown:
         yield f"  backup: not known{others}"
     elif status.scheduled:

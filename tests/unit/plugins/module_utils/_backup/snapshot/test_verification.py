@@ -36,24 +36,48 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
 from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import FakePrograms
 
 
+def compare(members: dict[str, Hash]) -> str:
+    """Compare a snapshot of the member at ``u1``, whose hash is 1 at revision 7, with the hashes of members."""
+    return _compare(Cluster(FakePrograms(1, {})), Hash(7, 1, 0), members)
+
+
 @pytest.mark.parametrize(
     ("members", "expected"),
     [
         ({"u1": (1, 0), "u2": (1, 0), "u3": (1, 0)}, "^$"),
         ({"u1": (1, 0), "u2": (1, 0), "u3": (2, 0)}, "^u3 .* 7"),
         ({"u1": (2, 5), "u2": (3, 5)}, verification.DISCARDED),
-        ({"u1": (1, 0), "u2": (3, 5)}, "^$"),
+        ({"u1": (1, 0), "u2": (1, 0), "u3": (3, 5)}, "^$"),
+        ({"u1": (1, 0), "u2": (3, 5)}, verification.DISCARDED),
+        ({"u1": (1, 0)}, verification.NO_WITNESS),
+        ({"u1": (1, 0), "shared": (1, 0)}, verification.NO_WITNESS),
+        ({}, verification.NO_WITNESS),
     ],
-    ids=["equal", "a minority differs", "all have compacted", "a member has compacted"],
+    ids=[
+        "equal",
+        "a minority differs",
+        "all have compacted",
+        "a member has compacted",
+        "all other members have compacted",
+        "only the own member answers",
+        "the other URL may lead to the own member",
+        "no member answers",
+    ],
 )
-def test_only_hashes_with_the_same_compaction_are_compared(members: dict[str, tuple[int, int]], expected: str) -> None:
-    assert re.search(expected, _compare(Hash(7, 1, 0), {name: Hash(7, *values) for name, values in members.items()}))
+def test_another_voter_with_the_same_compaction_must_confirm_a_hash(
+    members: dict[str, tuple[int, int]], expected: str
+) -> None:
+    assert re.search(expected, compare({name: Hash(7, *values) for name, values in members.items()}))
+
+
+def test_the_hash_of_a_later_revision_is_not_compared() -> None:
+    assert compare({"u1": Hash(8, 2, 0), "u2": Hash(8, 2, 0)}) == verification.DISCARDED
 
 
 @pytest.mark.parametrize(("hashes", "named"), [((1, 2, 2), "u2, u3"), ((1, 2), "u2")])
 def test_a_snapshot_that_half_of_the_members_contradict_is_refused(hashes: tuple[int, ...], named: str) -> None:
     with pytest.raises(SnapshotError, match=f" {named} .* 7.*etcdctl endpoint hashkv --cluster"):
-        _compare(Hash(7, 1, 0), {f"u{number}": Hash(7, value, 0) for number, value in enumerate(hashes, 1)})
+        compare({f"u{number}": Hash(7, value, 0) for number, value in enumerate(hashes, 1)})
 
 
 @pytest.mark.parametrize(
@@ -165,6 +189,31 @@ def test_a_snapshot_is_restored_for_a_test_on_request_if_there_is_space(
     assert take(etcd, tmp_path, prove=prove).proven == bool(etcd.servers) == is_verified
 
 
+def test_a_snapshot_without_a_test_restore_has_its_revision(
+    etcd: FakeEtcd, archived: ArchivedMember, tmp_path: Path
+) -> None:
+    archived.put_times(110)
+    etcd.store = archived.store
+    assert take(etcd, tmp_path, prove=False).revision == 2
+
+
+@pytest.mark.parametrize("database_bytes", [1 << 20, 33 << 20])
+@pytest.mark.parametrize(("learners", "is_verified"), [({2, 3}, True), ({1, 3}, False)])
+def test_a_test_restore_suffices_for_the_only_voter(
+    etcd: FakeEtcd,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    database_bytes: int,
+    learners: set[int],
+    is_verified: bool,
+) -> None:
+    declare_learners(etcd, monkeypatch, learners)
+    etcd.database_bytes, etcd.hash_seconds, etcd.unhealthy = database_bytes, 9.0, {"u2"}
+    assert take(etcd, tmp_path).proven == is_verified
+    assert len(etcd.servers) == 1
+    assert not [call for call in etcd.calls if "hashkv" in call]
+
+
 def test_the_checksum_is_verified_even_without_a_test_restore(
     etcd: FakeEtcd, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -231,16 +280,21 @@ def test_healthy_members_are_asked_one_at_a_time_if_a_member_is_down() -> None:
     assert Cluster(OneMemberIsDown(1, {2: ""})).hashes(7) == {"own": Hash(7, 5, 0)}
 
 
-def test_a_learner_has_no_turn(etcd: FakeEtcd, monkeypatch: pytest.MonkeyPatch) -> None:
+def declare_learners(etcd: FakeEtcd, monkeypatch: pytest.MonkeyPatch, member_ids: t.Container[int]) -> None:
     answer = etcd._answer
 
-    def with_own_learner(words: t.Sequence[str]) -> t.Any:
+    def with_learners(words: t.Sequence[str]) -> t.Any:
         result = answer(words)
         if words[0] == "member":
-            result["members"][0]["isLearner"] = True
+            for member in result["members"]:
+                member["isLearner"] = member["ID"] in member_ids
         return result
 
-    monkeypatch.setattr(etcd, "_answer", with_own_learner)
+    monkeypatch.setattr(etcd, "_answer", with_learners)
+
+
+def test_a_learner_has_no_turn(etcd: FakeEtcd, monkeypatch: pytest.MonkeyPatch) -> None:
+    declare_learners(etcd, monkeypatch, {1})
     assert not any(map(Cluster(etcd.binaries).is_own_turn, range(3)))
 
 

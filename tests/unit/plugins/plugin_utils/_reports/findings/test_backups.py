@@ -64,6 +64,26 @@ def stored_text(*members: ObservedHost) -> str:
     return next(line for line in lines if "outside the hosts" in line).partition(": ")[2]
 
 
+@pytest.mark.parametrize(
+    ("members", "expected"),
+    [
+        ([member(1, unproven="no space", proven_at=NOW - 3 * HOUR - 1)], ["backup-unverified"]),
+        ([member(1, unproven="no space", proven_at=NOW + 9 * HOUR)], ["backup-unverified"]),
+        ([member(1, unproven="no space", proven_at=NOW - 3 * HOUR)], []),
+        ([member(1, unproven="no space", scheduled_at=NOW - HOUR)], []),
+        ([member(1, unproven="no space"), member(2, time=NOW - HOUR, proven=True, proven_at=NOW - HOUR)], []),
+        ([member(1, unproven="no space", time=1.0)], ["backup-overdue"]),
+    ],
+    ids=["three intervals", "wrong clock", "two snapshots", "new schedule", "another member verifies", "no snapshots"],
+)
+def test_snapshots_that_stay_unverified_are_a_finding(members: list[ObservedHost], expected: list[str]) -> None:
+    assert codes(*members) == expected
+
+
+def test_an_unknown_revision_is_not_shown() -> None:
+    assert "revision 0" not in format_status(status(member(1, revision=0)), NOW)
+
+
 def test_a_proof_is_shown_with_its_location_and_age() -> None:
     members = [member(1), member(2, dataclasses.replace(PROOF, checked=NOW - 90)), member(3, None)]
     found = status(*members)
@@ -186,6 +206,7 @@ def test_an_absent_host_may_have_a_later_backup(age_hours: int, is_overdue: bool
         (member(1, failed=True), "backup-failed", ["systemctl"]),
         (member(1, damaged=("/b/2.db",)), "backup-damaged", ["quorum.etcd.backup"]),
         (member(1, time=1.0), "backup-overdue", ["journalctl"]),
+        (member(1, unproven="no space"), "backup-unverified", ["quorum.etcd.backup"]),
         (member(1, None), "repository-overdue", ["journalctl"]),
     ],
 )

@@ -23,7 +23,9 @@ from .._core.branches import Position
 from .._core.duration import time_text
 from .._core.errors import Refused
 from .._core.image_name import ImageName
+from .._core.restore_space import count_replay_bytes, count_restore_bytes
 from .._core.version import Version
+from .restore_room import require_restore_room
 from .snapshot.binaries import Binaries, copy_image_binaries
 from .snapshot.files import Snapshot, SnapshotError, is_intact, pack_snapshot
 from .snapshot.order import read_position
@@ -84,7 +86,7 @@ def write_snapshot_from_archive(
     :param ids: IDs that the cluster has had; needed if other clusters in the directory have the same name.
     :raises SnapshotError: the point in time cannot be restored, a file is damaged, or at least half of the compared
         members have different data.
-    :raises Refused: the backup needs another release of etcd, see ``find_compatible_binaries``.
+    :raises Refused: there is too little disk space, or the backup needs another release of etcd.
     """
     return _write_snapshot(programs, plan_replay(backups, cluster, moment, ids), cluster, file, members)
 
@@ -184,7 +186,7 @@ def write_snapshot_from_repository(
     :param moment: seconds since the epoch, or ``None`` for the latest state. Only the latest state falls back to
         the newest snapshot if no archive can be replayed. The snapshot's ``problem`` then says why.
     :raises SnapshotError: no base snapshot can be fetched, or no archive can restore ``moment``.
-    :raises Refused: there is too little space for a download, or the backup needs another release of etcd.
+    :raises Refused: there is too little disk space, or the backup needs another release of etcd.
     """
     directory = os.path.dirname(file)
     snapshot = repository.fetch(tempfile.mkdtemp(prefix="snapshot-", dir=directory), moment)
@@ -198,7 +200,7 @@ def write_snapshot_from_repository(
                     spans += restorable_spans(_list_own_chains(archive, snapshot), [snapshot])
                     problem = restorable_text(spans) if moment is not None else _ENDS_EARLIER
                 else:
-                    archive.fetch([replay.raft, *replay.pieces])
+                    _fetch_pieces(archive, replay)
                     made = _write_snapshot(programs, replay, cluster, file)
                     reached = Position(replay.base.cluster_id, made.revision, index=replay.index)
                     if moment is not None or reached >= read_position(snapshot):
@@ -217,6 +219,14 @@ def write_snapshot_from_repository(
     os.replace(snapshot.path, file)
     problem = f"without the log since then: {problem}" if problem else snapshot.problem
     return dataclasses.replace(snapshot, path=file, problem=problem)
+
+
+def _fetch_pieces(archive: RemoteArchive, replay: Replay) -> None:
+    """Download the pieces of a replay, and verify that the replay has room next to them."""
+    pieces, base_bytes = [replay.raft, *replay.pieces], replay.base.size
+    archive.fetch(pieces, base_bytes)
+    total_bytes = count_restore_bytes(base_bytes, archive.measure_bytes(pieces))
+    require_restore_room(archive.directory, count_replay_bytes(base_bytes), total_bytes, "replaying the WAL")
 
 
 def _note_skipped_archive(snapshot: Snapshot, error: str) -> Snapshot:
@@ -241,7 +251,8 @@ def _plan_replay_from_repository(
     """
     position = read_position(snapshot)
     covering = [chain for chain in _list_own_chains(archive, snapshot) if _covers_time(chain, moment)]
-    archive.fetch(piece for chain in covering for piece in pieces_for_planning(chain.pieces, position.index, moment))
+    needed = (piece for chain in covering for piece in pieces_for_planning(chain.pieces, position.index, moment))
+    archive.fetch(needed, snapshot.size)
     chains = sort_chains(covering)
     replay = choose_intact_replay(chains, [snapshot], moment)
     present = [chain for chain in chains if chain.cluster_id == snapshot.cluster_id]
@@ -249,7 +260,7 @@ def _plan_replay_from_repository(
     is_foreign = any(contradicts_snapshot(chain, position, snapshot.time) for chain in present)
     if replay is not None or not present or (moment is None and not is_foreign):
         return replay
-    archive.fetch(piece for chain in present for piece in chain.pieces)
+    archive.fetch((piece for chain in present for piece in chain.pieces), snapshot.size)
 
     def may_fit(listed: Listed) -> bool:
         """Return whether a snapshot with a different state may be the base of a chain that covers the time."""

@@ -36,9 +36,11 @@ from .._data_directory.wal_record import (
     encode_message,
 )
 from .._data_directory.wal_scan import read_entries
-from .._machine.files import require_free_space
+from .._machine.files import list_directory
 from .._machine.owner_files import copy_files
 from .._machine.waiting import attempts
+from .disk_usage import measure_file
+from .restore_room import require_restore_room
 from .snapshot.binaries import Binaries
 from .snapshot.files import SnapshotError, pack_snapshot
 from .snapshot.server import run_temporary_server
@@ -47,6 +49,7 @@ from .wal_archive.replay import apply_wal
 
 _IDLE_SECONDS = 0.3  # a database that was not modified for this long counts as idle
 _COPY_TIMEOUT_SECONDS = 300.0
+_STEP = "recovering a copy of the data"
 _RESERVE_BYTES = 420 << 20  # for the WAL files that etcd preallocates, and the reserve that a replay keeps free
 _UNKNOWN_ID = 1  # a server with this member ID never becomes the leader, which would expire leases
 _TERM = 2
@@ -83,13 +86,16 @@ def salvage_snapshot(
             """Return a text with the paths of the member's files in place of the paths of their copies."""
             return text.replace(copied_wal, places.log).replace(copy, places.data)
 
+        copy_bytes = _measure_member_data(places)
+        total_bytes = copy_bytes + measure_file(places.database) + _RESERVE_BYTES
+        require_restore_room(temporary, copy_bytes, total_bytes, _STEP)
         _copy_member_data(places, copy)
         database = read_newest_database(copy, verifies=True)
         failures = []
         for recovery in find_recoveries(database, copied_wal):
             replayed = os.path.join(temporary, "replayed")
             try:
-                revision = _replay(programs, recovery, replayed)
+                revision = _replay(programs, recovery, replayed, copy_bytes)
             except SnapshotError as error:
                 failures.append(f"with the {recovery.source}, {error.message.rstrip('.')}")
                 shutil.rmtree(replayed, ignore_errors=True)
@@ -116,15 +122,17 @@ def verify_consent(salvaged: Salvaged, *, allow_data_loss: bool) -> None:
         )
 
 
-def _replay(programs: Binaries, recovery: Recovery, directory: str) -> int:
+def _replay(programs: Binaries, recovery: Recovery, directory: str, copy_bytes: int) -> int:
     """Create the data directory ``data`` with the recovered state in the new ``directory``, and return its revision.
 
+    :param copy_bytes: the space that the copy of the member's data already takes.
     :raises SnapshotError: etcd or etcdutl fails with this data.
     :raises Refused: there is not enough disk space, which says nothing about the data.
     """
     os.mkdir(directory, 0o700)
     database = recovery.database.path if recovery.database else _create_empty_database(programs, directory)
-    require_free_space(directory, os.path.getsize(database) + _RESERVE_BYTES, "recovering a copy of the data")
+    step_bytes = os.path.getsize(database) + _RESERVE_BYTES
+    require_restore_room(directory, step_bytes, copy_bytes + step_bytes, _STEP)
     data_dir = os.path.join(directory, "data")
     programs.restore(database, data_dir, "--skip-hash-check")
     entries = read_entries(recovery.scan, recovery.stretch, recovery.base_index) if recovery.stretch else ()
@@ -179,6 +187,12 @@ def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
         write(STATE, encode_message({1: _TERM, 2: 0, 3: index}))
         stream.write(bytes(8))  # zeros mark the end of the WAL
     return index - 1
+
+
+def _measure_member_data(places: DataDirectories) -> int:
+    """Return the bytes of a member's database and WAL, as far as they exist."""
+    paths = (os.path.join(directory, name) for directory in places.directories for name in list_directory(directory))
+    return sum(map(measure_file, paths))
 
 
 def _copy_member_data(places: DataDirectories, copy: str) -> None:

@@ -11,6 +11,7 @@ import os
 import shutil
 import time
 
+from ..._core.backup_space import NEW_WAL_BYTES
 from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory import datadir, wal
 from ..._data_directory.bolt import Database
@@ -21,7 +22,7 @@ from ..snapshot.binaries import Binaries
 from ..snapshot.directory import is_safe
 from ..snapshot.files import RESTORED_FROM, Snapshot, move_snapshot_into, pack_snapshot, safe_file_name
 from ..wal_archive.pieces import format_timestamp
-from .staging import NEW_WAL_BYTES, NewMember
+from .staging import NewMember
 
 
 def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str]:

@@ -16,21 +16,22 @@ import os
 import shutil
 import typing as t
 
+from ..._core.backup_space import NEW_WAL_BYTES
 from ..._core.errors import DataError, Refused
 from ..._core.model import FenceRecord, Space, format_size
+from ..._core.restore_space import count_restore_bytes
 from ..._core.settings.data_directories import DataDirectories, is_staging_path
 from ..._data_directory import datadir
 from ..._data_directory.fence_record import write_record
 from ..._data_directory.restore_note import NEEDS_RUN, set_last_restore_time
-from ..._machine.files import remove_path, require_free_space, sync
+from ..._machine.files import remove_path, sync
 from ..._machine.owner_files import create_private_directory, open_directory
 from ..._machine.pinned_paths import descriptor_path
 from ..._machine.service_user import Owner, ensure_parent_directory, ensure_private_directory
+from ..restore_room import require_restore_room
 from ..snapshot.binaries import Binaries
 from ..snapshot.server import Hash
 from ..snapshot.verification import hash_snapshot
-
-NEW_WAL_BYTES = 160 << 20  # what etcd preallocates for the WAL of a new member
 
 
 @dataclasses.dataclass(frozen=True)
@@ -77,13 +78,12 @@ def stage_restored_data(
     return ``None``.
 
     :raises SnapshotError: the snapshot is damaged, or etcd does not start with it.
-    :raises Refused: the WAL cannot be replaced where it is, or there is not enough disk space for the snapshot, or for
-        two copies with ``rehearse``.
+    :raises Refused: the WAL cannot be replaced where it is, or there is not enough disk space.
     """
     data_dir, staged = places.data, datadir.staged_directories(places)
     _verify_wal_can_be_replaced(places)
     discard_staged_data(places)
-    verify_space(data_dir, os.path.getsize(snapshot), copies=2 if rehearse else 1)
+    verify_space(data_dir, os.path.getsize(snapshot))
     content = None
     if rehearse:
         with work_directory(data_dir) as temporary:
@@ -134,8 +134,8 @@ def _move_wal(source: str, target: str, owner: Owner) -> None:
     os.rmdir(source)
 
 
-def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
-    """Check that the disk of ``data_dir`` has room for ``copies`` restores of a snapshot of ``size`` bytes.
+def verify_space(data_dir: str, size: int) -> None:
+    """Check that the disk of ``data_dir`` has room to restore a snapshot of ``size`` bytes.
 
     The parent of the staging directory is created if it is missing.
 
@@ -143,7 +143,7 @@ def verify_space(data_dir: str, size: int, copies: int = 1) -> None:
     """
     directory = os.path.dirname(datadir.staging_path(data_dir))
     os.makedirs(directory, exist_ok=True)
-    require_free_space(directory, copies * (size + NEW_WAL_BYTES), "restoring next to the current data")
+    require_restore_room(directory, size + NEW_WAL_BYTES, count_restore_bytes(size), "the restored data")
 
 
 def verify_quota(space: Space) -> None:

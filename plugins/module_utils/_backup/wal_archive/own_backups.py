@@ -18,8 +18,9 @@ import typing as t
 from ..._core.branches import Position
 from ..._core.identity import Identity
 from ..._core.lineage import Age, History, Trace, WantedCluster, is_in_future, sort_newest_first
-from ..._machine.files import require_free_space
+from ..._core.restore_space import count_restore_bytes
 from ..._machine.owner_files import UnsafePathError, require_plain_tree
+from ..restore_room import require_restore_room
 from ..snapshot.files import Snapshot, SnapshotError, list_local_snapshots, required_space
 from ..snapshot.restic import Restic
 from ..snapshot.restic_entries import SHORT_ID_LENGTH, SNAPSHOT_TAG, Entry, Listing, member_name, stored_numbers
@@ -261,7 +262,7 @@ class OwnBackups(Restic):
         """
         size = parse_json_output(self._read("stats", "--json", listed.snapshot.path))["total_size"]
         os.makedirs(directory, exist_ok=True)
-        require_free_space(directory, required_space(size), "a restore from the restic repository")
+        require_restore_room(directory, required_space(size), count_restore_bytes(size), "downloading the snapshot")
         self._restore(listed.snapshot.path, directory)
         for folder, _folders, _files in os.walk(directory):
             for snapshot in list_local_snapshots(folder):

@@ -12,7 +12,8 @@ import re
 import tempfile
 import typing as t
 
-from ..._machine.files import require_free_space
+from ..._core.restore_space import count_restore_bytes
+from ..restore_room import require_restore_room
 from ..snapshot.files import SnapshotError, required_space
 from .pieces import Piece, build_chains, parse_piece
 
@@ -42,9 +43,14 @@ class RemoteArchive:
                 self._stored_paths[piece.path] = path
         self.chains = build_chains(pieces_by_chain)
 
-    def fetch(self, pieces: t.Iterable[Piece]) -> None:
+    def measure_bytes(self, pieces: t.Iterable[Piece]) -> int:
+        """Return the total size of these pieces, whether or not they have been fetched."""
+        return sum(self._sizes[self._stored_paths[path]] for path in {piece.path for piece in pieces})
+
+    def fetch(self, pieces: t.Iterable[Piece], base_bytes: int = 0) -> None:
         """Download the pieces that have not been fetched yet.
 
+        :param base_bytes: the size of the snapshot on which the pieces will be replayed.
         :raises SnapshotError: restic failed, or did not restore a piece.
         :raises Refused: there is too little disk space.
         """
@@ -52,7 +58,8 @@ class RemoteArchive:
         if not missing:
             return
         size = sum(self._sizes[stored] for stored in missing)
-        require_free_space(self.directory, required_space(size), "a restore from the restic repository")
+        total_bytes = count_restore_bytes(base_bytes, size)
+        require_restore_room(self.directory, required_space(size), total_bytes, "downloading the WAL archive")
         with tempfile.TemporaryDirectory(dir=self.directory) as target:
             self._download(_merge_paths(missing, self._sizes), target)
             for stored, local in missing.items():

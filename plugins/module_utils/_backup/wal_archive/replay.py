@@ -18,7 +18,7 @@ import shutil
 import time
 import typing as t
 
-from ..._core.restore_space import REPLAY_RESERVE_BYTES, count_replay_bytes
+from ..._core.restore_space import REPLAY_RESERVE_BYTES, count_replay_bytes, count_restore_bytes
 from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.wal_record import (
     CHECKSUM,
@@ -36,10 +36,11 @@ from ..._data_directory.wal_record import (
     is_whole_raft_snapshot,
 )
 from ..._data_directory.wal_tail import adapt_for_replay, is_raft_snapshot_name, newest_raft_snapshot
-from ..._machine.files import require_free_space
 from ..._machine.owner_files import copy_stream, open_file, read_file
 from ..._machine.progress import IDLE_SERVER_WORK_PER_SECOND, STALL_TIMEOUT_SECONDS, Progress
 from ..._machine.waiting import attempts
+from ..disk_usage import measure_file
+from ..restore_room import require_restore_room
 from ..snapshot.binaries import Binaries
 from ..snapshot.files import CHECKSUM_SIZE, SnapshotError
 from ..snapshot.server import Hash, TemporaryServer, run_temporary_server
@@ -55,6 +56,7 @@ _TOLERANT_SETTINGS: dict[str, t.Any] = {
 }
 _SKIP_V2_CHECK = "write-only-skip-check"  # lets etcd 3.6 start with data that still has v2 keys
 _POLL_SECONDS = 0.05
+_STEP = "replaying the WAL"
 
 
 def replay_archive(
@@ -66,7 +68,8 @@ def replay_archive(
     :param raft: the piece with the raft snapshot from which etcd replays the WAL.
     :param index: the raft index of the last entry to apply.
     :param data_dir: may exist, but must not contain ``member/snap``. It is not removed after a failure.
-    :raises SnapshotError: a file is damaged, disk space runs out, or etcd does not start or does not apply the WAL.
+    :raises SnapshotError: a file is damaged, or etcd does not start or does not apply the WAL.
+    :raises Refused: disk space runs out.
     """
     create_data_dir(base, raft, data_dir)
     while True:
@@ -84,11 +87,13 @@ def create_data_dir(base: str, raft: Piece, data_dir: str) -> None:
     :param base: the path of a snapshot, or an empty string for a WAL that starts at the cluster's bootstrap.
     :param raft: the piece with the raft snapshot from which etcd replays the WAL.
     :param data_dir: may exist, but must not contain ``member/snap``.
-    :raises SnapshotError: the piece is damaged or has an invalid raft snapshot name, or there is not enough disk space.
+    :raises SnapshotError: the piece is damaged or has an invalid raft snapshot name.
+    :raises Refused: there is not enough disk space.
     """
     database = DataDirectories.of(data_dir).snap
     os.makedirs(database, mode=0o700)
-    _verify_space(data_dir, count_replay_bytes(os.path.getsize(base) if base else 0))
+    base_bytes = os.path.getsize(base) if base else 0
+    require_restore_room(data_dir, count_replay_bytes(base_bytes), count_restore_bytes(base_bytes), _STEP)
     if base:
         copy = os.path.join(database, "db")
         with open_file(base) as source:
@@ -161,7 +166,8 @@ def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) 
     them before it takes a raft snapshot, so this function waits for that raft snapshot.
 
     :param settings: additional ``ETCD_*`` variables.
-    :raises SnapshotError: etcd does not start with this data, does not apply the WAL, or the disk fills up.
+    :raises SnapshotError: etcd does not start with this data, or does not apply the WAL.
+    :raises Refused: the disk fills up.
     """
     database = DataDirectories.of(data_dir).snap
     skips: dict[str, t.Any] = {"ETCD_V2_DEPRECATION": _SKIP_V2_CHECK} if programs.help_mentions(_SKIP_V2_CHECK) else {}
@@ -178,12 +184,9 @@ def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) 
             if _has_snapshot(database, index):
                 break
             server.verify_running(progress)
-            _verify_space(data_dir, REPLAY_RESERVE_BYTES)
+            database_bytes = measure_file(DataDirectories.of(data_dir).database)
+            require_restore_room(data_dir, REPLAY_RESERVE_BYTES, count_restore_bytes(database_bytes), _STEP)
         yield server
-
-
-def _verify_space(directory: str, needed_bytes: int) -> None:
-    require_free_space(directory, needed_bytes, "replaying the WAL", SnapshotError)
 
 
 def _has_snapshot(database: str, index: int) -> bool:

@@ -56,7 +56,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk, write_script
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import ENVIRONMENT, PlainRestic
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
@@ -314,6 +314,20 @@ def test_a_time_after_the_stored_archives_is_refused_with_the_restorable_times(e
     with pytest.raises(SnapshotError, match=r"00:04:10 UTC.*00:02:10 UTC.*00:03:20 UTC"):
         download(etcd, tmp_path, 250)
     assert not list(tmp_path.glob("tmp*/**/*.gz")), "an archive that does not help frees its space"
+
+
+@pytest.mark.usefixtures("uploaded")
+@pytest.mark.parametrize("free_mib", [0, 300], ids=["no room for the download", "no room for the replay"])
+@pytest.mark.parametrize("moment", [150, None])
+def test_a_restore_without_room_names_enough_space_instead_of_losing_writes(
+    etcd: FakeEtcd, disk: FakeDisk, tmp_path: Path, moment: float | None, free_mib: int
+) -> None:
+    disk.free = free_mib << 20
+    with pytest.raises(Refused) as refused:
+        download(etcd, tmp_path, moment)
+    assert str(tmp_path) not in refused.value.message, "the temporary directory is of no use to the user"
+    disk.free = int(re.findall(r"(\d+) MiB", refused.value.message)[0]) << 20
+    assert times_in(download(etcd, tmp_path, moment)) == ([120, 140] if moment else [120, 140, 160])
 
 
 def test_an_archive_that_ends_at_the_newest_snapshot_is_complete(

@@ -235,7 +235,7 @@ def test_a_missing_snapshot_file_also_fails_check_mode(asked: RestoreRequest) ->
     [
         pytest.param({"quota": 4096}, 1000, Refused, id="above the quota"),
         pytest.param({}, 100, Refused, id="no space"),
-        pytest.param({"rehearse": True}, 200, Refused, id="no space for a test restore"),
+        pytest.param({"rehearse": True}, 100, Refused, id="no space for a test restore"),
         pytest.param({"size": 1 << 30}, 1000, Refused, id="no space for the announced size"),
         pytest.param({"token": ""}, 1000, InvalidInput, id="no token"),
         pytest.param({"snapshot": __file__}, 1000, SnapshotError, id="damaged"),

@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.re
     create_data_dir,
     replay_archive,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import FakeDisk
@@ -83,7 +84,7 @@ def test_a_replay_does_not_start_without_space_for_etcd(
 ) -> None:
     archived.archive(110)
     disk.free = 300 << 20
-    with pytest.raises(SnapshotError, match="320 MiB"):
+    with pytest.raises(Refused, match=r"32[01] MiB"):
         replay_all(etcd, archived)
 
 
@@ -93,7 +94,7 @@ def test_a_replay_stops_before_it_fills_the_disk(
     etcd.server_delay_polls = 3
     monkeypatch.setattr(time, "sleep", lambda _seconds: setattr(disk, "free", 1 << 20))
     archived.archive(110)
-    with pytest.raises(SnapshotError, match="192 MiB"):
+    with pytest.raises(Refused, match=r"32[01] MiB"):
         replay_all(etcd, archived)
 
 

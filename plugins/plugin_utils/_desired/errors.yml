@@ -355,15 +355,18 @@ etcd_tls_dir:
   missing:
     problem: "{file} is missing."
     remedy: Name the cluster's etcd_tls_dir. The playbook quorum.etcd.site creates it with the cluster.
+  plaintext:
+    problem: "{file} is encrypted, and this run would replace it by an unencrypted key, which git may track."
+    remedy: Run with a vault password (--vault-id, --ask-vault-pass). If the password is lost, use a new password.
   read-only:
     problem: "{path} cannot be written: {error}."
     remedy: Set etcd_tls_dir to a persistent directory that this user can write.
   unsigned:
     problem: "{file} is missing, and certificates cannot be signed without it."
     remedy: >-
-      Copy it from where the cluster was first set up. If it is lost, run once with -e etcd_tls_new_authority=true on a
-      machine where etcd_tls_dir is persistent. If that directory contains a previous-ca.crt, move the directory aside
-      first.
+      Copy it from where the cluster was first set up. Git has no copy of a key that is not encrypted. If it is lost,
+      run once with -e etcd_tls_new_authority=true on a machine where etcd_tls_dir is persistent. If that directory
+      contains a previous-ca.crt, move the directory aside first.
 
 etcd_connect:
   relative:
@@ -375,6 +378,10 @@ etcd_connect:
   managed:
     problem: only applies to your own certificates, but the members get their certificates from the collection.
     remedy: Delete it. To use your own certificates, leave etcd_tls unset and name the files in etcd_settings.
+
+etcd_tls_member_lifetime:
+  problem: "{value!r} is not a duration from {shortest}d to {longest}d."
+  remedy: Write a number of days or weeks, such as 365d. For certificates that last as long as the CA, delete it.
 
 etcd_tls_names:
   problem: "{name!r} is neither a host name nor an IP address."

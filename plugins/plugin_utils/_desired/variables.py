@@ -109,6 +109,7 @@ class MemberSpec:
     tls: t.Annotated[str, Scope.EQUAL] = ""
     tls_dir: t.Annotated[str, Scope.EQUAL] = ""
     tls_names: t.Annotated[tuple[str, ...], Items("names and addresses")] = ()
+    tls_member_lifetime: t.Annotated[str, Scope.EQUAL] = ""
     tls_new_authority: t.Annotated[bool, Scope.CLUSTER, Consent.ROTATE_CA] = False
     connect_ca_path: t.Annotated[str, Needed.OBSERVATION] = ""
     connect_client_cert: t.Annotated[str, Needed.OBSERVATION] = ""

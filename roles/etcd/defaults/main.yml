@@ -53,6 +53,7 @@ etcd_verify_ports: true
 etcd_tls: ""
 etcd_tls_dir: "{{ __etcd_inventory_dir ~ '/.etcd/pki/' ~ etcd_cluster_name if __etcd_inventory_dir else '' }}"
 etcd_tls_names: []
+etcd_tls_member_lifetime: ""
 etcd_tls_authorities: {}
 
 # How the modules connect to etcd

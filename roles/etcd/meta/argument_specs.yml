@@ -287,6 +287,14 @@ argument_specs:
         type: list
         elements: str
         default: []
+      etcd_tls_member_lifetime:
+        description:
+          - How long the members' certificates are valid, from V(90d) to V(7300d). Only a run renews them, after half of
+            that time.
+          - By default, they last as long as a CA that the collection has created, and three years under any other CA.
+        type: str
+        default: ""
+        version_added: 2.0.0
       etcd_tls_authorities:
         description:
           - The contents of the CA files, for controllers that keep no files between runs. The dictionary is keyed by

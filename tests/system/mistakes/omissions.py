@@ -27,6 +27,7 @@ OMISSIONS: dict[str, tuple[str, ...]] = {
         "etcd_replace_lost",
         "etcd_shutdown_wait",
         "etcd_start_timeout",
+        "etcd_tls_member_lifetime",
         "etcd_upgrade_through",
         "etcd_users",
         "etcd_version",

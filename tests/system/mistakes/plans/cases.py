@@ -156,6 +156,7 @@ _CA_CONTENTS = {
     for file in ("ca.crt", "ca.key", "peer-ca.crt", "peer-ca.key")
 }
 _CERTIFICATES = (
+    Case("etcd_tls_member_lifetime", {"etcd_tls_member_lifetime": "365d"}),
     Case("etcd_tls_names", {"etcd_tls_names": ["balancer.example.test"]}),
     Case(
         "etcd_tls_authorities",

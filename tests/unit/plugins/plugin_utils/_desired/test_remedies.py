@@ -226,7 +226,7 @@ def secured(
     ``option`` applies to that run, and ``before`` to an earlier run.
     """
     path = Path(tempfile.mkdtemp(dir="."))
-    cluster = Cluster(path)
+    cluster = Cluster(path, tls_member_lifetime="1095d")
     for given in ("", before):
         cluster.run(new_authority=given == NEW_AUTHORITY)
     cluster.now += years * YEAR
@@ -250,7 +250,7 @@ def by_variable(*, option: str = "", years: int = 0, missing: str = "", elsewher
     With ``elsewhere``, the CAs were first replaced on a machine that stores them in a directory.
     """
     path = Path(tempfile.mkdtemp(dir="."))
-    cluster = Cluster(path)
+    cluster = Cluster(path, tls_member_lifetime="1095d")
     cluster.run()
     cluster.now += years * YEAR
     if missing:
@@ -268,6 +268,14 @@ def directory(path: str, *, password: str = "", exists: bool = True) -> list[obj
         Directory("pki", vault).apply(Update("etcd"), NOW)
     given = VaultLib([("default", VaultSecret(password.encode()))] if password else [])
     return raised(lambda: Directory(path, given).authority("ca", NOW))
+
+
+def rotating_encrypted(*, password: str = "") -> list[object]:
+    """Return the errors from rotating CAs whose keys are encrypted with the password ``secret``."""
+    path = tempfile.mkdtemp(dir=".")
+    Directory(path, VaultLib([("default", VaultSecret(b"secret"))])).apply(Update("etcd"), NOW)
+    given = VaultLib([("default", VaultSecret(password.encode()))] if password else [])
+    return raised(lambda: Directory(path, given).apply(Update("etcd", replace=True), NOW))
 
 
 def creating(path: str) -> list[object]:
@@ -827,6 +835,11 @@ CASES: dict[str, Case] = {
     "etcd_tls_dir/missing": Case(
         for_clients, {"path": "other"}, {"Name the cluster's `etcd_tls_dir`": {"path": "pki"}}
     ),
+    "etcd_tls_dir/plaintext": Case(
+        rotating_encrypted,
+        {},
+        {"Run with a vault password": {"password": "secret"}, "use a new password": {"password": "new"}},
+    ),
     "etcd_tls_dir/read-only": Case(
         creating,
         {"path": "/proc/pki"},
@@ -859,6 +872,11 @@ CASES: dict[str, Case] = {
         host,
         {"connections": Connections(files=True), "connect_ca_path": "/pki/ca.crt"},
         {"Delete it": {"connect_ca_path": UNSET}, "leave `etcd_tls` unset": {"connections": UNSET}},
+    ),
+    "etcd_tls_member_lifetime": Case(
+        host,
+        {"tls_member_lifetime": "1y"},
+        {"such as 365d": {"tls_member_lifetime": "365d"}, "delete it": {"tls_member_lifetime": UNSET}},
     ),
     "etcd_tls_names": Case(
         host,

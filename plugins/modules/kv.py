@@ -104,8 +104,8 @@ options:
     type: bool
     default: false
 notes:
-  - Like C(etcdctl put), a write detaches the key from its lease, so that the key no longer expires. The module then
-    warns. A key that is not written keeps its lease.
+  - Unlike C(etcdctl put), a write keeps the key's lease, so the key still expires. To make such a key permanent, delete
+    it first.
   - Requires the permission C(readwrite) if authentication is enabled, because the module compares before it writes.
   - With O(cas) or O(force=false), the module fails if the response to a write is lost, because it could not tell its
     own write from the write of another client. The key may have been written in that case.

@@ -60,14 +60,11 @@ class KeyChange:
         return self.before != self.after
 
     @property
-    def drops_lease(self) -> bool:
-        """Whether the write makes an expiring key permanent."""
-        return self.changed and self.after is not None and self.observed is not None and bool(self.observed.lease)
-
-    @property
     def write(self) -> Write:
-        """The write, which only applies while the key is as it was read."""
-        return Write(self.key, self.after, 0 if self.observed is None else self.observed.mod_revision)
+        """The write, which keeps the key's lease, and only applies while the key is as it was read."""
+        if self.observed is None:
+            return Write(self.key, self.after, 0)
+        return Write(self.key, self.after, self.observed.mod_revision, self.observed.lease)
 
 
 def plan_change(desired: DesiredKey, observed: KeyValue | None) -> KeyChange:

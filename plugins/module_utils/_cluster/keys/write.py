@@ -91,9 +91,6 @@ def _parse_desired_key(request: KeyRequest, key: str, value: t.Any) -> DesiredKe
 
 def _warnings(values: t.Mapping[str, t.Any], applied: t.Sequence[KeyChange]) -> t.Iterator[str]:
     """Yield warnings about writes whose effect may be unintended."""
-    without_lease = [change for change in applied if change.drops_lease]
-    if without_lease:
-        yield f"These keys lose their lease, and no longer expire: {_list_keys(without_lease)}."
     without_value = [change for change in applied if change.after is not None and values[change.key.decode()] is None]
     if without_value:
         yield f"These keys have no value in the task, and get the text null: {_list_keys(without_value)}."

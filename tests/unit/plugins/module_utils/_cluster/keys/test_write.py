@@ -47,19 +47,16 @@ def test_few_keys_are_deleted_with_one_request() -> None:
     assert cluster.asked.count(("n1", "KV/DeleteRange")) == 1
 
 
-@pytest.mark.parametrize(
-    ("key_request", "warned_keys"),
-    [
-        (KeyRequest("/leased", "new"), ["/leased"]),
-        (KeyRequest("/leased", "v"), []),
-        (KeyRequest("/leased", state="absent"), []),
-        (KeyRequest(data={"/leased": "new", "/none": None, "/text": "null"}), ["/leased", "/none"]),
-    ],
-)
-def test_a_lost_lease_and_a_missing_value_cause_warnings(key_request: KeyRequest, warned_keys: list[str]) -> None:
+@pytest.mark.parametrize("key_request", [KeyRequest("/leased", "new"), KeyRequest(data={"/leased": "new", "/b": "v"})])
+def test_a_written_key_keeps_its_lease(key_request: KeyRequest) -> None:
     cluster = FakeCluster()
     cluster.client("n1").put(b"/leased", b"v")
     cluster.leased[b"/leased"] = 7
-    warnings = change_keys([cluster.client("n1")], key_request, check_mode=False)["warnings"]
-    assert re.findall(r"/\w+", " ".join(warnings)) == warned_keys
-    assert (b"/leased" in cluster.leased) == (not warned_keys)
+    result = change_keys([cluster.client("n1")], key_request, check_mode=False)
+    assert (result["warnings"], cluster.keys[b"/leased"][0], cluster.leased) == ([], b"new", {b"/leased": 7})
+
+
+def test_a_missing_value_causes_a_warning() -> None:
+    key_request = KeyRequest(data={"/none": None, "/text": "null"})
+    warnings = change_keys([FakeCluster().client("n1")], key_request, check_mode=False)["warnings"]
+    assert re.findall(r"/\w+", " ".join(warnings)) == ["/none"]

@@ -67,7 +67,7 @@ options:
       - V(learner) adds the member as a learner, which does not vote, unless the member already exists.
       - V(voter) promotes an existing learner once its server is healthy and has caught up. etcd before 3.5.20 cannot
         promote learners safely, so if any member runs such a version, a new member is added directly as a voter.
-        A cluster with a single voter then has no quorum until the new member starts, regardless of O(allow_downtime).
+        A cluster with a single voter then has no quorum until the new member starts, which requires O(allow_downtime).
       - V(absent) removes the member, if the remaining healthy voters form a quorum. If the member is the leader,
         leadership is transferred first.
     type: str
@@ -77,7 +77,9 @@ options:
       - absent
     default: learner
   allow_downtime:
-    description: Whether to change the peer URLs even if the cluster loses its quorum until the member has restarted.
+    description:
+      - Whether to change the peer URLs, or to add a second voter directly, even if the cluster loses its quorum until
+        the member has started.
     type: bool
     default: false
   unless_healthy:

@@ -216,6 +216,12 @@ def _decide_addition(desired: DesiredMember, now: ClusterHealth) -> MemberChange
             remedy="Add it with state learner and start it. State voter then promotes it once it has caught up.",
         )
     voters = [row for row in now.rows if not row.is_learner]
+    if len(voters) == 1 and not desired.allow_downtime:
+        raise Refused(
+            f"With {desired.label} as a second voter, the cluster would have no quorum until that member has started.",
+            remedy=f"Upgrade the cluster to {MIN_VERSION_FOR_PROMOTION} or newer, so that the member can join as a "
+            "learner. To proceed anyway, set allow_downtime to true.",
+        )
     healthy = sum(row.healthy for row in voters)
     needed = quorum(len(voters) + 1)
     if healthy < needed and len(voters) > 1:

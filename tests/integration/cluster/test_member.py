@@ -176,7 +176,9 @@ def test_debians_old_etcd_adds_voters_directly(clusters: Clusters) -> None:
     cluster = clusters(ETCD_3_4).bootstrap(1)
     joining = cluster.add_server("n2")
     first = cluster.servers["n1"].client_url
-    added = run("member", first, peer_urls=[joining.peer_url], state="voter")
+    assert run("member", first, peer_urls=[joining.peer_url], state="voter")["failed"]
+    assert len(cluster.client().members()) == 1
+    added = run("member", first, peer_urls=[joining.peer_url], state="voter", allow_downtime=True)
     assert (added["changed"], added["member"]["is_learner"]) == (True, False)
     assert joining.peer_url in str(added["warnings"])
     start(cluster, joining)
@@ -189,7 +191,7 @@ def test_the_addition_of_a_second_voter_can_be_repeated_before_its_start(cluster
     cluster = clusters(ETCD_3_4).bootstrap(1)
     (endpoint,) = cluster.endpoints
     options = {"name": "n2", "peer_urls": [cluster.add_server("n2").peer_url], "state": "voter"}
-    assert run("member", endpoint, **options)["changed"]
+    assert run("member", endpoint, **options, allow_downtime=True)["changed"]
     eventually(lambda: not cluster.client().status().leader_id)
     repeated = run("member", endpoint, **options)
     assert repeated["changed"] is False

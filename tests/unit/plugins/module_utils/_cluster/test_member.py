@@ -278,10 +278,22 @@ def test_addition_is_refused_at_the_limit_of_learners() -> None:
 def test_add_voter_if_learners_cannot_be_promoted() -> None:
     cluster = FakeCluster(1)
     cluster.members["n1"].version = "3.5.16"
-    outcome = run(cluster, DesiredMember("voter", NEW))
+    outcome = run(cluster, DesiredMember("voter", NEW, allow_downtime=True))
     assert outcome.member is not None
     assert not outcome.member.is_learner
     assert [NEW[0] in warning for warning in outcome.warnings] == [True]
+
+
+@pytest.mark.parametrize("dry", [False, True])
+def test_a_second_voter_needs_consent_to_the_downtime(dry: bool) -> None:
+    cluster = cluster_with("3.5.16", size=1)
+    tried(
+        lambda: run(cluster, DesiredMember("voter", NEW), dry=dry),
+        lambda: run(cluster_with("3.5.20", size=1), DesiredMember("learner", NEW), dry=dry),
+        lambda: run(cluster_with("3.5.16", size=1), DesiredMember("voter", NEW, allow_downtime=True), dry=dry),
+        mentions=["3.5.20", "allow_downtime"],
+    )
+    assert changes(cluster) == []
 
 
 def test_warning_if_learner_cannot_be_promoted() -> None:
@@ -827,7 +839,7 @@ def test_check_mode_warns_about_an_addition_while_a_voter_is_down() -> None:
 
 def test_the_addition_of_a_second_voter_can_be_repeated_without_a_quorum() -> None:
     cluster = cluster_with("3.4.23", size=1)
-    added, repeated = (run(cluster, DesiredMember("voter", NEW)) for _run in range(2))
+    added, repeated = (run(cluster, DesiredMember("voter", NEW, allow_downtime=first)) for first in (True, False))
     assert (repeated.changed, repeated.after) == (False, added.after)
     for other in (DesiredMember("absent", NEW), DesiredMember("voter", SECOND)):
         with pytest.raises(Refused):

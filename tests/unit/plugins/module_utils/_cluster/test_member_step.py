@@ -82,7 +82,6 @@ WITH_LEARNER = cluster(LEADER, SECOND, THIRD, LEARNER)
         ("learner", (url("n2"),), THREE, "done", ""),  # promoted since it was added
         ("voter", (url("n2"),), THREE, "done", ""),
         ("voter", NEW, OLD, "add", ""),
-        ("voter", NEW, cluster(dataclasses.replace(LEADER, version="3.5.19")), "add", ""),
         ("voter", NEW, cluster(dataclasses.replace(LEADER, version="3.5.19"), row(2, "unreachable")), "wait", ""),
         ("absent", NEW, THREE, "done", ""),
         ("absent", "a9", THREE, "done", ""),
@@ -113,6 +112,7 @@ def test_next_step_towards_the_desired_state(
         ("voter", "a9", THREE, r"a9.*peer_urls"),
         ("voter", NEW, THREE, r"n9\.example.*state learner"),
         ("voter", "a4", OLD_LEARNER, "n1 with 3.5.19"),
+        ("voter", NEW, cluster(dataclasses.replace(LEADER, version="3.5.19")), "allow_downtime"),
         ("absent", "a1", cluster(LEADER), "only voter"),
         ("absent", "a1", cluster(LEADER, LEARNER), "only voter"),
         ("learner", (url("n2"), url("n9")), THREE, r"n9\.example.*id to a2"),

@@ -26,7 +26,7 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
     """Return the lines to show the user after a step, or an empty string if there is nothing to show."""
     snapshot = result.get("snapshot") or {}
     if step.action == BACKUP and snapshot:
-        proof = snapshot["problem"] or "the same content as the members"
+        proof = snapshot["problem"] or "verified"
         what = f"revision {snapshot['revision']:,} of {snapshot['member']}, {format_size(snapshot['size'])}, {proof}"
         lines = [f"cluster {cluster}: {what}", f"  {snapshot['path']} on {step.host}"]
         return "\n".join([*lines, *(f"  copied to {path}" for path in result.get("fetched", ())[:1])])

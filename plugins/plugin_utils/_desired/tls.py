@@ -7,9 +7,11 @@
 from __future__ import annotations
 
 import dataclasses
+import datetime as dt
 import typing as t
 
 from ...module_utils._core.address import certificate_name, is_host, is_loopback, parse_ip
+from ...module_utils._core.duration import parse_duration
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings import certificate_names as _certificate_names
 from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
@@ -54,6 +56,9 @@ USER_TLS_SETTINGS = (
     "listen-peer-urls",
 )
 _AUTO_TLS_SETTINGS = ("auto-tls", "peer-auto-tls")
+# A run renews a certificate at half of its lifetime, which must come before the warning 30 days ahead of its expiry.
+_MIN_MEMBER_LIFETIME = dt.timedelta(days=90)
+_MAX_MEMBER_LIFETIME = dt.timedelta(days=20 * 365)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -182,8 +187,26 @@ def had_no_tls_by_default(specs: Specs) -> bool:
     )
 
 
+def parse_member_lifetime(text: str) -> dt.timedelta | None:
+    """Convert ``etcd_tls_member_lifetime``, which is ``None`` if it is empty.
+
+    :raises ValueError: the value is not a duration in the allowed range.
+    """
+    if not text:
+        return None
+    lifetime = dt.timedelta(seconds=parse_duration(text))
+    if not _MIN_MEMBER_LIFETIME <= lifetime <= _MAX_MEMBER_LIFETIME:
+        raise ValueError(f"{text} is out of range")
+    return lifetime
+
+
 def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in one host's ``etcd_tls``, ``etcd_tls_names`` and ``etcd_connect_*`` variables."""
+    """Yield the errors in one host's ``etcd_tls*`` and ``etcd_connect_*`` variables."""
+    try:
+        parse_member_lifetime(spec.tls_member_lifetime)
+    except ValueError:
+        days = {"shortest": _MIN_MEMBER_LIFETIME.days, "longest": _MAX_MEMBER_LIFETIME.days}
+        yield make_validation_error("etcd_tls_member_lifetime", value=spec.tls_member_lifetime, **days)
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
             yield make_validation_error("etcd_tls_names", name=name)

@@ -9,15 +9,22 @@ This module runs on the controller.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import datetime as dt
 import os
 import typing as t
 
 from ...module_utils._core.branches import COPY
+from ...module_utils._core.errors import Refused
 from ...module_utils._core.model import Desired
 from .._controller_state.ownership import claim
-from .._controller_state.tls.advice import advise_on_changed_files, advise_on_rotation, warn_of_ci_job
+from .._controller_state.tls.advice import (
+    advise_on_changed_files,
+    advise_on_rotation,
+    describe_plaintext_keys,
+    warn_of_ci_job,
+)
 from .._controller_state.tls.cluster import trusted_by_members
 from .._controller_state.tls.directory import CLIENTS, Directory, Update
 from .._controller_state.tls.evidence import is_certified
@@ -230,8 +237,11 @@ def update_operator_files(
             f"the keys in {directory.path} were in clear text, and are now encrypted with the vault password. If "
             "they have been in a repository, replace them: -e etcd_tls_new_authority=true"
         )
-    if not write_operator_files(directory, controller_client_urls(cluster.specs, desired), now):
-        return
-    yield f"to use the cluster from here: {with_etcdctl_environment(directory, 'etcdctl member list')}"
-    if not directory.encrypts:
-        yield f"{directory.path} has the CA keys (not encrypted, no vault password): keep it secret, and keep a copy"
+    ignores_further_keys = False
+    with contextlib.suppress(Refused):  # a read-only directory must not stop a run
+        ignores_further_keys = directory.ignore_plaintext_keys()
+    is_first_run = write_operator_files(directory, controller_client_urls(cluster.specs, desired), now)
+    if is_first_run:
+        yield f"to use the cluster from here: {with_etcdctl_environment(directory, 'etcdctl member list')}"
+    if ignores_further_keys or (is_first_run and directory.has_plaintext_keys()):
+        yield describe_plaintext_keys(directory)

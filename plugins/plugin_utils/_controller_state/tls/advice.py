@@ -21,7 +21,18 @@ def advise_on_changed_files(directory: Directory) -> str:
     """Return what to do with a CA directory that the run has changed."""
     if directory.encrypts:
         return f"{directory.path} has changed. Commit it or back it up: its keys are encrypted."
-    return f"{directory.path} has changed. Back it up, and keep it secret: its keys are not encrypted."
+    return (
+        f"{directory.path} has changed. Back it up, and keep it secret: its keys are not encrypted, so git ignores "
+        "them and has no copy."
+    )
+
+
+def describe_plaintext_keys(directory: Directory) -> str:
+    """Return what the user must know about a CA directory whose keys git ignores."""
+    return (
+        f"{directory.path} has the CA keys (not encrypted, no vault password): keep it secret, and keep a copy. Git "
+        "ignores these keys, so it has no copy of them, unless you have already committed them"
+    )
 
 
 def warn_of_ci_job(directory: Directory, environment: t.Mapping[str, str]) -> list[str]:

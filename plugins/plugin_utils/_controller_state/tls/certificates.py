@@ -160,22 +160,23 @@ def sign(
     *,
     server: bool = True,
     common_name: str = "",
+    lifetime: dt.timedelta | None = CERTIFICATE_LIFETIME,
 ) -> str:
     """Issue a certificate for a public key, and return it in PEM format followed by the CA's chain.
 
-    The certificate is backdated by a day and lasts three years, but is never valid outside the CA's validity period.
+    The certificate is backdated by a day, and is never valid outside the CA's validity period.
 
     :param public_key: the key in PEM format.
     :param names: the host names and IP addresses for the subject alternative names.
     :param server: whether the certificate is valid for servers. It is always valid for clients.
     :param common_name: the subject's common name. By default, the certificate has no subject.
+    :param lifetime: ``None`` for a certificate that lasts as long as the CA.
     :raises InvalidInput: the CA's name constraints forbid one of the names.
     """
     names = sorted(set(names))
     check_names(authority.certificate, names)
     subject = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name)] if common_name else [])
     usages = [ExtendedKeyUsageOID.CLIENT_AUTH, *([ExtendedKeyUsageOID.SERVER_AUTH] if server else [])]
-    until = min(now + CERTIFICATE_LIFETIME, not_after(authority.certificate))
     builder = (
         x509.CertificateBuilder()
         .subject_name(subject)
@@ -183,7 +184,7 @@ def sign(
         .public_key(serialization.load_pem_public_key(public_key.encode()))  # type: ignore[arg-type]
         .serial_number(x509.random_serial_number())
         .not_valid_before(max(now - CLOCK_SKEW_ALLOWANCE, not_before(authority.certificate)))
-        .not_valid_after(until)
+        .not_valid_after(_new_expiry(authority.certificate, now, lifetime))
         .add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
         .add_extension(_key_usage(digital_signature=True), critical=True)
         .add_extension(x509.ExtendedKeyUsage(usages), critical=False)
@@ -193,6 +194,20 @@ def sign(
     if alternatives:
         builder = builder.add_extension(x509.SubjectAlternativeName(alternatives), critical=not common_name)
     return "".join(map(to_pem, (builder.sign(authority.key, _signature_hash(authority.key)), *authority.chain)))
+
+
+def _new_expiry(authority: x509.Certificate, now: dt.datetime, lifetime: dt.timedelta | None) -> dt.datetime:
+    """Return when a certificate would expire if the CA signed it ``now``."""
+    return not_after(authority) if lifetime is None else min(now + lifetime, not_after(authority))
+
+
+def member_lifetime(authority: x509.Certificate, configured: dt.timedelta | None) -> dt.timedelta | None:
+    """Return the ``lifetime`` for the certificate of a member.
+
+    A renewal keeps the key, so an earlier expiry would only risk an outage. But other systems trust the CA of an
+    organization too, so its certificates stay short.
+    """
+    return configured or (None if is_generated(authority) else CERTIFICATE_LIFETIME)
 
 
 # --- reading ------------------------------------------------------------------------------------------------------
@@ -301,6 +316,7 @@ def replacement_reason(
     *,
     keeps: t.Sequence[x509.Certificate] = (),
     renews: bool = True,
+    lifetime: dt.timedelta | None = CERTIFICATE_LIFETIME,
 ) -> str:
     """Return why a certificate must be replaced, such as "is missing", or an empty string if it can stay.
 
@@ -309,6 +325,8 @@ def replacement_reason(
     :param names: the names that the certificate must be valid for. It may have more names.
     :param keeps: other CAs whose certificates stay until they expire, because a certificate from ``authority`` would
         not be accepted yet.
+    :param renews: whether to replace a usable certificate because of its expiry date.
+    :param lifetime: the ``lifetime`` with which a new certificate would be signed.
     """
     if not text:
         return "is missing"
@@ -325,9 +343,27 @@ def replacement_reason(
     missing = sorted({str(parse_ip(name) or name) for name in names} - subject_alt_names(certificate))
     if missing:
         return f"is not valid for {', '.join(missing)}"
-    if renews and not_after(certificate) - now < (not_after(certificate) - not_before(certificate)) / 2:
-        return f"expires on {not_after(certificate):%Y-%m-%d}"
-    return ""
+    return _renewal_reason(certificate, authority, now, lifetime) if renews else ""
+
+
+def _renewal_reason(
+    certificate: x509.Certificate, authority: x509.Certificate, now: dt.datetime, lifetime: dt.timedelta | None
+) -> str:
+    """Return why a usable certificate should get another expiry date, or an empty string."""
+    expiry = not_after(certificate)
+    if expiry >= not_after(authority):  # a new certificate could not last longer
+        return ""
+    if lifetime is None:
+        return f"expires on {expiry:%Y-%m-%d}, before its CA"
+    is_past_half = expiry - now < (expiry - not_before(certificate)) / 2
+    return f"expires on {expiry:%Y-%m-%d}" if is_past_half else ""
+
+
+def excess_lifetime_reason(text: str, authority: x509.Certificate, now: dt.datetime, lifetime: dt.timedelta) -> str:
+    """Return a reason for replacement if a certificate from this CA outlasts a new certificate, or an empty string."""
+    expiry = not_after(read_certificates(text)[0])
+    is_excessive = has_issued(authority, text) and expiry - now > lifetime + CLOCK_SKEW_ALLOWANCE
+    return f"lasts until {expiry:%Y-%m-%d}, longer than etcd_tls_member_lifetime" if is_excessive else ""
 
 
 def validity_problem(certificate: x509.Certificate, now: dt.datetime) -> str:

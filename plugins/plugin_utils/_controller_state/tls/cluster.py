@@ -12,13 +12,16 @@ import typing as t
 
 from ....module_utils._core.model import ObservedCertificate, ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
-from ..._desired.tls import is_managed, server_environment
+from ..._desired.tls import is_managed, parse_member_lifetime, server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
 from . import certificates
-from .directory import CLIENTS, PEERS, Trusts
+from .directory import CLIENTS, PEERS, Trust, Trusts
 from .evidence import TRUST_SETTINGS, trusted_files
 from .kept_certificates import find_missing_names, has_serving_peers, is_serving, lacks_address
 from .names import Names, certificate_names
+
+if t.TYPE_CHECKING:
+    from cryptography import x509
 
 # The leaf certificates of a member, and the kind of CA that signs each.
 LEAVES = {"server": CLIENTS, "peer": PEERS}
@@ -75,7 +78,7 @@ def needed_certificates(
 
     :param trusts: the CAs that the members will trust, by kind.
     :param complete: whether every member of the cluster was observed.
-    :param renews: whether to replace certificates that are past half of their lifetime.
+    :param renews: whether to replace usable certificates because of their expiry dates.
     """
     waits = {
         kind: bool(trust.uncrossed)
@@ -104,8 +107,8 @@ def needed_certificates(
                 and _can_switch_early(kind, spec.host, specs, observed, trusts)
             )
             keeps = trust.previous if waits[kind] and not switches else ()
-            reason = problems.get(path) or certificates.replacement_reason(
-                text, names[spec.host].required, trust.authority, now, keeps=keeps, renews=renews
+            reason = problems.get(path) or _replacement_reason(
+                spec, text, names[spec.host].required, trust, now, keeps=keeps, renews=renews
             )
             if reason or first:
                 own[leaf] = f"{leaf}.crt {reason or 'is from an interrupted run'}"
@@ -140,6 +143,27 @@ def needed_certificates(
     changes_group = any(previous_user(spec, observed[spec.host]) for spec in specs)
     unfinished = waits[PEERS] or (changing and not changed) or changes_group
     return NeededCertificates(leaves, reasons, expired, unfinished, changed, names, new_keys, missing_names)
+
+
+def _replacement_reason(
+    spec: MemberSpec,
+    text: str | None,
+    names: t.Collection[str],
+    trust: Trust,
+    now: dt.datetime,
+    *,
+    keeps: t.Sequence[x509.Certificate],
+    renews: bool,
+) -> str:
+    """Return why a member's certificate must be replaced, or an empty string."""
+    configured = parse_member_lifetime(spec.tls_member_lifetime)
+    lifetime = certificates.member_lifetime(trust.authority, configured)
+    reason = certificates.replacement_reason(
+        text, names, trust.authority, now, keeps=keeps, renews=renews, lifetime=lifetime
+    )
+    if not reason and text and renews and configured:
+        return certificates.excess_lifetime_reason(text, trust.authority, now, configured)
+    return reason
 
 
 def _can_switch_early(kind: str, host: str, specs: Specs, observed: ObservedHosts, trusts: Trusts) -> bool:

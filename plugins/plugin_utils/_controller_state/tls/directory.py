@@ -10,9 +10,10 @@
     previous-ca.crt, …          the CA before a rotation, until it is no longer needed
     cluster.json                the cluster that owns the directory
 
-Keys are encrypted with the run's vault password, if there is one. An update of several files is atomic: the files are
-first written to the subdirectory ``.new``, and if the run is interrupted, the next user of the directory moves them
-into place.
+Keys are encrypted with the run's vault password. Without a password, ``.gitignore`` keeps them out of git.
+
+An update of several files is atomic: the files are first written to the subdirectory ``.new``, and if the run is
+interrupted, the next user of the directory moves them into place.
 """
 
 from __future__ import annotations
@@ -39,6 +40,7 @@ from ..._desired.errors import make_fatal_error
 from ..._desired.parse import to_dict
 from ..ownership import OWNER_FILE
 from . import certificates, formats
+from .gitignore import GITIGNORE, edit_patterns, key_pattern
 
 if t.TYPE_CHECKING:
     from cryptography import x509
@@ -47,6 +49,8 @@ CLIENTS, PEERS = "ca", "peer-ca"
 KINDS = (CLIENTS, PEERS)
 
 _STAGING_NAME = ".new"
+STAGING_PATTERN = f"{_STAGING_NAME}*"
+_KEY_NAMES = tuple(f"{kind}.key" for kind in KINDS)
 _FILES = (("", ".crt"), ("", ".key"), ("", "-cross.crt"), ("previous-", ".crt"))
 _CERTIFICATE_SUFFIXES = (".crt", ".pem", ".cer", ".der", ".p7b")
 _SUBJECTS = {CLIENTS: "clients", PEERS: "peers"}
@@ -281,9 +285,13 @@ class Directory:
             self._write(texts)
         return bool(texts)
 
+    def has_plaintext_keys(self) -> bool:
+        """Return whether the directory has a file with a CA key that is not encrypted."""
+        return not self._given and bool(self._read_plaintext_keys())
+
     def has_keys_to_encrypt(self) -> bool:
         """Return whether the directory has plaintext CA keys although the run has a vault password."""
-        return self.encrypts and not self._given and bool(self._read_plaintext_keys())
+        return self.encrypts and self.has_plaintext_keys()
 
     def encrypt_keys(self) -> bool:
         """Encrypt any plaintext CA keys if the run has a vault password, and return whether a key was encrypted.
@@ -300,8 +308,40 @@ class Directory:
 
     def _read_plaintext_keys(self) -> dict[str, str]:
         """Return the CA keys that are not encrypted, by file name."""
-        names = [name for name in (f"{kind}.key" for kind in KINDS) if not is_vault_data(self._read_bytes(name) or b"")]
+        names = [name for name in _KEY_NAMES if not self._is_encrypted(name)]
         return {name: text for name in names for text in [self.read(name)] if text}
+
+    def _is_encrypted(self, name: str) -> bool:
+        return is_vault_data(self._read_bytes(name) or b"")
+
+    def ignore_plaintext_keys(self) -> bool:
+        """Make git ignore exactly the CA keys that are not encrypted, and return whether it ignores further keys.
+
+        :raises Refused: the directory cannot be written, or its files would not outlast the run.
+        """
+        before = self.read(GITIGNORE) or ""
+        if self._gitignore_for_keys() == before:
+            return False
+        with self._locked():
+            after = self._gitignore_for_keys()
+            self._write_gitignore(after)
+        return not set(after.splitlines()) <= set(before.splitlines())
+
+    def _gitignore_for_keys(self) -> str:
+        """Return the content of ``.gitignore`` that fits the keys on disk.
+
+        The pattern of a missing key stays, because it protects that key in the clone that has the key.
+        """
+        return edit_patterns(
+            self.read(GITIGNORE) or "",
+            present=map(key_pattern, self._read_plaintext_keys()),
+            absent=[key_pattern(name) for name in _KEY_NAMES if self._is_encrypted(name)],
+        )
+
+    def _write_gitignore(self, text: str) -> None:
+        """Replace ``.gitignore`` if its content differs. The caller holds the lock."""
+        if text != (self.read(GITIGNORE) or ""):
+            write_atomically(os.path.join(self.path, GITIGNORE), text, 0o644)
 
     def copy_to(self, path: str, owner: str) -> None:
         """Atomically copy the CAs to a new directory for another cluster, unless ``path`` already exists.
@@ -424,10 +464,15 @@ class Directory:
     # --- files ---
 
     def _authority_texts(self, kind: str, authority: certificates.SigningCA) -> dict[str, str]:
-        """Return a CA's certificate and key by file name. The key is encrypted if the run has a vault password."""
+        """Return a CA's certificate and key by file name. The key is encrypted if the run has a vault password.
+
+        :raises InvalidInput: an unencrypted key would replace an encrypted key, which git may track.
+        """
         own, key = certificates.serialize_ca(authority)
         if self.encrypts:
             key = self._encrypt(key)
+        elif self._is_encrypted(f"{kind}.key"):
+            raise make_fatal_error("etcd_tls_dir/plaintext", file=self._display_name(f"{kind}.key"))
         return {f"{kind}.crt": own, f"{kind}.key": key}
 
     def _encrypt(self, text: str) -> str:
@@ -451,6 +496,10 @@ class Directory:
         """Write all of these files or none, and remove each file whose content is empty. The caller holds the lock."""
         if not texts:
             return
+        plaintext_keys = [name for name in _KEY_NAMES if name in texts and not self.encrypts]
+        if plaintext_keys:  # first, because the run may be interrupted
+            patterns = [*map(key_pattern, plaintext_keys), STAGING_PATTERN]
+            self._write_gitignore(edit_patterns(self.read(GITIGNORE) or "", present=patterns))
         prepared = os.path.join(self.path, f"{_STAGING_NAME}.{os.getpid()}")
         make_secret_directory(prepared)
         for name, text in texts.items():

@@ -17,11 +17,12 @@ from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import Desired
 from ..._desired.variables import MemberSpec
 from . import certificates
-from .directory import CLIENTS, Directory
+from .directory import CLIENTS, STAGING_PATTERN, Directory
+from .gitignore import GITIGNORE, edit_patterns
 
 ENVIRONMENT = "etcdctl.env"
 _NAME = "operator"
-_IGNORED_IN_GIT = (f"{_NAME}.*", ENVIRONMENT, ".new*")
+_IGNORED_IN_GIT = (f"{_NAME}.*", ENVIRONMENT, STAGING_PATTERN)
 
 
 def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.datetime) -> bool:
@@ -45,7 +46,7 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
         if reason or not certificates.is_pair(present, key):
             private, public = certificates.make_key()
             signed = certificates.sign(directory.authority(CLIENTS, now), public, [_NAME], now, server=False)
-            _ignore_operator_files_in_git(directory)
+            directory.write(GITIGNORE, edit_patterns(directory.read(GITIGNORE) or "", present=_IGNORED_IN_GIT))
             directory.write(f"{_NAME}.key", private)
             directory.write(f"{_NAME}.crt", signed)
     directory.rewrite_as_pem(f"{CLIENTS}.crt")
@@ -62,14 +63,6 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
     }
     directory.write(ENVIRONMENT, "".join(f"export {name}={shlex.quote(text)}\n" for name, text in environment.items()))
     return first
-
-
-def _ignore_operator_files_in_git(directory: Directory) -> None:
-    """Add the missing patterns to the directory's ``.gitignore``, whose other lines may protect the CA keys."""
-    lines = (directory.read(".gitignore") or "").splitlines()
-    missing = [pattern for pattern in _IGNORED_IN_GIT if pattern not in lines]
-    if missing:
-        directory.write(".gitignore", "".join(f"{line}\n" for line in (*lines, *missing)))
 
 
 def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) -> t.Iterator[str]:

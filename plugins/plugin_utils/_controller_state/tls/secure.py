@@ -81,8 +81,7 @@ def plan_cluster_tls(
 ) -> Secured:
     """Plan TLS for one cluster: set the specs' connections, and find the CAs and certificates that must change.
 
-    Nothing is written. Certificates and CAs are renewed at half of their lifetime. If this run cannot sign, the renewal
-    is postponed with a note.
+    Nothing is written. If this run cannot sign, the renewal of usable certificates and CAs is postponed with a note.
 
     :param complete: whether every member was observed.
     :param new_authority: whether to rotate the CAs, unless a rotation is already in progress. If the user has named the
@@ -104,7 +103,7 @@ def plan_cluster_tls(
         return secured(renews=True)
     except InvalidInput as error:
         postponed = secured(renews=False)
-        note = f"certificates are past half of their lifetime, and this run cannot renew them: {error}"
+        note = f"certificates are due for renewal, and this run cannot renew them: {error}"
         return dataclasses.replace(postponed, notes=(*postponed.notes, note))
 
 
@@ -125,7 +124,7 @@ def _plan_tls(
 
     The update is only previewed, and nothing is written.
 
-    :param renews: whether to renew CAs and certificates that are past half of their lifetime.
+    :param renews: whether to replace usable CAs and certificates because of their expiry dates.
     :raises InvalidInput: a CA cannot be used, or cannot sign the required names.
     """
     cluster, trusts = cluster_values(specs).cluster, directory.trusts()
@@ -354,6 +353,8 @@ def make_signer(
     leaves: t.Sequence[str],
     digests: t.Mapping[str, str],
     refusals: Refusals,
+    *,
+    configured_lifetime: dt.timedelta | None = None,
 ) -> t.Callable[[t.Mapping[str, str]], dict[str, str]]:
     """Return a function that signs a host's public keys, and returns its certificates and CA files by file name.
 
@@ -373,7 +374,8 @@ def make_signer(
         files = {f"{kind}-{trust.digest}.crt": trust.text for kind, trust in trusts.items()}
         for leaf in leaves:
             authority = directory.authority(LEAVES[leaf], now)
-            files[f"{leaf}.crt"] = certificates.sign(authority, public_keys[leaf], names, now)
+            lifetime = certificates.member_lifetime(authority.certificate, configured_lifetime)
+            files[f"{leaf}.crt"] = certificates.sign(authority, public_keys[leaf], names, now, lifetime=lifetime)
         return files
 
     return sign

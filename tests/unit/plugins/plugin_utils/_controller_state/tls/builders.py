@@ -116,7 +116,9 @@ def running_member(
     connections = next_change([member], {member.host: host}).connections(*digests)
     environment = desired_member(dataclasses.replace(member, connections=connections)).environment
     names = [member.address, member.host, "localhost", "127.0.0.1", "::1"]
-    server, peer = (certificates.sign(authorities[0], PUBLIC_KEY, names, NOW) for authorities in (clients, peers))
+    server, peer = (
+        certificates.sign(authorities[0], PUBLIC_KEY, names, NOW, lifetime=None) for authorities in (clients, peers)
+    )
     return dataclasses.replace(
         host,
         files=ObservedFiles(environment=environment),

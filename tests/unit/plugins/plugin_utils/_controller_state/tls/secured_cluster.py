@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     plan_cluster_tls,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change, parse_member_lifetime
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import Refusals
 
@@ -156,7 +156,10 @@ class Cluster:
         spec = next(spec for spec in planned.specs if spec.host == host)
         digests = dict(zip(KINDS, (spec.connections.client_trust, spec.connections.peer_trust)))
         names = sorted(planned.needed.names[host].signed)
-        sign = make_signer(self.directory, self.now, names, leaves, digests, Refusals("etcd"))
+        lifetime = parse_member_lifetime(spec.tls_member_lifetime)
+        sign = make_signer(
+            self.directory, self.now, names, leaves, digests, Refusals("etcd"), configured_lifetime=lifetime
+        )
         files = sign(self.keys[host])
         for name in certificate_files_options(spec, self.observe()[host], desired_member(spec).environment).get(
             "absent", []

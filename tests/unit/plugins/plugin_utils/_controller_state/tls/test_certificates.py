@@ -299,14 +299,14 @@ def test_missing_and_damaged_files_have_no_certificates() -> None:
 
 
 def test_a_certificate_is_renewed_after_half_of_its_lifetime_unless_that_is_postponed() -> None:
-    authority = build_certificate(IS_CA)
+    authority = builders.CLIENT_CA
     signed = certificates.sign(authority, PUBLIC_KEY, NAMES, builders.NOW)
 
     def is_replaced(days: int, *, renews: bool = True) -> bool:
         now = builders.NOW + days * DAY
         return bool(certificates.replacement_reason(signed, NAMES, authority.certificate, now, renews=renews))
 
-    assert (is_replaced(500), is_replaced(501), is_replaced(501, renews=False)) == (False, True, False)
+    assert (is_replaced(547), is_replaced(548), is_replaced(548, renews=False)) == (False, True, False)
 
 
 def test_a_certificate_needs_the_signature_and_the_key_identifier_of_the_ca() -> None:

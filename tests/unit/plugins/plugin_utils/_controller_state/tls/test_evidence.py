@@ -147,7 +147,7 @@ def test_names_of_another_servers_certificate_are_not_signed_by_a_company(tmp_pa
 @pytest.mark.parametrize("company", [False, True])
 def test_names_that_an_earlier_run_signed_are_kept(tmp_path: Path, company: bool) -> None:
     cluster = Reporting(tmp_path / "pki", company=company)
-    cluster.set(tls_names=("*.lb.test",))
+    cluster.set(tls_names=("*.lb.test",), tls_member_lifetime="1095d")
     assert cluster.plan().needed.reasons["etcd1"].endswith("adds the names *.lb.test, 10.0.0.1, etcd1")
     cluster.run()
     cluster.set(tls_names=())
@@ -186,7 +186,7 @@ def test_host_names_that_only_the_host_reports_are_not_signed(
 
 def test_reported_names_that_are_signed_are_in_the_plan(cluster: Reporting) -> None:
     cluster.system = {"hostname": "new.example.org", "addresses": ("10.0.0.1", "10.9.0.1")}
-    cluster.now = NOW + 2 * YEAR
+    cluster.now = NOW + 11 * YEAR
     assert cluster.plan().needed.reasons["etcd1"].endswith("; adds the names 10.9.0.1, new.example.org")
 
 

@@ -53,6 +53,8 @@ def test_a_new_ca_replaces_the_keys_and_the_plan_says_so(cluster: Cluster) -> No
 
 @pytest.mark.parametrize("years", [2, 4, 11])
 def test_the_same_ca_keeps_the_keys(cluster: Cluster, years: int) -> None:
+    cluster.set(tls_member_lifetime="1095d")
+    cluster.run()
     cluster.now = NOW + years * YEAR
     needed = cluster.plan().needed
     assert needed.leaves == ALL_KEYS

@@ -120,6 +120,7 @@ def test_clients_are_never_cut_off_on_the_way(cluster: Cluster) -> None:
 
 
 def test_certificates_are_renewed_at_half_of_their_lifetime(cluster: Cluster) -> None:
+    cluster.set(tls_member_lifetime="1095d")
     cluster.run()
     cluster.now = NOW + YEAR
     assert cluster.run() == []
@@ -184,6 +185,7 @@ def test_a_ca_is_renewed_at_half_of_its_time(cluster: Cluster) -> None:
 @pytest.mark.parametrize("years", [2, 11])
 def test_a_renewal_is_postponed_without_the_key(cluster: Cluster, years: int) -> None:
     """A run with nothing to sign must be possible, such as one that brings the quorum back."""
+    cluster.set(tls_member_lifetime="1095d")
     cluster.run()
     keys = [Path(cluster.directory.path, f"{kind}.key") for kind in KINDS]
     texts = [key.read_text() for key in keys]
@@ -229,6 +231,7 @@ def test_an_expired_ca_can_be_replaced(cluster: Cluster) -> None:
 
 
 def test_expired_certificates_are_replaced_before_the_plan(cluster: Cluster) -> None:
+    cluster.set(tls_member_lifetime="1095d")
     cluster.run()
     cluster.now = NOW + 4 * YEAR
     planned = cluster.plan()

@@ -43,6 +43,7 @@ from ..._machine.files import (
     modification_time,
     open_nofollow,
     reporting_os_errors,
+    require_regular,
     sync,
     write_atomically,
 )
@@ -475,8 +476,7 @@ def _open_regular(path: str) -> t.Iterator[t.BinaryIO]:
     :raises OSError: the file cannot be opened, or is not a regular file.
     """
     with open(path, "rb", opener=open_nofollow) as stream:
-        if not stat.S_ISREG(os.fstat(stream.fileno()).st_mode):
-            raise OSError(errno.EINVAL, "it is not a regular file")
+        require_regular(stream.fileno(), path)
         yield stream
 
 

@@ -133,6 +133,7 @@ class MemberSpec:
     discovery_endpoints: t.Annotated[tuple[str, ...], OnlyFor("discovery"), Items("URLs")] = ()
     discovery_size: t.Annotated[int, Scope.EQUAL, Needed.USERS, OnlyFor("discovery")] = 0
     discovery_user: t.Annotated[str, OnlyFor("discovery")] = ""
+    discovery_allow_logged_password: t.Annotated[bool, OnlyFor("discovery")] = False
     discovery_ca_path: t.Annotated[str, OnlyFor("discovery")] = ""
     discovery_client_cert: t.Annotated[str, OnlyFor("discovery")] = ""
     discovery_client_key: t.Annotated[str, OnlyFor("discovery")] = ""

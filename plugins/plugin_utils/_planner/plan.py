@@ -162,6 +162,7 @@ class PlanOptions:
     :ivar replace: the names in etcd_replace_members.
     :ivar replace_lost: whether a member that has lost its data may be replaced without being named.
     :ivar size: the number of members of a cluster that uses discovery, or 0 for all hosts. Further hosts run proxies.
+    :ivar refuses_logged_password: the hosts that log in to the discovery service, but may not log the password.
     :ivar users: whether the cluster requires authentication.
     :ivar again: whether this run has already changed the cluster.
     :ivar elsewhere: the names of other clusters' members, which are also valid in ``remove`` and ``replace``.
@@ -190,6 +191,7 @@ class PlanOptions:
     replace: tuple[str, ...] = ()
     replace_lost: bool = False
     size: int = 0
+    refuses_logged_password: tuple[str, ...] = ()
     users: bool = False
     again: bool = False
     elsewhere: tuple[str, ...] = ()

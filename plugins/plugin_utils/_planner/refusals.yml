@@ -385,6 +385,16 @@ Hosts:
       own playbook, set etcd_discovery_hosts to the hosts on which an earlier play has set up the service, with etcd_tls
       set to false. Or set etcd_discovery_endpoints to the client URLs of an existing or a public discovery service.
 
+  discovery-password-logged:
+    page: |
+      The members would log in to the [discovery service](../guides/discovery.md#the-discovery-service) with a password,
+      which etcd writes to its log.
+    reason: "{subject}: etcd would write etcd_discovery_password to its log at the first start"
+    remedy: >-
+      Set etcd_discovery_client_cert and etcd_discovery_client_key instead of etcd_discovery_user and
+      etcd_discovery_password. To accept that the log has the password, set etcd_discovery_allow_logged_password to
+      true.
+
   members-not-observable:
     page: |
       The playbook cannot query the running servers, usually because it lacks a
@@ -1076,7 +1086,8 @@ Members that join, move or leave:
         can connect, set etcd_verify_ports: false.
   member-cannot-be-spared:
     page: |
-      The cluster would [lose its quorum](../explanations/plan.md#safety-rules) while a member restarts. A reboot even
+      The cluster would [lose its quorum](../explanations/plan.md#safety-rules) while a member restarts, or
+      [joins as a second voter](../explanations/member-changes.md#a-new-member-joins-as-a-learner). A reboot even
       requires that all other voters are healthy, because it takes long, and another member could fail meanwhile.
     others-down:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
@@ -1091,6 +1102,13 @@ Members that join, move or leave:
       remedy: >-
         Run again with these hosts reachable and included, so that they can join first. Or set etcd_allow_downtime to
         true: writes then stop during the restart.
+    second-voter:
+      reason: >-
+        {subject} must join as a voter, because etcd is older than {version}, so the only voter would lose its quorum
+        until {subject} has started
+      remedy: >-
+        Upgrade the cluster to {version} or newer before you add hosts. Or add -e etcd_allow_downtime=true: if the new
+        server cannot start, the cluster stays down.
     unchecked:
       reason: start checks are skipped, but the quorum depends on the start of {subject}
       remedy: >-

@@ -29,6 +29,7 @@ etcd_discovery_token: ""
 etcd_discovery_size: 0
 etcd_discovery_user: ""
 etcd_discovery_password: ""
+etcd_discovery_allow_logged_password: false
 etcd_discovery_ca_path: ""
 etcd_discovery_client_cert: ""
 etcd_discovery_client_key: ""

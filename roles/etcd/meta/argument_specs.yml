@@ -104,9 +104,16 @@ argument_specs:
       etcd_discovery_password:
         description:
           - The password of O(etcd_discovery_user).
-          - The password appears in no task result, but etcd logs it at the first start.
+          - Requires O(etcd_discovery_allow_logged_password). Prefer O(etcd_discovery_client_cert).
         type: str
         default: ""
+      etcd_discovery_allow_logged_password:
+        description:
+          - Whether a bootstrap may use O(etcd_discovery_password), although etcd writes that password to its log at the
+            first start.
+        type: bool
+        default: false
+        version_added: 2.0.0
       etcd_discovery_ca_path:
         description: The path on each host of the CA certificates that verify the discovery service.
         type: str

@@ -25,6 +25,9 @@ def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool 
         cluster=cluster.name,
         users=bool(common.auth_user),
         size=common.discovery_size if common.bootstrap == "discovery" else 0,
+        refuses_logged_password=tuple(
+            spec.host for spec in cluster.specs if spec.discovery_user and not spec.discovery_allow_logged_password
+        ),
         again=cluster.round > 0,
         elsewhere=others,
         targets=cluster.targets,

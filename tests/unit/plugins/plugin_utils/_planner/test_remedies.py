@@ -835,6 +835,15 @@ CASES: dict[str, Case] = {
             "`etcd_discovery_hosts`": desired(2, bootstrap="discovery", discovery="v3"),
         },
     ),
+    "discovery-password-logged": Case(
+        lambda: discovering(3),
+        {
+            "set `etcd_discovery_client_cert`, or `etcd_discovery_allow_logged_password`": lambda _scene: {
+                "refuses_logged_password": ()
+            },
+        },
+        options={"refuses_logged_password": ("etcd2",)},
+    ),
     "members-not-observable/query": Case(
         lambda: denying(Scene()),
         {
@@ -1275,6 +1284,13 @@ CASES: dict[str, Case] = {
     "member-cannot-be-spared/absent-host": Case(
         lambda: Scene(2).more(3).set_desired(0, settings=CHANGED).leave_out(3),
         {"reach these hosts": lambda scene: scene.absent.clear(), "set `etcd_allow_downtime` to true": again},
+    ),
+    "member-cannot-be-spared/second-voter": Case(
+        lambda: Scene(1, version="3.5.19").more(2),
+        {
+            "upgrade to `3.5.20` first": lambda scene: scene.set_desired(0, version="3.5.20").desired.pop(),
+            "add `-e etcd_allow_downtime=true`": again,
+        },
     ),
     "member-cannot-be-spared/unchecked": Case(
         lambda: Scene(1).set_desired(0, settings=CHANGED),

@@ -305,10 +305,7 @@ def move_snapshot_into(snapshot: Snapshot, directory: str) -> Snapshot:
     of_others = {other.path for other in list_local_snapshots(directory) if set(snapshot.ids).isdisjoint(other.ids)}
     if target_path in of_others or not snapshot.cluster_id:
         target_path = "-".join([target_path[: -len(".db")], *snapshot.ids[:1]]) + ".db"
-    described = dataclasses.asdict(dataclasses.replace(snapshot, path=target_path))
-    if not snapshot.branches:
-        del described["branches"]  # earlier releases ignore a description with an unknown field
-    text = json.dumps(described, indent=1)
+    text = json.dumps(dataclasses.asdict(dataclasses.replace(snapshot, path=target_path)), indent=1)
     write_atomically(f"{target_path}.json", text, 0o600)
     os.chmod(snapshot.path, 0o600)
     move_atomically(snapshot.path, target_path)

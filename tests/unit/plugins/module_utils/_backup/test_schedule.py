@@ -25,6 +25,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule impor
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import write_gauges, write_metrics
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import (
+    HOST_TOOL,
+    STOPPED,
+    compute_digests,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServiceError
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import (
     DEFAULT_PYTHON,
@@ -38,6 +43,10 @@ from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 UNIT = "# Managed by quorum.etcd\n"
 FILES = {"config": "c", "environment": "e", "service": UNIT, "timer": UNIT}
+
+
+def is_running_current_tool(schedule: Schedule) -> bool:
+    return {STOPPED, HOST_TOOL}.isdisjoint(schedule.compare(compute_digests(FILES)))
 
 
 @pytest.fixture(autouse=True)
@@ -58,7 +67,7 @@ def test_scheduling_that_was_killed_is_completed_by_the_next_run(tmp_path: Path,
     systemd.kill_at = at
     with pytest.raises(Killed):
         schedule.write(FILES, check_mode=False)
-    assert schedule.digest() == "", "the run plans to schedule it again"
+    assert not is_running_current_tool(schedule), "the run plans to schedule it again"
     systemd.kill_at = 0
     systemd.verbs.clear()
     assert schedule.write(FILES, check_mode=False)
@@ -76,7 +85,7 @@ def test_timers_of_released_versions_are_replaced_while_they_run(tmp_path: Path)
     for kill_at in (1, 2, 3, 0):
         for path in former:
             path.touch()
-        assert schedule.digest() == ""
+        assert not is_running_current_tool(schedule)
         systemd.verbs.clear()
         systemd.kill_at = kill_at
         if kill_at:
@@ -86,7 +95,7 @@ def test_timers_of_released_versions_are_replaced_while_they_run(tmp_path: Path)
         else:
             assert schedule.write(archived, check_mode=False)
     assert sorted(os.listdir(config_dir)) == ["backup.env", "backup.json", "backup.pyz", "backup.sum", "python"]
-    assert schedule.digest()
+    assert is_running_current_tool(schedule)
     assert schedule.write(archived, check_mode=False) == []
     schedule.remove()
     assert os.listdir(config_dir) == []
@@ -98,12 +107,12 @@ def test_the_units_restart_with_another_host_tool(tmp_path: Path) -> None:
     former, present = (host_tool(tmp_path / "releases", change=change) for change in ("former", ""))
     Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=former).write(FILES, check_mode=False)
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=present)
-    assert schedule.digest() == ""
+    assert not is_running_current_tool(schedule)
     present.install("etcd")
-    assert schedule.digest() == ""
+    assert not is_running_current_tool(schedule)
     assert schedule.write(FILES, check_mode=True)
     assert schedule.write(FILES, check_mode=False)
-    assert schedule.digest()
+    assert is_running_current_tool(schedule)
     assert (tmp_path / "backup.pyz").samefile(present.path)
 
 
@@ -112,7 +121,7 @@ def test_an_older_collection_leaves_the_units_of_a_newer_tool_alone(tmp_path: Pa
     newer, present = (host_tool(tmp_path / "releases", version) for version in (VERSION + 1, VERSION))
     Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=newer).write(FILES, check_mode=False)
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path), tool=present)
-    assert schedule.digest()
+    assert is_running_current_tool(schedule)
     assert schedule.write(FILES, check_mode=False) == []
 
 
@@ -144,10 +153,10 @@ def test_the_timer_runs_the_interpreter_of_the_modules(tmp_path: Path) -> None:
     assert python.samefile(sys.executable)
     python.unlink()
     python.symlink_to("/usr/bin/python3.1")
-    assert schedule.digest() == ""
+    assert not is_running_current_tool(schedule)
     assert schedule.write(FILES, check_mode=False)
     assert python.samefile(sys.executable)
-    assert schedule.digest()
+    assert is_running_current_tool(schedule)
 
 
 def test_the_timer_has_the_name_of_python_that_an_upgrade_keeps(
@@ -159,13 +168,13 @@ def test_the_timer_has_the_name_of_python_that_an_upgrade_keeps(
     monkeypatch.setattr("sys.executable", str(version))
     schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
     schedule.write(FILES, check_mode=False)  # as long as the default is another version
-    assert schedule.digest()
+    assert is_running_current_tool(schedule)
     default.symlink_to(version)
     monkeypatch.setattr(f"{stable_interpreter_path.__module__}.DEFAULT_PYTHON", str(default))
-    assert schedule.digest() == "", "the next run schedules it again"
+    assert not is_running_current_tool(schedule), "the next run schedules it again"
     assert schedule.write(FILES, check_mode=False)
     assert os.readlink(tmp_path / "python") == str(default)
-    assert schedule.digest()
+    assert is_running_current_tool(schedule)
 
 
 def test_a_virtual_environment_keeps_its_python(tmp_path: Path) -> None:
@@ -283,11 +292,10 @@ def test_the_archiver_is_removed_when_it_is_no_longer_desired(tmp_path: Path) ->
     archived = {**FILES, "config": config, "log_service": UNIT}
     assert schedule.write(archived, check_mode=False)
     assert schedule.write(archived, check_mode=False) == []
-    with_log = schedule.digest()
     write_gauges({"cluster": "a", "metrics": str(tmp_path)}, "log_archive", {"interval_seconds": 60})
     assert schedule.write({**FILES, "config": config}, check_mode=False)
     assert schedule.write({**FILES, "config": config}, check_mode=False) == []
-    assert schedule.digest() not in ("", with_log)
+    assert schedule.compare(compute_digests(archived))
     assert not [path.name for path in tmp_path.rglob("*log*")]
 
 
@@ -317,10 +325,10 @@ def test_a_stopped_unit_is_started_again(tmp_path: Path, unit: str) -> None:
     files = {**FILES, "log_service": UNIT}
     schedule.write(files, check_mode=False)
     systemd.stopped = {unit}
-    assert schedule.digest() == "", "the run plans to schedule it again"
+    assert not is_running_current_tool(schedule), "the run plans to schedule it again"
     assert schedule.write(files, check_mode=False)
     assert not systemd.stopped
-    assert schedule.digest()
+    assert is_running_current_tool(schedule)
 
 
 def test_units_that_are_ordered_after_a_pending_job_are_not_awaited(tmp_path: Path) -> None:
@@ -366,9 +374,9 @@ def test_a_timer_without_its_configuration_is_no_schedule(installed: Schedule) -
 
 
 def test_check_mode_changes_nothing(installed: Schedule, systemd: FakeSystemd) -> None:
-    before = installed.digest()
+    before = installed.read_diff_text()
     assert installed.write(FILES, check_mode=True)
-    assert (installed.digest(), systemd.verbs) == (before, [])
+    assert (installed.read_diff_text(), systemd.verbs) == (before, [])
 
 
 def test_only_root_can_read_the_secrets_and_no_diff_shows_them(installed: Schedule, tmp_path: Path) -> None:
@@ -379,7 +387,7 @@ def test_only_root_can_read_the_secrets_and_no_diff_shows_them(installed: Schedu
 
 def test_an_archiver_that_was_disabled_is_enabled_again(installed: Schedule, tmp_path: Path) -> None:
     (tmp_path / "etc/systemd/system/multi-user.target.wants/etcd-backup-log.service").unlink()
-    assert installed.digest() == ""
+    assert not is_running_current_tool(installed)
 
 
 @pytest.mark.parametrize(("output", "is_running"), [("active\nactivating\n", True), ("", False)])
@@ -387,7 +395,7 @@ def test_an_archiver_that_systemd_restarts_counts_as_running(
     installed: Schedule, tmp_path: Path, output: str, is_running: bool
 ) -> None:
     schedule = Schedule("etcd", str(tmp_path), mock.Mock(return_value=(0, output, "")), root=str(tmp_path))
-    assert bool(schedule.digest()) == is_running
+    assert is_running_current_tool(schedule) == is_running
 
 
 @pytest.mark.parametrize(("code", "has_failed"), [(0, True), (1, False)])
@@ -459,9 +467,9 @@ def test_the_link_to_the_host_tool_is_repaired(tmp_path: Path, systemd: FakeSyst
         link.rename(config_dir / (".backup.pyz.new" if damage == "killed before the rename" else "moved"))
     if damage == "other target":
         link.symlink_to("moved")
-    assert schedule.digest() == ""
+    assert not is_running_current_tool(schedule)
     schedule.write(FILES, check_mode=False)
-    assert schedule.digest()
+    assert is_running_current_tool(schedule)
     assert os.readlink(link) == tool.path
 
 

@@ -210,15 +210,12 @@ def test_hidden_files_and_other_json_files_are_no_snapshots(tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize("branches", [(), (str(Branch("c1", "c0", REPLACEMENT, 1)),)])
-def test_a_stored_snapshot_is_private_and_only_lists_branches_if_it_has_any(
-    tmp_path: Path, branches: tuple[str, ...]
-) -> None:
-    """Earlier releases ignore a description with an unknown field."""
+def test_a_stored_snapshot_is_private_and_keeps_its_branches(tmp_path: Path, branches: tuple[str, ...]) -> None:
     taken = write(Path(tempfile.mkdtemp(dir=tmp_path)), 5, branches=branches)
     path = tmp_path / "etcd-5.db"
     assert move_snapshot_into(taken, str(tmp_path)).path == str(path)
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
-    assert ("branches" in json.loads(Path(f"{path}.json").read_text())) == bool(branches)
+    assert json.loads(Path(f"{path}.json").read_text())["branches"] == list(branches)
 
 
 def test_a_point_in_time_has_the_id_of_its_cluster_in_its_name(tmp_path: Path) -> None:

@@ -17,8 +17,6 @@ An instance has these files::
 from __future__ import annotations
 
 import contextlib
-import hashlib
-import json
 import os
 import stat
 import time
@@ -124,15 +122,6 @@ class InstalledSchedule:
     def foreign_units(self) -> list[str]:
         """Return the paths of unit files that have the schedule's names, but that another tool has written."""
         return [path for path in self._unit_paths if read_text(path) and not is_managed_unit(path)]
-
-    def digest(self) -> str:
-        """Return a SHA-256 digest of the installed units, configuration and secrets, for the option ``backup_digest``.
-
-        The result is empty if the units are not running properly, or if they run another version of the host tool.
-        """
-        if not self._is_running or self._is_outdated():
-            return ""
-        return hashlib.sha256(json.dumps(self._read_files(), sort_keys=True).encode()).hexdigest()
 
     def _is_outdated(self) -> bool:
         """Return whether any script of an earlier release still exists, or the units do not run the desired host tool.

@@ -17,6 +17,7 @@ from ..._ansible.hosts import OBSERVED
 from ..._controller_state.ownership import record_new_cluster_id, record_successor_id
 from ..._controller_state.tls.directory import CLIENTS, PEERS, Directory
 from ..._controller_state.tls.secure import make_signer
+from ..._desired.tls import parse_member_lifetime
 from ..._planner.plan import CERTIFY, RESTORE, HostPlan, HostStep
 from ..._planner.refusals import Refusals
 from ..._planner.step_options import PrepareOptions
@@ -158,6 +159,7 @@ def _make_signer(plan: HostPlan, directory: Directory) -> Sign:
         plan.certificates,
         {CLIENTS: trusted["client_trust"], PEERS: trusted["peer_trust"]},
         Refusals(plan.cluster, again=True),
+        configured_lifetime=parse_member_lifetime(plan.spec["tls_member_lifetime"]),
     )
 
 

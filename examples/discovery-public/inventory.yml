@@ -17,7 +17,3 @@ etcd:
     etcd_discovery_protocol: public
     etcd_discovery_endpoints:
       - https://discovery.etcd.io
-
-    # Discard previous values after an hour, so that they do not fill the database.
-    etcd_settings:
-      auto-compaction-retention: 1h

@@ -30,7 +30,3 @@ etcd:
     etcd_bootstrap: discovery
     etcd_discovery_protocol: v3
     etcd_discovery_size: 3
-
-    # Discard previous values after an hour, so that they do not fill the database.
-    etcd_settings:
-      auto-compaction-retention: 1h

@@ -16,10 +16,6 @@ etcd:
     etcd_dns_domain: etcd.example.com
     dnsmasq_manage_resolv_conf: true  # makes the members resolve their names with dnsmasq
 
-    # Discard previous values after an hour, so that they do not fill the database.
-    etcd_settings:
-      auto-compaction-retention: 1h
-
 # The hosts that serve the records. If your own DNS has them, remove this group and dnsmasq_manage_resolv_conf.
 dns:
   hosts:

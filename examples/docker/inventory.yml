@@ -14,10 +14,6 @@ etcd:
     etcd_tls: true
     etcd_version: 3.6.18
 
-    # Discard previous values after an hour, so that they do not fill the database.
-    etcd_settings:
-      auto-compaction-retention: 1h
-
     etcd_deployment: docker
     etcd_container_network: bridge
     etcd_container_engine_install: true

@@ -17,10 +17,6 @@ etcd:
     etcd_users:
       patroni: {password: "{{ patroni_etcd_password }}", readwrite: [/service/*]}
 
-    # Patroni never compacts. Discard previous values after an hour, so that they do not fill the database.
-    etcd_settings:
-      auto-compaction-retention: 1h
-
 postgresql:
   hosts:
     db1:

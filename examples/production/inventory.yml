@@ -31,9 +31,6 @@ etcd:
     etcd_backup_restic: "{{ vault_restic }}"
 
     etcd_settings:
-      # Discard previous values after an hour, so that they do not fill the database.
-      auto-compaction-mode: periodic
-      auto-compaction-retention: 1h
       # Security audits ask for these values.
       auto-tls: false
       peer-auto-tls: false

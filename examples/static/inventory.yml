@@ -14,7 +14,3 @@ etcd:
     etcd_version: 3.6.18
 
     etcd_bootstrap: static
-
-    # Discard previous values after an hour, so that they do not fill the database.
-    etcd_settings:
-      auto-compaction-retention: 1h

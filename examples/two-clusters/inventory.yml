@@ -25,7 +25,3 @@ etcd:
   vars:
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true
-
-    # Discard previous values after an hour, so that they do not fill the database.
-    etcd_settings:
-      auto-compaction-retention: 1h

@@ -33,7 +33,7 @@ def test_the_tasks_on_the_cluster_of_the_readme(tmp_path: Path) -> None:
     with lab([*MEMBERS, "etcd4", "etcd5"]) as hosts, walk_through(list(hosts.values())) as walkthrough:
         cluster = Cluster(hosts, len(MEMBERS), tmp_path, {})
         install_collection(walkthrough.reader)
-        walkthrough.follow(common_tasks.CREATE)
+        create_cluster(walkthrough)
         hosts["etcd1"].run("etcdctl put greeting hello")
 
         for follow_task in (
@@ -76,7 +76,7 @@ def test_the_loss_and_the_return_of_a_majority(tmp_path: Path) -> None:
     with lab([*MEMBERS, "etcd4", "etcd5"]) as hosts, walk_through(list(hosts.values())) as walkthrough:
         lost = [hosts["etcd2"], hosts["etcd3"]]
         install_collection(walkthrough.reader)
-        walkthrough.execute(common_tasks.CREATE)
+        create_cluster(walkthrough)
         hosts["etcd1"].run("etcdctl put greeting hello")
         for host in lost:
             host.run("systemctl stop etcd")
@@ -95,7 +95,7 @@ def test_the_return_of_a_majority_after_a_failed_restore(tmp_path: Path) -> None
     with lab([*MEMBERS, "etcd4", "etcd5"]) as hosts, walk_through(list(hosts.values())) as walkthrough:
         lost, new = [hosts["etcd2"], hosts["etcd3"]], [hosts["etcd4"], hosts["etcd5"]]
         install_collection(walkthrough.reader)
-        walkthrough.execute(common_tasks.CREATE)
+        create_cluster(walkthrough)
         for host in lost:
             host.run("systemctl stop etcd")
         for host in new:
@@ -120,6 +120,16 @@ def test_the_return_of_a_majority_after_a_failed_restore(tmp_path: Path) -> None
 
         Cluster(hosts, len(hosts), tmp_path, {}).check()
         assert {host.run("etcdctl get greeting --print-value-only") for host in hosts.values()} == {"returned\n"}
+
+
+def create_cluster(walkthrough: Walkthrough) -> None:
+    """Create the README's cluster with the release that the guides show, and from which they upgrade."""
+    inventory, command = common_tasks.CREATE.read_steps()
+    assert isinstance(inventory, Edit)
+    assert isinstance(command, Command)
+    walkthrough.edit_inventory(inventory)
+    walkthrough.edit_inventory(common_tasks.PIN_VERSION)
+    walkthrough.run(command.line)
 
 
 def run_to_failure(walkthrough: Walkthrough, command: str) -> str:

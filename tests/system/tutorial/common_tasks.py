@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
+
 from .page import GUIDES, README
-from .tasks import Task
+from .tasks import Edit, Task
 
 PREVIEW = Task(GUIDES / "concepts.md", "Preview a run")
 CREATE = Task(README, "Create a cluster")
@@ -31,3 +33,7 @@ REJOIN = Task(GUIDES / "disaster.md", "If a machine comes back")
 DEFRAGMENT = Task(GUIDES / "schedule.md", "Defragment on a schedule")
 ROTATE_CA = Task(GUIDES / "tls.md", "Rotate the CA")
 RESET_ROOT_PASSWORD = Task(GUIDES / "authentication.md", "Reset a lost root password")
+
+# The README's inventory names no release. The guides show a cluster with this release, which can still be upgraded.
+_LAST_LINE = "    ansible_python_interpreter: /usr/bin/python3\n"
+PIN_VERSION = Edit(_LAST_LINE, f"{_LAST_LINE}    etcd_version: {ETCD_3_6}\n")

@@ -55,12 +55,6 @@ def test_only_the_local_example_has_a_fixed_bootstrap_token(inventory: Path) -> 
     assert ("etcd_bootstrap_token" in inventory.read_text()) == (inventory.parent.name == "local")
 
 
-@each_inventory
-def test_the_cluster_compacts_unless_kubernetes_does_or_it_is_a_demo(inventory: Path) -> None:
-    settings = yaml.safe_load(inventory.read_text())["etcd"]["vars"].get("etcd_settings", {})
-    assert ("auto-compaction-retention" in settings) == (inventory.parent.name not in ("kubernetes", "local"))
-
-
 @pytest.mark.parametrize(
     "scenario", sorted(EXAMPLES.parent.glob("molecule/*/molecule.yml")), ids=lambda path: path.parent.name
 )

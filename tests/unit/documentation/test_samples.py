@@ -290,6 +290,8 @@ def test_the_edits_of_the_manual_fit_the_inventory_of_the_readme() -> None:
         for step in task.read_steps():
             if isinstance(step, Edit):
                 inventory = step.apply(inventory)
+        if task == common_tasks.CREATE:
+            inventory = common_tasks.PIN_VERSION.apply(inventory)
     assert list(yaml.safe_load(inventory)["etcd"]["hosts"]) == ["etcd1", "etcd2", "etcd5"]
 
 

@@ -40,8 +40,6 @@ from .agreement import check_equal_values
 from .ignored_variables import note_ignored_variables
 from .validate_host import as_directory, check_host, effective_data_dir, is_inside
 
-_COMPACTION = "auto-compaction-retention"
-
 
 def check_cluster(specs: t.Sequence[MemberSpec]) -> tuple[ValidationError, ...]:
     """Return all errors in the specs of one cluster, including conflicts between its hosts.
@@ -148,11 +146,6 @@ def warnings(
         tolerated = members - quorum(members)
         failures = "1 failure" if tolerated == 1 else f"{tolerated} failures"
         yield f"{members} members tolerate only {failures}, as {members - 1} members do"
-    if is_new and not is_discovery_service(specs) and not any(_COMPACTION in spec.settings for spec in specs):
-        yield (
-            f"etcd keeps all old values until its database is full: set {_COMPACTION} in etcd_settings, except for "
-            "Kubernetes, which compacts by itself [history-kept]"
-        )
     yield from note_ignored_variables(specs)
     yield from user_warnings(cluster_values(specs).users)
     plain = [spec.host for spec in specs if _serves_without_tls(spec)]

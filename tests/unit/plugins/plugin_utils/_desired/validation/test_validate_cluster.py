@@ -379,20 +379,6 @@ def test_members_must_listen_at_their_peer_url(changes: dict[str, t.Any], expect
     assert not errors_of(spec(1, **changes)), "there are no others"
 
 
-@pytest.mark.parametrize(
-    ("settings", "is_new", "is_noted"),
-    [
-        ({}, True, True),
-        ({}, False, False),
-        ({"auto-compaction-retention": "1h"}, True, False),
-        ({"auto-compaction-retention": "0"}, True, False),
-    ],
-)
-def test_a_new_cluster_without_compaction_is_noted(settings: dict[str, str], is_new: bool, is_noted: bool) -> None:
-    notes = warnings([spec(settings=settings)], 1, is_new=is_new)
-    assert any(mentions(note, "auto-compaction-retention", "Kubernetes") for note in notes) is is_noted
-
-
 def test_the_discovery_service_is_not_advised_to_use_tls() -> None:
     service = [spec(discovery_hosts=("etcd1",))]
     (note,) = warnings(service, 1, is_new=True)

@@ -100,7 +100,7 @@ options:
   show_values:
     description:
       - Whether to show values in diff mode, and to return RV(value) and RV(previous).
-      - If a value is a secret, also set C(no_log) on the task, because Ansible logs the arguments of a task.
+      - The values never appear in the host's log. Ansible prints the items of a loop, so use O(data) for secrets.
     type: bool
     default: false
 notes:
@@ -268,7 +268,7 @@ def main() -> None:
         required_if=[["state", "present", ["value", "data"], True]],
         mutually_exclusive=[["data", "key"], ["data", "value"], ["data", "cas"]],
     )
-    run_module(act, spec)
+    run_module(act, spec, unlogged_options=("value", "data"))
 
 
 if __name__ == "__main__":

@@ -8,9 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .compat import unmask_in_result
+from .compat import HIDDEN, unmask_in_result
 
-_HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"  # as Ansible shows it
 # Options that mix secrets with ordinary values, such as the URL of a repository, or that are only hidden for their
 # size. No result contains their secrets. Other dictionaries stay masked, as their values may be in a server's log.
 _MIXED_OPTIONS = ("restic", "files", "host_tool")
@@ -20,13 +19,13 @@ def hide_secret_options(module: t.Any) -> dict[str, t.Any]:
     """Stop Ansible from masking passwords as substrings of the result, and hide the secret options instead.
 
     Return a dictionary that the module must add to its result. It contains an ``invocation`` with a placeholder for
-    each secret option, and is empty if no secret option is set. This is safe because no result of this collection
-    contains a password, except in the ``invocation`` that Ansible would add.
+    each secret or unlogged option, and is empty without such options. This is safe because no result of this
+    collection contains a password, except in the ``invocation`` that Ansible would add.
 
     ansible-core 2.22 and newer still mask all secret options in the output of the run.
     """
     secrets: list[tuple[str, t.Any]] = []
-    shown = _replace_secrets(module.argument_spec, module.params, secrets)
+    shown = _replace_secrets(module.argument_spec, module.loggable_params, secrets)
     unmasked, masked = set(), set()
     for name, secret in secrets:
         values = set(map(str, _values_in(secret)))
@@ -35,7 +34,7 @@ def hide_secret_options(module: t.Any) -> dict[str, t.Any]:
         else:
             unmasked |= values
     unmask_in_result(module, unmasked - masked)
-    return {"invocation": {"module_args": shown}} if secrets else {}
+    return {"invocation": {"module_args": shown}} if secrets or module.unlogged_options else {}
 
 
 def _values_in(secret: t.Any) -> t.Iterable[t.Any]:
@@ -58,7 +57,7 @@ def _replace_secrets(
         spec = spec_by_name.get(name, {})
         if value and spec.get("no_log"):
             secrets.append((name, value))
-            shown[name] = _HIDDEN
+            shown[name] = HIDDEN
         elif value and spec.get("options"):
             entries = value if isinstance(value, list) else [value]
             replaced = [_replace_secrets(spec["options"], entry, secrets) for entry in entries]

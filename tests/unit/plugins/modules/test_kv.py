@@ -11,6 +11,7 @@ import typing as t
 from unittest import mock
 
 import pytest
+from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import keys
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, Write
@@ -46,6 +47,32 @@ def call(cluster: FakeCluster, capfd: pytest.CaptureFixture[str]) -> t.Callable[
 
 
 Call = t.Callable[..., Result]
+
+
+@pytest.mark.parametrize(
+    ("options", "fails"),
+    [
+        ({"key": "/db", "value": "swordfish"}, False),
+        ({"key": "/db", "value": {"password": ["swordfish"]}, "user": "root", "password": "secret"}, False),
+        ({"data": {"/db": "swordfish"}}, False),
+        ({"key": "", "value": "swordfish"}, True),
+        ({"key": "/db", "value": "swordfish", "misspelled": True}, True),
+    ],
+)
+def test_values_are_neither_logged_nor_returned(
+    cluster: FakeCluster, capfd: pytest.CaptureFixture[str], options: Result, fails: bool
+) -> None:
+    arguments = {"endpoints": [cluster.members["n1"].url], "_ansible_diff": True, **options}
+    with patch_module_args(arguments), mock.patch.object(AnsibleModule, "log") as log, pytest.raises(SystemExit):
+        kv.main()
+    output = capfd.readouterr().out
+    assert json.loads(output).get("failed", False) == fails
+    assert "swordfish" not in output + str(log.call_args_list)
+    assert fails or (log.called and b"swordfish" in cluster.keys[b"/db"][0])
+
+
+def test_a_value_is_not_masked_in_the_result(call: Call) -> None:
+    assert call(data={"/apps/apple": "app"})["written"] == ["/apps/apple"]
 
 
 def value_of(cluster: FakeCluster, key: bytes) -> bytes | None:

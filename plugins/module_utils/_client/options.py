@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from .._core.address import without_credentials
+from .._core.errors import InvalidInput
 
 DEFAULT_ENDPOINT = "http://127.0.0.1:2379"
 _GO_FALSE = ("0", "f", "F", "false", "False", "FALSE")
@@ -58,3 +59,18 @@ def login_from_environment(environment: t.Mapping[str, str]) -> dict[str, str]:
     if password is not None:
         login["password"] = password
     return login
+
+
+def has_ambiguous_user(environment: t.Mapping[str, str]) -> bool:
+    """Return whether ``ETCDCTL_USER`` is either a name with a colon, or a name and a second password."""
+    return ":" in login_from_environment(environment).get("user", "")
+
+
+def refuse_ambiguous_user(environment: t.Mapping[str, str]) -> None:
+    """Raise ``InvalidInput`` if a password could become a part of the user's name, which Ansible and etcd log."""
+    if has_ambiguous_user(environment):
+        raise InvalidInput(
+            "ETCDCTL_USER has the format name:password, but ETCDCTL_PASSWORD has another password.",
+            remedy="Set ETCDCTL_USER to the name alone, or unset ETCDCTL_PASSWORD. If the name contains a colon, pass "
+            "it with login_user and login_password.",
+        )

@@ -14,12 +14,19 @@ import typing as t
 from ansible.module_utils import basic
 from ansible.module_utils.errors import AnsibleFallbackNotFound
 
-from .._client.options import DEFAULT_ENDPOINT, endpoints_from_params, login_from_environment
+from .._client.options import (
+    DEFAULT_ENDPOINT,
+    endpoints_from_params,
+    has_ambiguous_user,
+    login_from_environment,
+    refuse_ambiguous_user,
+)
 from .._client.transport import Connection
 from .._core.errors import InvalidInput, QuorumError, with_outage_remedy
 from .._core.model import dataclass_from_mapping
 from .._core.text import without_control_characters
 from .._machine.bugs import describe_bug
+from .compat import ModuleWithUnloggedOptions
 from .secret_options import hide_secret_options
 
 Result = t.Dict[str, t.Any]
@@ -40,7 +47,12 @@ class ArgumentSpec(t.Dict[str, t.Any]):
                 self[name] = {**former, **entries} if isinstance(entries, dict) else [*former, *entries]
 
 
-def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpec, *errors: type[Exception]) -> None:
+def run_module(
+    act: t.Callable[[basic.AnsibleModule], Result],
+    spec: ArgumentSpec,
+    *errors: type[Exception],
+    unlogged_options: t.Collection[str] = (),
+) -> None:
     """Create the ``AnsibleModule``, call ``act`` with it, and exit with the result or the error.
 
     ``act`` returns the result, which may include ``diff`` and ``warnings`` for Ansible to show. A ``QuorumError`` makes
@@ -49,13 +61,17 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
 
     ``act`` finds normalized URLs in the option ``endpoints``. Secret options are hidden in the result, and control
     characters are escaped in errors and warnings.
+
+    :param unlogged_options: options that may contain secrets. They are hidden, but their values are not masked.
     """
-    module = basic.AnsibleModule(supports_check_mode=True, **spec)
+    module = ModuleWithUnloggedOptions(unlogged_options, supports_check_mode=True, **spec)
     # Ansible activates the host's locale, but a full disk or a denied access is recognized by its English message.
     locale.setlocale(locale.LC_MESSAGES, "C")
     if "endpoints" in spec["argument_spec"]:
         module.params["endpoints"] = endpoints_from_params(module.params, os.environ)
     try:
+        if _takes_user_from_environment(module):
+            refuse_ambiguous_user(os.environ)
         result = {"changed": False, **act(module)}
     except QuorumError as error:
         _fail(module, with_outage_remedy(error))
@@ -68,6 +84,14 @@ def run_module(act: t.Callable[[basic.AnsibleModule], Result], spec: ArgumentSpe
     if not module._diff:
         result.pop("diff", None)
     module.exit_json(**result, **hide_secret_options(module))
+
+
+def _takes_user_from_environment(module: basic.AnsibleModule) -> bool:
+    """Return whether the module has a login whose user is still unset, although ``ETCDCTL_USER`` could set it."""
+    return any(
+        option.get("fallback") == _USER_FALLBACK and module.params[name] is None
+        for name, option in module.argument_spec.items()
+    )
 
 
 def _fail(module: basic.AnsibleModule, error: QuorumError) -> None:
@@ -98,7 +122,7 @@ def connection_spec() -> ArgumentSpec:
         "client_cert": {"type": "path", "fallback": (_variable_fallback, ["ETCDCTL_CERT"])},
         "client_key": {"type": "path", "no_log": False, "fallback": (_variable_fallback, ["ETCDCTL_KEY"])},
         "validate_certs": {"type": "bool", "default": True},
-        "user": {"type": "str", "aliases": ["login_user"], "fallback": (_login_fallback, ["user"])},
+        "user": {"type": "str", "aliases": ["login_user"], "fallback": _USER_FALLBACK},
         "password": {
             "type": "str",
             "aliases": ["login_password"],
@@ -211,6 +235,10 @@ def _variable_fallback(name: str) -> str:
 def _login_fallback(option: str) -> str:
     """Return the value of the option ``user`` or ``password`` from the environment."""
     login = login_from_environment(os.environ)
-    if option not in login:
+    # Ansible logs the user before the module can refuse it.
+    if option not in login or (option == "user" and has_ambiguous_user(os.environ)):
         raise AnsibleFallbackNotFound
     return login[option]
+
+
+_USER_FALLBACK = (_login_fallback, ["user"])

@@ -16,7 +16,12 @@ from ansible.utils.display import Display
 from ...module_utils._client.auto import AutoTransport
 from ...module_utils._client.client import Client
 from ...module_utils._client.keys import open_clients
-from ...module_utils._client.options import DEFAULT_ENDPOINT, endpoints_from_params, login_from_environment
+from ...module_utils._client.options import (
+    DEFAULT_ENDPOINT,
+    endpoints_from_params,
+    login_from_environment,
+    refuse_ambiguous_user,
+)
 from ...module_utils._client.transport import TransportFactory
 from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._module_support.argspec import connection_from_params
@@ -44,6 +49,8 @@ def open_plugin_clients(options: t.Mapping[str, t.Any]) -> t.ContextManager[list
     :raises InvalidInput: a connection option is not valid.
     """
     given_login = {name: str(options[name]) for name in ("user", "password") if options[name] is not None}
+    if "user" not in given_login:
+        refuse_ambiguous_user(os.environ)
     params = {**_without_empty_variables(options), "password": "", **login_from_environment(os.environ), **given_login}
     params["endpoints"] = endpoints_from_params(params, os.environ)
     transport = params["transport"]

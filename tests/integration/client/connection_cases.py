@@ -163,7 +163,7 @@ def verify_restore(cell: Cell) -> None:
 
 def restore_key(cell: Cell) -> None:
     cell.site.etcdctl("put", "/saved", "overwritten")
-    cell.run("restore_keys", snapshot=cell.site.snapshot, prefixes=["/saved"])
+    cell.run("restore_keys", snapshot=cell.site.snapshot, prefixes=["/saved"], overwrite=True)
     assert cell.site.read_value("/saved") == "original"
 
 

@@ -183,14 +183,14 @@ def empty_variables(lab: Lab) -> Route:
 
 
 def secure_transport(lab: Lab) -> Route:
-    """The name of the user has a colon, and only a variable asks for TLS."""
+    """The name of the user has a colon and overrides the environment, and only a variable asks for TLS."""
     variables = {
         "ETCDCTL_ENDPOINTS": ",".join(addresses(lab.usual)),
         "ETCDCTL_INSECURE_TRANSPORT": "false",
-        "ETCDCTL_USER": USER_WITH_COLON,
+        "ETCDCTL_USER": "root:outdated",
         "ETCDCTL_PASSWORD": PASSWORD,
     }
-    return Route(lab.usual, {"timeout": 30, "validate_certs": False}, variables)
+    return Route(lab.usual, {"timeout": 30, "validate_certs": False, "login_user": USER_WITH_COLON}, variables)
 
 
 def advertised_http_urls(lab: Lab) -> Route:
@@ -337,6 +337,18 @@ def test_a_password_in_an_endpoint_is_rejected_and_not_repeated(lab: Lab, plugin
         lab.usual, endpoints=f"https://root:{PASSWORD},rest@{addresses(lab.usual)[0]}", login_password="other"
     )
     with pytest.raises(TaskFailed, match="login_password") as failure:
+        TASKS[plugin](Cell(route.site, route.options, tmp_path, 0))
+    assert PASSWORD not in str(failure.value)
+
+
+@pytest.mark.parametrize("plugin", ["lookup/kv", "modules/auth", "modules/kv_info", "modules/snapshot", "modules/user"])
+def test_a_password_never_becomes_a_part_of_the_user_name(
+    lab: Lab, plugin: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    route = environment(lab)
+    for name, value in {**route.environment, "ETCDCTL_PASSWORD": "outdated"}.items():
+        monkeypatch.setenv(name, value)
+    with pytest.raises(TaskFailed, match="ETCDCTL_USER") as failure:
         TASKS[plugin](Cell(route.site, route.options, tmp_path, 0))
     assert PASSWORD not in str(failure.value)
 

@@ -136,7 +136,7 @@ def test_the_connection_can_come_from_etcdctl_variables(validated: t.Callable[..
         ({"ETCDCTL_USER": "root:secret"}, "root", "secret"),
         ({"ETCDCTL_USER": "root:se:cret"}, "root", "se:cret"),
         ({"ETCDCTL_USER": "root:secret", "ETCDCTL_PASSWORD": ""}, "root", "secret"),
-        ({"ETCDCTL_USER": "team:ops", "ETCDCTL_PASSWORD": "other"}, "team:ops", "other"),
+        ({"ETCDCTL_USER": "team:ops", "ETCDCTL_PASSWORD": "other"}, None, "other"),
         ({"ETCDCTL_USER": "root:"}, "root", ""),
         ({"ETCDCTL_USER": ""}, None, None),
     ],

@@ -61,7 +61,7 @@ def connected_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
             raise
         return module_binaries(params)  # a point in time can be built without the cluster
     programs = module_binaries({**params, "endpoints": [source.endpoint]})
-    programs.member_urls = source.member_urls
+    programs.member_urls, programs.task_urls = source.member_urls, connection.task_urls
     return programs
 
 
@@ -86,7 +86,9 @@ def module_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
     directory = params["programs"] or os.path.dirname(shutil.which("etcdctl") or "")
     if not directory:
         raise InvalidInput("etcdctl is not installed.", remedy="Set programs to the directory that has it.")
-    return Binaries(directory, variables)
+    programs = Binaries(directory, variables)
+    programs.task_urls = connection.task_urls
+    return programs
 
 
 def load_release_binaries(release: str, config_dir: str, run: RunCommand, owner: Ids | None = None) -> Binaries:

@@ -92,10 +92,12 @@ class Binaries:
     :ivar expected_cluster_id: the cluster that the member must belong to, or an empty string for any cluster.
     :ivar member_urls: by member ID, the client URLs to use instead of all advertised URLs. etcdctl waits for its whole
         timeout at each URL that this host cannot reach.
+    :ivar task_urls: all URLs that the task names, if etcdctl's environment has only one of them.
     """
 
     expected_cluster_id = ""
     member_urls: t.Mapping[str, str] | None = None
+    task_urls: t.Sequence[str] = ()
 
     def __init__(
         self,
@@ -122,7 +124,7 @@ class Binaries:
 
     def may_connect_to(self, url: str) -> bool:
         """Return whether etcdctl has no login, or may send its login to a URL that a member advertises."""
-        endpoints = self.connection.get("ETCDCTL_ENDPOINTS", "").split(",")
+        endpoints = self.task_urls or self.connection.get("ETCDCTL_ENDPOINTS", "").split(",")
         return not self.connection.get("ETCDCTL_USER") or may_send_login(url, endpoints)
 
     def run_etcdctl(self, *words: str, endpoint: str = "") -> t.Any:

@@ -12,9 +12,13 @@ from pathlib import Path
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.module_binaries import module_binaries
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.module_binaries import (
+    connected_binaries,
+    module_binaries,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.source_member import SourceMember
 from ansible_collections.quorum.etcd.plugins.module_utils._module_support.argspec import (
     ArgumentSpec,
     backups_spec,
@@ -24,9 +28,13 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 
-def binaries_for(**options: t.Any) -> Binaries:
+def params_for(**options: t.Any) -> dict[str, t.Any]:
     spec = ArgumentSpec({}, connection_spec(), backups_spec())
-    return module_binaries(ArgumentSpecValidator(**spec).validate(options).validated_parameters)
+    return dict(ArgumentSpecValidator(**spec).validate(options).validated_parameters)
+
+
+def binaries_for(**options: t.Any) -> Binaries:
+    return module_binaries(params_for(**options))
 
 
 def test_binaries_that_are_not_in_path_must_be_named(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
@@ -47,6 +55,19 @@ def test_etcdctl_gets_the_connection_options(client_key: str | None, key_file: s
         "ETCDCTL_CERT": "/client.pem",
         "ETCDCTL_KEY": key_file,
     }
+
+
+@pytest.mark.parametrize(("second_url", "is_allowed"), [("https://n1:2379", False), ("http://n1:2379", True)])
+def test_all_endpoints_decide_where_etcdctl_logs_in(
+    monkeypatch: pytest.MonkeyPatch, second_url: str, is_allowed: bool
+) -> None:
+    monkeypatch.setattr(
+        f"{module_binaries.__module__}.choose_source_member", lambda urls, _connect: SourceMember(urls[0])
+    )
+    endpoints = ["http://127.0.0.1:2379", second_url]
+    params = params_for(programs="/bin", endpoints=endpoints, user="root", password="sesame")
+    for binaries in (module_binaries(params), connected_binaries({**params, "moment": None})):
+        assert binaries.may_connect_to("http://192.0.2.12:2379") == is_allowed
 
 
 def test_an_instance_provides_the_binaries_and_the_connection_but_not_the_login(tmp_path: Path) -> None:

@@ -22,6 +22,7 @@ from ....module_utils._core.settings.listen_addresses import (
     unassigned_addresses,
 )
 from ....module_utils._core.settings.unit import conflicting_drop_ins
+from ....module_utils._core.version import MIN_VERSION_FOR_PROMOTION
 from ..hosts.adoption import separate_config_dir
 from ..hosts.data_directory import make_space
 from ..messages import Message, PlanWarning, select_refusals
@@ -44,7 +45,9 @@ def check_start(view: ClusterView, step: Step, *, is_essential: bool) -> t.Itera
     yield from map(PlanWarning, warnings)
     if step.add == "voter":
         voter_count = sum(not member.is_learner and member.id != step.remove for member in view.known_members)
-        if len(view.healthy_voters()) < quorum(voter_count + 1):
+        if voter_count == 1 and not view.options.allow_downtime:
+            yield make_refusal("member-cannot-be-spared/second-voter", step.host, version=MIN_VERSION_FOR_PROMOTION)
+        elif len(view.healthy_voters()) < quorum(voter_count + 1):
             yield from require_consent_to_skip(view, step.host)
 
 

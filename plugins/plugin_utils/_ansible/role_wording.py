@@ -32,6 +32,7 @@ _MEMBERSHIP = {
     "and use client URLs of voters as endpoints": "for example with quorum.etcd.site",
     "Use client URLs of its voters as endpoints, and start those that are down.": "Start the voters that are down.",
 }
+_MEMBER_VERSIONS = "etcd_version, or etcd_upgrade_through for an intermediate release of an upgrade"
 _VALID_VALUES = {"the module's documentation": "the documentation of these variables"}
 
 COMMON_PHRASES: Phrases = {
@@ -118,7 +119,9 @@ def reword_for_role(module: str, failure: t.Mapping[str, t.Any], roles: t.Contai
 
     def reword(text: str) -> str:
         reworded = pattern.sub(lambda found: phrases[found[0]], text)
-        return reworded.replace("etcd_release_", "proxy_release_") if has_proxy_variables else reworded
+        if not has_proxy_variables:
+            return reworded
+        return reworded.replace(_MEMBER_VERSIONS, "proxy_version").replace("etcd_release_", "proxy_release_")
 
     result = {**failure, **{key: reword(str(failure[key])) for key in ("msg", "remedy") if key in failure}}
     if "refusals" in failure:

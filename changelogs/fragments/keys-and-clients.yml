@@ -8,3 +8,21 @@ breaking_changes:
   - restore playbook, restore_keys - keys whose lease has ended, such as released locks, are listed and left out. To
     restore them without a lease as before, set ``etcd_restore_keys_expired`` or the option ``expired`` to ``true``.
     A deleted key whose lease still exists is restored with that lease.
+  - kv - a write keeps the lease of an existing key, instead of making the key permanent with a warning. To make a key
+    permanent, delete it before you write it.
+  - member, etcd role - adding a second voter to a cluster older than etcd 3.5.20 is refused, because the cluster has no
+    quorum until the new member starts. Upgrade etcd first, or set ``allow_downtime`` or ``etcd_allow_downtime`` to
+    ``true`` to keep the previous behavior.
+  - etcd role - a bootstrap with ``etcd_discovery_user`` is refused, because etcd logs ``etcd_discovery_password``. Use
+    ``etcd_discovery_client_cert``, or set ``etcd_discovery_allow_logged_password`` to ``true`` to keep the previous
+    behavior. Existing clusters are not affected.
+  - modules with ``endpoints``, kv lookup, members inventory - a task without ``login_user`` fails if ``ETCDCTL_USER``
+    contains a colon and ``ETCDCTL_PASSWORD`` has another password. To keep a name with a colon, pass it in
+    ``login_user``.
+security_fixes:
+  - kv - ``value`` and ``data`` no longer appear in the host's journal, or in the output with ``-vvv``. Change the
+    secrets that tasks without ``no_log`` have written, if others can read these logs.
+  - modules with ``endpoints``, kv lookup, members inventory - a password in ``ETCDCTL_USER`` no longer appears in logs
+    as a part of the user name if ``ETCDCTL_PASSWORD`` has another password.
+  - snapshot, restore_keys - if a task names HTTP on loopback and then HTTPS, etcdctl no longer sends the login to HTTP
+    URLs on the network that members advertise.

@@ -70,6 +70,8 @@ def files_with_the_password(host: Host) -> str:
 
 def test_a_failed_discovery_is_repeated_and_leaves_no_token_or_password(cluster: Cluster) -> None:
     registry, third = cluster.hosts["etcd4"], cluster.hosts["etcd3"]
+    assert "[discovery-password-logged]" in cluster.site(fails=True).messages
+    cluster.variables["etcd_discovery_allow_logged_password"] = True
     cluster.site("--check")
     registry.run("systemctl kill --signal=STOP registry")
     run = cluster.site(fails=True)

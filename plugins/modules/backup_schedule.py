@@ -180,7 +180,6 @@ remedy:
   version_added: 1.2.0
 """
 
-import json
 import os
 import typing as t
 
@@ -190,6 +189,7 @@ from ..module_utils._backup.repository_check import find_repository_problem
 from ..module_utils._backup.schedule import Schedule, diff_text
 from ..module_utils._backup.snapshot.binaries import require_trusted_binary
 from ..module_utils._backup.unmanaged_certificates import with_certificate_paths
+from ..module_utils._core.backup_config import BackupConfig
 from ..module_utils._deployment.host_tool.installer import DEFAULT_DIRECTORY, HostTool
 from ..module_utils._machine.files import reporting_os_errors
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
@@ -231,9 +231,9 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     before, after = schedule.read_diff_text(), diff_text(files)
     with reporting_os_errors(params["config_dir"], "written"):
         if files:
-            binaries = json.loads(files["config"]).get("programs")
-            if binaries:  # the role itself verifies the binaries of the instances that it manages
-                require_trusted_binary(os.path.join(binaries, "etcdctl"))
+            server = BackupConfig.parse(files["config"]).server
+            if server is not None:  # the role itself verifies the binaries of the instances that it manages
+                require_trusted_binary(os.path.join(server.programs, "etcdctl"))
             problem = find_repository_problem(schedule, files, check_mode=module.check_mode)
             if problem:
                 module.warn(f"Backups cannot be stored in the repository: {problem}")

@@ -40,6 +40,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot impor
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import take_with_retention
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take_verified_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, release
@@ -86,7 +87,9 @@ def back_up_as_scheduled(programs: Binaries, directory: Path, step_bytes: int) -
     thread = threading.get_native_id()
     os.setpriority(os.PRIO_PROCESS, thread, 10)
     subprocess.run(["ionice", "--class=idle", f"--pid={thread}"], check=True)
-    config = {"directory": str(directory), "config_dir": str(directory), "cluster": "etcd", "keep": 1, "every": 1}
+    config = BackupConfig(
+        directory=str(directory), config_dir=str(directory), cluster="etcd", keep_seconds=1, every_seconds=1
+    )
     with mock.patch.object(pacing, "STEP_BYTES", step_bytes):
         snapshot = take_with_retention(config, programs, voters=3)
     if not snapshot.proven:

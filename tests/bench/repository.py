@@ -39,6 +39,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot impor
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver, pieces
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.rest_server import RestServer
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
@@ -72,9 +73,8 @@ class Member:
         self.id, self.cache, self.backups = member_id, directory / "cache", directory / "backups"
         self.chain = Path(pieces.archive_directory(str(self.backups), "etcd"), pieces.chain_name(0, member_id, "c1"))
         self.chain.mkdir(parents=True)
-        paths = {"directory": str(self.backups), "metrics": str(directory), "config_dir": str(directory)}
-        values = {"cluster": "etcd", "log_every": PERIOD_SECONDS, "every": 3600, "offset": 0, "keep": 90 * 86400}
-        self.config = archiver.Config(str(directory / "backup.json"), {**values, **paths})
+        paths = (str(directory), str(self.backups), str(directory))
+        self.config = BackupConfig("etcd", "", *paths, 3600, 90 * 86400, PERIOD_SECONDS)
         directory.rename(self._parked)
 
     @contextlib.contextmanager
@@ -152,7 +152,7 @@ def age_repository(directory: Path, server: RestServer, ages: t.Sequence[int]) -
             os.environ["RESTIC_CACHE_DIR"] = str(member.cache)
             with member.working():
                 if index % PERIODS_PER_SNAPSHOT == 1:
-                    scheduled.store(member.config.values, ETCDCTL, member.write_snapshot(index))
+                    scheduled.store(member.config, ETCDCTL, member.write_snapshot(index))
                 with measuring(server, costs):
                     archiver.maintain_archive(member.config, member.id)
                 cache_files.append(count_files(member.cache))

@@ -22,6 +22,7 @@ import stat
 import time
 import typing as t
 
+from .._core.backup_config import FILE_NAME, BackupConfig
 from .._core.backup_schedule import (
     HOST_TOOL,
     SECRETS_EXPOSED,
@@ -37,7 +38,6 @@ from .._machine.files import modification_time, read_text
 from .._machine.systemd.properties import show_unit
 from .._machine.trust import find_untrusted
 
-CONFIG = "backup.json"
 # The Python files that earlier releases installed instead of the host tool.
 _LEGACY_SCRIPTS = (
     *("backup", "backup_files", "backup_progress", "backup_programs", "backup_server", "backup_proof", "backup_restic"),
@@ -45,6 +45,11 @@ _LEGACY_SCRIPTS = (
     *("log_growth", "log_archive"),
 )
 _MANAGED = "# Managed by quorum.etcd"  # the first line of units and of backup.env
+
+
+def read_config(config_dir: str) -> BackupConfig:
+    """Read an instance's ``backup.json``. Without that file, all settings except ``config_dir`` are empty."""
+    return BackupConfig.parse(read_text(os.path.join(config_dir, FILE_NAME)), config_dir)
 
 
 def is_managed_unit(unit_path: str) -> bool:
@@ -66,14 +71,13 @@ class InstalledSchedule:
         self._enabled = os.path.join(units, "timers.target.wants", f"{self._unit}.timer")
         self._log_enabled = os.path.join(units, "multi-user.target.wants", self._log_unit)
         self._python = os.path.join(config_dir, "python")
-        self.config_path = os.path.join(config_dir, CONFIG)
-        self._config_dir = config_dir
+        self.config_dir = config_dir
         self._tool = tool or HostTool()
         self._tool_link = os.path.join(config_dir, "backup.pyz")
         self._started_checksum = os.path.join(config_dir, "backup.sum")
         self._former = [os.path.join(config_dir, f"{name}.py") for name in _LEGACY_SCRIPTS]
         self._paths = {
-            "config": self.config_path,
+            "config": os.path.join(config_dir, FILE_NAME),
             "environment": os.path.join(config_dir, "backup.env"),
             "service": os.path.join(units, f"{self._unit}.service"),
             "timer": os.path.join(units, f"{self._unit}.timer"),

@@ -10,15 +10,16 @@ This is separate from ``schedule``, so that the modules of every run do not have
 from __future__ import annotations
 
 import contextlib
-import json
 import typing as t
 
+from .._core.backup_config import BackupConfig
 from .._core.settings.envfile import parse
 from .._machine.unresponsive import require_responsive
 from .schedule import Schedule
-from .snapshot.binaries import Binaries, scheduled_binaries
+from .snapshot.binaries import Binaries
 from .snapshot.files import SnapshotError
 from .snapshot.repository import check_new_variables
+from .snapshot.scheduled import scheduled_binaries
 
 
 def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, check_mode: bool) -> str:
@@ -31,11 +32,11 @@ def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, c
     """
     if not files or schedule.has_secrets(files):
         return ""
-    config, secrets = json.loads(files["config"]), parse(files["environment"])
-    require_responsive([config.get("directory")])
+    config, secrets = BackupConfig.parse(files["config"], schedule.config_dir), parse(files["environment"])
+    require_responsive([config.directory])
     programs = Binaries("/nowhere")
     with contextlib.suppress(SnapshotError):  # check mode has installed no binaries
-        present = scheduled_binaries(schedule.config_path, config)
+        present = scheduled_binaries(config)
         login = {name: value for name, value in secrets.items() if name.startswith("ETCDCTL_")}
         programs = Binaries(present.directory, {**present.connection, **login})
     return check_new_variables(config, secrets, programs, check_mode=check_mode)

@@ -6,12 +6,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import os
 import sys
 import typing as t
 
+from .._core.backup_config import BackupConfig
 from .._core.backup_schedule import SECRETS_EXPOSED, compute_digests, describe_schedule, repository_location
 from .._core.errors import Refused, ServiceError
 from .._deployment.host_tool.installer import stable_interpreter_path
@@ -20,13 +20,12 @@ from .._machine.pinned_paths import open_pinned
 from .._machine.systemd.jobs import blocking_units
 from .._machine.trust import reclaim_directory
 from .._machine.unresponsive import require_responsive
-from .installed_schedule import CONFIG, InstalledSchedule, is_managed_unit
+from .installed_schedule import InstalledSchedule, is_managed_unit, read_config
 from .snapshot.directory import make_directory, verify_directory
 from .snapshot.files import Snapshot
 from .snapshot.metrics import remove_metrics, write_certificate_metrics, write_metrics
 
 _SECRET = "environment"
-_REPORTING_SETTINGS = ("directory", "cluster", "config_dir", "metrics", "service")
 _DIFF_FILES = ("timer", "config")
 
 
@@ -35,12 +34,9 @@ def diff_text(files: t.Mapping[str, str]) -> str:
     return "".join(files.get(name, "") for name in _DIFF_FILES)
 
 
-def _reporting_settings(config: str) -> dict[str, str]:
-    """Extract the settings that determine the repository note and the metrics files from ``backup.json``."""
-    with contextlib.suppress(ValueError):
-        values = json.loads(config)
-        return {name: values.get(name, "") for name in _REPORTING_SETTINGS}
-    return dict.fromkeys(_REPORTING_SETTINGS, "")
+def _reporting_settings(config: BackupConfig) -> tuple[str, ...]:
+    """Return the settings that determine the repository note and the metrics files."""
+    return config.directory, config.cluster, config.config_dir, config.metrics_dir, config.service
 
 
 def write_snapshot_metrics(snapshot: Snapshot, config_dir: str) -> None:
@@ -48,8 +44,8 @@ def write_snapshot_metrics(snapshot: Snapshot, config_dir: str) -> None:
 
     :raises OSError: the metrics cannot be written.
     """
-    config = read_backup_config(config_dir)
-    if config.get("cluster") == snapshot.cluster:
+    config = read_config(config_dir)
+    if config.cluster == snapshot.cluster:
         write_metrics(config, snapshot, strict=True)
 
 
@@ -58,17 +54,16 @@ def update_certificate_metrics(config_dir: str) -> None:
 
     :raises OSError: the metrics cannot be written.
     """
-    config = read_backup_config(config_dir)
-    if config:
+    config = read_config(config_dir)
+    if config.cluster:
         write_certificate_metrics(config, config_dir)
 
 
-def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, check_mode: bool) -> list[str]:
+def _secure_backup_directory(directory: str, service_user: str, *, check_mode: bool) -> list[str]:
     """Give the backup directory to root if it belongs to the service user. Return the actions.
 
     :raises Refused: another user can change the directory.
     """
-    directory = _reporting_settings(files.get("config", ""))["directory"]
     require_responsive([directory])
     if not directory or not verify_directory(directory, service_user):
         return []
@@ -79,7 +74,7 @@ def _secure_backup_directory(files: t.Mapping[str, str], service_user: str, *, c
 
 def read_backup_config(config_dir: str) -> dict[str, t.Any]:
     """Read an instance's ``backup.json``. Return an empty dictionary if the instance has no backup schedule."""
-    return t.cast("t.Dict[str, t.Any]", json.loads(read_text(os.path.join(config_dir, CONFIG)) or "{}"))
+    return t.cast("t.Dict[str, t.Any]", json.loads(read_text(os.path.join(config_dir, "backup.json")) or "{}"))
 
 
 class Schedule(InstalledSchedule):
@@ -96,9 +91,9 @@ class Schedule(InstalledSchedule):
         """
         if not self._tool.is_requested:
             return
-        reclaim_directory(self._config_dir, service_user)
+        reclaim_directory(self.config_dir, service_user)
         self._tool.install(service_user)
-        temporary = os.path.join(self._config_dir, ".backup.pyz.new")
+        temporary = os.path.join(self.config_dir, ".backup.pyz.new")
         remove_file(temporary)
         os.symlink(self._tool.path, temporary)
         os.replace(temporary, self._tool_link)
@@ -126,7 +121,8 @@ class Schedule(InstalledSchedule):
         differences = self.compare(compute_digests(files))
         changed = [name for name in files if name in differences]
         unused = [path for name, path in self._paths.items() if name in differences and name not in files]
-        actions = _secure_backup_directory(files, service_user, check_mode=check_mode)
+        config, previous = BackupConfig.parse(files.get("config", ""), self.config_dir), read_config(self.config_dir)
+        actions = _secure_backup_directory(config.directory, service_user, check_mode=check_mode)
         if SECRETS_EXPOSED in differences:
             actions.append(self._protect_secrets(check_mode=check_mode))
         if not set(differences) - {SECRETS_EXPOSED}:
@@ -143,7 +139,7 @@ class Schedule(InstalledSchedule):
                 self._disable_archiver()
             for path in unused:
                 os.unlink(path)
-            if _reporting_settings(files.get("config", "")) != _reporting_settings(read_text(self._paths["config"])):
+            if _reporting_settings(config) != _reporting_settings(previous):
                 self._remove_metrics("backup", "certificate", "log_archive", "repository", "repository_pruning")
             for name in changed:
                 write_atomically(self._paths[name], files[name], 0o600 if name == _SECRET else 0o644)
@@ -234,7 +230,7 @@ class Schedule(InstalledSchedule):
 
         Stale metrics would make an alert fire forever.
         """
-        remove_metrics(_reporting_settings(read_text(self._paths["config"])), *subjects)
+        remove_metrics(read_config(self.config_dir), *subjects)
 
     def _systemctl(self, *words: str) -> None:
         """Run ``systemctl`` with these arguments."""

@@ -10,30 +10,31 @@ The sandbox of the backup unit cannot read the settings of a process.
 from __future__ import annotations
 
 import contextlib
-import json
+import dataclasses
 import os
 import typing as t
 
+from .._core.backup_config import BackupConfig
 from .._core.errors import DataError
 from .._core.model import ObservedProcess
 from .._core.settings.server_settings import ServerSettings
 from .._machine import process as _process
 from .._machine.mounts import host_path
-from .schedule import read_backup_config
+from .installed_schedule import read_config
 
 
 def with_certificate_paths(files: t.Mapping[str, str], config_dir: str) -> t.Mapping[str, str]:
     """Return a schedule's files with the paths of the certificates. While they are unknown, the recorded paths stay."""
-    config = json.loads(files.get("config", "{}"))
-    if not config.get("data_dir"):
+    config = BackupConfig.parse(files.get("config", ""))
+    if config.server is None:
         return files
-    paths = _find_certificate_files(config["data_dir"])
+    paths = _find_certificate_files(config.server.data_dir)
     if paths is None:
-        with contextlib.suppress(ValueError):  # a damaged file is about to be replaced
-            paths = read_backup_config(config_dir).get("certificates")
+        paths = list((read_config(config_dir).server or config.server).certificates)
     if not paths:
         return files
-    return {**files, "config": json.dumps({**config, "certificates": paths}, indent=1, sort_keys=True) + "\n"}
+    server = dataclasses.replace(config.server, certificates=tuple(paths))
+    return {**files, "config": dataclasses.replace(config, server=server).render()}
 
 
 def _find_certificate_files(data_dir: str) -> list[str] | None:

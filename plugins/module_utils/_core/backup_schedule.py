@@ -12,10 +12,10 @@ from __future__ import annotations
 
 import dataclasses
 import hashlib
-import json
 import re
 import typing as t
 
+from .backup_config import BackupConfig
 from .settings.envfile import parse
 
 MASK = "********"
@@ -47,6 +47,7 @@ class ObservedSchedule:
     variables: t.Dict[str, str] = dataclasses.field(default_factory=dict)
     differences: t.Optional[t.Tuple[str, ...]] = None
     expiring: t.Optional[int] = None
+    default: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -99,18 +100,15 @@ def describe_schedule(files: t.Mapping[str, str]) -> ObservedSchedule:
 
     A setting that is missing or invalid is 0 or empty.
     """
-    try:
-        config = dict(json.loads(files.get("config", "")))
-    except (TypeError, ValueError):
-        config = {}
-    seconds = {name: value for name, value in config.items() if isinstance(value, int) and value > 0}
+    config = BackupConfig.parse(files.get("config", ""))
     return ObservedSchedule(
-        cluster=str(config.get("cluster") or ""),
-        every=seconds.get("every", 0),
-        log_every=seconds.get("log_every", 0),
-        keep=seconds.get("keep", 0),
-        directory=str(config.get("directory") or ""),
-        metrics_dir=str(config.get("metrics") or ""),
+        cluster=config.cluster,
+        every=config.every_seconds,
+        log_every=config.log_every_seconds,
+        keep=config.keep_seconds,
+        directory=config.directory,
+        metrics_dir=config.metrics_dir,
+        default=config.is_default,
         variables=mask_variables(parse(files.get("environment", ""))),
     )
 

@@ -43,12 +43,17 @@ def _observe_disk(path: str, mounts: t.Sequence[Mount]) -> ObservedDisk | None:
     return ObservedDisk(
         path=path,
         mount_point=mount.path,
-        device=mount.device,
+        device=_identify_space(mount),
         file_system=mount.file_system,
         in_memory=is_in_memory(mount, mounts),
         free=space.f_bavail * space.f_frsize if space.f_blocks else None,  # a ramfs reports no size
         wal_size=_measure_wal_bytes(path),
     )
+
+
+def _identify_space(mount: Mount) -> str:
+    """Return a name that is equal for all mounts that share their free space, such as the datasets of a ZFS pool."""
+    return f"zfs:{mount.source.partition('/')[0]}" if mount.file_system == "zfs" else mount.device
 
 
 def _nearest_existing_path(path: str) -> str:

@@ -8,11 +8,10 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import json
 import os
 import typing as t
 
-from .._backup.installed_schedule import CONFIG
+from .._backup.installed_schedule import read_config
 from .._client.client import Client
 from .._client.gateway import NO_PASSWORD, NO_USER, WRONG_PASSWORD
 from .._client.transport import Connection
@@ -61,6 +60,7 @@ def find_login_rejection(
 
 def _read_client_files(config_dir: str) -> t.Mapping[str, str]:
     """Return the variables of etcdctl that name the certificate and the key of scheduled backups."""
-    with contextlib.suppress(KeyError, TypeError, ValueError):  # only set for an unmanaged server
-        return dict(json.loads(read_text(os.path.join(config_dir, CONFIG)))["connection"])
+    server = read_config(config_dir).server
+    if server is not None:
+        return server.connection
     return parse_client_files(read_text(os.path.join(config_dir, "etcdctl.env")))

@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import back_up
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver, log_pruning, timeline
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import time_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.archiving import content
@@ -58,7 +59,7 @@ class Machine:
             "connection": self.programs.connection,
         }
         (directory / "backup.json").write_text(json.dumps(values))
-        self._config = archiver.Config(str(directory / "backup.json"), values)
+        self._config = BackupConfig.parse(json.dumps(values), str(directory))
         self._archive: archiver.Archive | None = None
         self.values: Values = {}
         self.backups.mkdir(mode=0o700)
@@ -73,7 +74,7 @@ class Machine:
     def store_log(self) -> float:
         """Archive and upload the WAL, and return a point in time that includes all writes."""
         self._archive = self._archive or archiver.Archive(
-            str(self.backups), "etcd", *self._config.wal_and_snap_directories, time.time
+            str(self.backups), "etcd", *archiver.find_wal_and_snap_directories(self._config), time.time
         )
         self._archive.read()
         moment = time.time()
@@ -84,7 +85,7 @@ class Machine:
         return moment
 
     def back_up(self) -> None:
-        back_up(self._config.values, self.programs, 1)
+        back_up(self._config, self.programs, 1)
 
     def copy_disks(self, *, to_image: bool) -> None:
         """Switch the machine off, copy its disks to the image or back, and start it."""

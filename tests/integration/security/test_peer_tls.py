@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.peers import v
 from ansible_collections.quorum.etcd.plugins.module_utils._client.peers.probe import Probe
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.connectivity import Survey, find_faults
 from ansible_collections.quorum.etcd.plugins.module_utils._core.address import parse_url
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
     CLOSED,
@@ -202,7 +203,7 @@ def test_the_certificate_of_an_unmanaged_server_gets_an_expiry_metric(clusters: 
 
     schedule = {"config": json.dumps({**config, "data_dir": str(server.data)})}
     installed = with_certificate_paths(schedule, str(tmp_path))
-    write_certificate_metrics(json.loads(installed["config"]), str(tmp_path))
+    write_certificate_metrics(BackupConfig.parse(installed["config"]), str(tmp_path))
     assert int((tmp_path / "etcd_certificate_m1.prom").read_text().split()[-1]) == certificate_expiry(certificate)
 
     (tmp_path / "backup.json").write_text(installed["config"])

@@ -37,6 +37,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import instance_binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import write_metrics
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import (
     parse,
     parse_raw,
@@ -171,7 +172,7 @@ def test_the_files_of_scheduled_backups_preserve_any_name_and_password(name: str
 @given(ANY_TEXT, TEXT)
 def test_metrics_preserve_any_cluster_name(cluster: str, member: str) -> None:
     with tempfile.TemporaryDirectory() as place:
-        config = {"cluster": cluster, "service": "etcd", "metrics": place, "every": 3600}
+        config = BackupConfig(cluster=cluster, service="etcd", metrics_dir=place, every_seconds=3600)
         write_metrics(config, Snapshot("", cluster, "c1", member, "", 7, 5.0, 3))
         (path,) = Path(place).iterdir()
         found = [one for family in text_string_to_metric_families(path.read_bytes().decode()) for one in family.samples]

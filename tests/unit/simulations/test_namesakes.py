@@ -37,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     write_piece,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.stored import find_cluster_backups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.comparison import Comparison
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import mark_restored
@@ -162,7 +163,9 @@ def notes(place: Path) -> None:
 
 
 def metrics(place: Path) -> None:
-    configs = [json.loads(files_of(options_of(service, place))["config"]) for service in ("etcd", "etcd-events")]
+    configs = [
+        BackupConfig.parse(files_of(options_of(service, place))["config"]) for service in ("etcd", "etcd-events")
+    ]
     for config, cluster in zip(configs, BOTH):
         write_metrics(config, write(place, 5, cluster_id=cluster.ids[0]))
     remove_metrics(configs[0], "backup")

@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write backup metrics to files for the textfile collector of node_exporter.
-
-In all functions, ``config`` is the content of an instance's ``backup.json``.
-"""
+"""Write backup metrics to files for the textfile collector of node_exporter."""
 
 from __future__ import annotations
 
@@ -16,6 +13,7 @@ import os
 import sys
 import typing as t
 
+from ..._core.backup_config import BackupConfig
 from ..._core.formats.certificate import parse_certificate
 from ..._core.formats.pem import first_certificate
 from ..._core.settings.environment import QUOTED, RAW
@@ -25,14 +23,12 @@ from ..._machine.files import read_text
 from ..._machine.owner_files import UnsafePathError, open_directory, open_entry, read_file, replace_entry
 from .files import Snapshot
 
-Config = t.Mapping[str, t.Any]
-
 _INTERFERENCE = (errno.EISDIR, errno.EEXIST, errno.ENOENT, errno.ENOTDIR)
 _MAX_FILE_BYTES = 1 << 20
 _UNIT_DIRECTORY = "/etc/systemd/system"
 
 
-def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -> None:
+def write_metrics(config: BackupConfig, snapshot: Snapshot, *, strict: bool = False) -> None:
     """Write the time, size and revision of a successful snapshot, and the backup interval, as metrics.
 
     Errors that another user's files there can cause are only logged, unless the call is ``strict``. Other errors raise
@@ -42,17 +38,18 @@ def write_metrics(config: Config, snapshot: Snapshot, *, strict: bool = False) -
         "last_success_timestamp_seconds": snapshot.time,
         "size_bytes": snapshot.size,
         "revision": snapshot.revision,
-        "interval_seconds": config["every"],
+        "interval_seconds": config.every_seconds,
     }
     write_gauges(config, "backup", values, snapshot.cluster_id, strict=strict)
 
 
-def write_certificate_metrics(config: Config, config_dir: str) -> None:
+def write_certificate_metrics(config: BackupConfig, config_dir: str) -> None:
     """Write the earliest expiry of the certificates that a server presents, or remove the metric without them."""
-    if config.get("programs"):  # an unmanaged server
-        paths = config.get("certificates", [])
+    paths: t.Sequence[str]
+    if config.server is not None:
+        paths = config.server.certificates
     else:
-        paths = _list_certificate_files(config.get("service", ""), config_dir)
+        paths = _list_certificate_files(config.service, config_dir)
     ends = [certificate_expiry(path) for path in paths]
     if any(ends):
         write_gauges(config, "certificate", {"expiration_timestamp_seconds": min(filter(None, ends))})
@@ -76,7 +73,7 @@ def certificate_expiry(path: str) -> float:
 
 
 def write_gauges(
-    config: Config, subject: str, values: t.Mapping[str, float], cluster_id: str = "", *, strict: bool = False
+    config: BackupConfig, subject: str, values: t.Mapping[str, float], cluster_id: str = "", *, strict: bool = False
 ) -> None:
     """Write ``values`` as the gauges ``etcd_SUBJECT_NAME`` to the instance's metrics file, if its directory exists.
 
@@ -88,10 +85,10 @@ def write_gauges(
 
     :raises OSError: the file cannot be written for another reason, or for any reason with ``strict``.
     """
-    directory = config["metrics"]
+    directory = config.metrics_dir
     if not os.path.isdir(directory):
         return
-    labels = {"cluster": config["cluster"], "service": config.get("service", ""), "cluster_id": cluster_id}
+    labels = {"cluster": config.cluster, "service": config.service, "cluster_id": cluster_id}
     text = ",".join(f"{name}={_quote_label(value)}" for name, value in labels.items() if value or name == "cluster")
     lines = [
         line
@@ -110,7 +107,7 @@ def write_gauges(
         sys.stderr.write(f"The metrics cannot be written to {directory}: {error}.\n")
 
 
-def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_file: str = "") -> None:
+def remove_metrics(config: BackupConfig, *subjects: str, except_of: str = "", except_file: str = "") -> None:
     """Remove an instance's metrics files for these subjects.
 
     Files of earlier releases are removed too. Those releases wrote a file for each cluster name and member name, which
@@ -119,11 +116,11 @@ def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_f
     :param except_of: if not empty, keep the files with this cluster ID.
     :param except_file: keep the file with this name.
     """
-    cluster = config["cluster"]
+    cluster = config.cluster
     released = [f"{{cluster={label}}}" for label in (_quote_label(cluster), json.dumps(cluster))]  # the latter: 1.0.0
-    if not os.path.isdir(config["metrics"]):
+    if not os.path.isdir(config.metrics_dir):
         return
-    with contextlib.suppress(UnsafePathError), open_directory(config["metrics"]) as directory:
+    with contextlib.suppress(UnsafePathError), open_directory(config.metrics_dir) as directory:
         for name in os.listdir(directory):
             subject = next((subject for subject in subjects if name.startswith(f"etcd_{subject}_")), None)
             if not subject or not name.endswith(".prom") or name == except_file:
@@ -139,9 +136,9 @@ def remove_metrics(config: Config, *subjects: str, except_of: str = "", except_f
                     os.unlink(name, dir_fd=directory)
 
 
-def _file_name(config: Config, subject: str) -> str:
+def _file_name(config: BackupConfig, subject: str) -> str:
     """Return the name of an instance's metrics file, ``etcd_SUBJECT_SERVICE.prom``."""
-    return f"etcd_{subject}_{config.get('service', '')}.prom"
+    return f"etcd_{subject}_{config.service}.prom"
 
 
 def _quote_label(value: str) -> str:

@@ -19,12 +19,13 @@ import re
 import time
 import typing as t
 
+from ..._core.backup_config import BackupConfig
 from ..._core.backup_schedule import RepositoryProof
 from ..._machine.files import read_text, write_atomically
 from .binaries import find_executable
 from .directory import is_safe, make_directory
 from .files import RepositoryMissing, Snapshot, SnapshotError
-from .metrics import Config, remove_metrics, write_gauges
+from .metrics import remove_metrics, write_gauges
 from .restic import Restic
 from .restic_cache import clean_cache
 from .restic_program import is_repository_configured
@@ -48,14 +49,14 @@ _CACHE_CLEANING_INTERVAL_SECONDS = 3600.0
 
 @contextlib.contextmanager
 def verify_and_record_store(
-    repository: Restic, programs: Binaries, note: str, *, metrics: Config | None = None, new: bool = False
+    repository: Restic, programs: Binaries, note: str, *, metrics: BackupConfig | None = None, new: bool = False
 ) -> t.Iterator[None]:
     """Verify the repository before a ``with`` block that stores a backup, and record the outcome afterwards.
 
     The verification may create the repository and write its ID to the cluster, see ``ensure_own_repository``.
 
     :param note: the path of the file that records the outcome, see ``note_path``.
-    :param metrics: the content of ``backup.json``, if the outcome should also be written as metrics.
+    :param metrics: the schedule, if the outcome should also be written as metrics.
     :param new: accept a different repository than before, or create a missing repository.
     :raises SnapshotError: the repository is not the cluster's own.
     """
@@ -81,7 +82,7 @@ def verify_and_record_store(
             update_upkeep(note, cache_cleaned_at=time.time())
 
 
-def _record_listing(repository: Restic, note: str, metrics: Config | None) -> None:
+def _record_listing(repository: Restic, note: str, metrics: BackupConfig | None) -> None:
     """Record whether restic could read all entries, if it has listed them. Nothing is pruned while it cannot."""
     if repository.unread is None:
         return
@@ -97,20 +98,18 @@ def record_stored_snapshot(repository: Restic, note: str, snapshot: Snapshot) ->
 
 
 def check_new_variables(
-    config: Config, environment: t.Mapping[str, str], programs: Binaries, *, check_mode: bool
+    config: BackupConfig, environment: t.Mapping[str, str], programs: Binaries, *, check_mode: bool
 ) -> str:
     """Test new restic variables. Return why backups cannot be stored, or an empty string if no problem is known.
 
     The repository is never created. Outside check mode, the test writes to the repository, and updates the host's
     recorded problem and repository metrics.
-
-    :param config: the content of ``backup.json``.
     """
-    note = note_path(config["directory"], config["cluster"], config["config_dir"])
+    note = note_path(config.directory, config.cluster, config.config_dir)
     former, problem = read_store_outcome(note), ""
     if is_repository_configured(environment) and find_executable("restic", environment.get("PATH")):
         try:
-            repository = Restic(config["cluster"], environment, silence=_CHECK_STALL_SECONDS)
+            repository = Restic(config.cluster, environment, silence=_CHECK_STALL_SECONDS)
             exists = ensure_own_repository(
                 repository, programs, begun=bool(former.time), used=_read_last_repository_id(note), looks=True
             )
@@ -121,8 +120,8 @@ def check_new_variables(
             problem = "" if Restic.OTHER_KEY.search(str(error)) else str(error)
     if not check_mode:
         remove_metrics(config, "repository")
-        if (former.problem or problem) and is_safe(config["directory"]):
-            make_directory(config["directory"])
+        if (former.problem or problem) and is_safe(config.directory):
+            make_directory(config.directory)
             _record_outcome(StoreOutcome(former.time, problem), note, config if problem else None)
     return problem
 
@@ -138,7 +137,7 @@ def _read_last_repository_id(note: str) -> str:
     return read_text(_id_file(note))
 
 
-def _record_outcome(outcome: StoreOutcome, note: str, metrics: Config | None) -> None:
+def _record_outcome(outcome: StoreOutcome, note: str, metrics: BackupConfig | None) -> None:
     """Write the outcome of an attempt to store a backup to the file ``note``, and to the metrics if configured."""
     write_atomically(note, json.dumps(outcome), 0o644)
     if metrics:

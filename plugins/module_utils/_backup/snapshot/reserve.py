@@ -11,6 +11,7 @@ import os
 import re
 import typing as t
 
+from ..._core.backup_config import BackupConfig
 from ..._core.model import ObservedDisk
 from ..._core.settings.data_directories import DataDirectories
 from ..._core.storage import Storage, count_needed_bytes
@@ -19,7 +20,6 @@ from ..._deployment.host_tool.launcher import list_linked_instances
 from ..._machine.files import require_free_space
 from .binaries import read_variables
 from .files import SnapshotError
-from .metrics import Config
 from .stored_note import note_path, read_largest_database
 
 _UNKNOWN_DISK = ObservedDisk("", "", "", "")
@@ -32,38 +32,42 @@ class LocalMember(t.NamedTuple):
     environment: t.Mapping[str, str]
 
 
-def read_member(config_dir: str, config: Config) -> LocalMember:
+def read_member(config: BackupConfig) -> LocalMember:
     """Return the member of an instance, or the unmanaged server in ``backup.json``, whose settings are unknown."""
-    if config.get("data_dir"):
-        return LocalMember(DataDirectories.of(config["data_dir"], config.get("wal_dir")), {})
+    if config.server is not None:
+        return LocalMember(DataDirectories.of(config.server.data_dir, config.server.wal_dir), {})
+    return _read_managed_member(config.config_dir)
+
+
+def _read_managed_member(config_dir: str) -> LocalMember:
     environment = read_variables(os.path.join(config_dir, "etcd.env"))
     return LocalMember(DataDirectories.from_environment(environment), environment)
 
 
-def require_room_for_upload(config_dir: str, config: Config, location: str, size_bytes: int) -> None:
+def require_room_for_upload(config: BackupConfig, location: str, size_bytes: int) -> None:
     """Verify that an upload leaves the member its space, if the repository is a directory on the member's disk.
 
     :raises SnapshotError: there is too little free space.
     """
     directory = re.sub(r"\Alocal:", "", location)
-    reserved_bytes = measure_reserve(config_dir, config, directory) if os.path.isdir(directory) else 0
+    reserved_bytes = measure_reserve(config, directory) if os.path.isdir(directory) else 0
     if reserved_bytes:
         purpose = "the upload, with the space that stays free for etcd,"
         remedy = "Free space there, or set etcd_backup_restic to a repository on another disk."
         require_free_space(directory, size_bytes + reserved_bytes, purpose, SnapshotError, remedy)
 
 
-def measure_reserve(config_dir: str, config: Config, directory: str, database_bytes: int = 0) -> int:
+def measure_reserve(config: BackupConfig, directory: str, database_bytes: int = 0) -> int:
     """Return the bytes that must stay free for the host's members on the file system of ``directory``.
 
     :param database_bytes: the size of the largest database in the schedule's cluster. The default is the size at the
         last snapshot, or the size of the member's database if that is larger.
     """
-    own = read_member(config_dir, config)
+    own = read_member(config)
     if not database_bytes:
-        note = note_path(config["directory"], config["cluster"], config_dir)
+        note = note_path(config.directory, config.cluster, config.config_dir)
         database_bytes = max(read_largest_database(note), _measure_database(own))
-    managed = (read_member(other_dir, {}) for other_dir in list_linked_instances().values())
+    managed = (_read_managed_member(other_dir) for other_dir in list_linked_instances().values())
     others = [member for member in managed if member.places.data != own.places.data and _measure_database(member)]
     other_bytes = sum(_measure_member_reserve(member, directory, _measure_database(member)) for member in others)
     return _measure_member_reserve(own, directory, database_bytes) + other_bytes

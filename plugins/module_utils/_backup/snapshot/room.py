@@ -14,6 +14,7 @@ import sys
 import time
 import typing as t
 
+from ..._core.backup_config import BackupConfig
 from ..._core.backup_space import (
     SnapshotNeeds,
     calculate_archive_need,
@@ -24,7 +25,6 @@ from ..._core.backup_space import (
 from ..._core.duration import HOUR_SECONDS
 from ..disk_usage import measure_archive, measure_file
 from .files import Snapshot, SnapshotError, list_deletable_snapshots, prune_descriptions, remove_snapshot
-from .metrics import Config
 from .order import read_position
 from .pacing import remove_in_steps
 from .reserve import measure_reserve
@@ -40,7 +40,7 @@ _MAX_MISSED_TURNS = 3
 CLOCK_REMEDY = "Check the clock. If it is right, delete the oldest snapshots there, or wait for etcd_backup_keep."
 
 
-def make_room(config: Config, owner: Ids | None, seen: Cluster) -> SnapshotNeeds:
+def make_room(config: BackupConfig, owner: Ids | None, seen: Cluster) -> SnapshotNeeds:
     """Delete old snapshots if the next snapshot lacks room, and return the free space that the next snapshot needs.
 
     The caller must hold the lock of the backup directory.
@@ -48,12 +48,14 @@ def make_room(config: Config, owner: Ids | None, seen: Cluster) -> SnapshotNeeds
     :param owner: the user with which the test restore runs.
     :raises SnapshotError: only the guard against jumps of the clock keeps the snapshot from getting room.
     """
-    directory, database_bytes = config["directory"], seen.find_largest_database_bytes()
-    note, now = note_path(directory, config["cluster"], config["config_dir"]), time.time()
+    directory, database_bytes = config.directory, seen.find_largest_database_bytes()
+    note, now = note_path(directory, config.cluster, config.config_dir), time.time()
     with contextlib.suppress(OSError):  # the disk may be full
         write_largest_database(note, database_bytes)
-    steady_since = record_attempt(note, now, max(config["keep"], _MAX_MISSED_TURNS * config["every"] * seen.voters))
-    reserved_bytes = measure_reserve(config["config_dir"], config, directory, database_bytes)
+    steady_since = record_attempt(
+        note, now, max(config.keep_seconds, _MAX_MISSED_TURNS * config.every_seconds * seen.voters)
+    )
+    reserved_bytes = measure_reserve(config, directory, database_bytes)
     needs = _calculate_needs(config, owner, database_bytes, reserved_bytes)
     if seen.voters == 1:  # there is no second snapshot to compare with
         needs = needs._replace(verified=needs.restored)
@@ -62,7 +64,7 @@ def make_room(config: Config, owner: Ids | None, seen: Cluster) -> SnapshotNeeds
     goals = sorted({*needs, max(with_archive, needs.unverified)} - {sys.maxsize}, reverse=True)
     upcoming = Snapshot(
         path="",
-        cluster=config["cluster"],
+        cluster=config.cluster,
         cluster_id=seen.ids[0],
         member=seen.member,
         version=seen.version,
@@ -75,15 +77,15 @@ def make_room(config: Config, owner: Ids | None, seen: Cluster) -> SnapshotNeeds
     )
     if not _delete_for_first_goal(config, upcoming, goals, steady_since):
         # Otherwise the WAL archive could never shrink, because only new snapshots make these descriptions expire.
-        prune_descriptions(directory, upcoming, config["keep"], now, steady_since=steady_since)
+        prune_descriptions(directory, upcoming, config.keep_seconds, now, steady_since=steady_since)
         _refuse_if_clock_is_in_doubt(config, upcoming, needs.unverified)
     return needs
 
 
-def _refuse_if_clock_is_in_doubt(config: Config, upcoming: Snapshot, needed_bytes: int) -> None:
+def _refuse_if_clock_is_in_doubt(config: BackupConfig, upcoming: Snapshot, needed_bytes: int) -> None:
     """Raise ``SnapshotError`` if only the guard against jumps of the clock prevents deleting enough snapshots."""
-    directory = config["directory"]
-    old = list_deletable_snapshots(directory, upcoming, config["keep"], upcoming.time, steady_since=-math.inf)[0]
+    directory = config.directory
+    old = list_deletable_snapshots(directory, upcoming, config.keep_seconds, upcoming.time, steady_since=-math.inf)[0]
     if shutil.disk_usage(directory).free + sum(measure_file(snapshot.path) for snapshot in old) >= needed_bytes:
         raise SnapshotError(
             f"{directory} has no room for a snapshot. Its old snapshots are not deleted yet, because the clock may "
@@ -92,40 +94,44 @@ def _refuse_if_clock_is_in_doubt(config: Config, upcoming: Snapshot, needed_byte
         )
 
 
-def _calculate_needs(config: Config, owner: Ids | None, database_bytes: int, reserved_bytes: int) -> SnapshotNeeds:
+def _calculate_needs(
+    config: BackupConfig, owner: Ids | None, database_bytes: int, reserved_bytes: int
+) -> SnapshotNeeds:
     """Return the needs of a snapshot. A test restore needs ``sys.maxsize`` if it lacks room on another file system."""
-    scratch = probe_scratch(config["directory"], owner)
-    if scratch.parent == config["directory"]:
+    scratch = probe_scratch(config.directory, owner)
+    if scratch.parent == config.directory:
         return calculate_snapshot_needs(database_bytes, reserved_bytes, is_copied=scratch.copies_snapshots)
     needs = calculate_snapshot_needs(database_bytes, reserved_bytes)
     restore_bytes = count_test_restore_bytes(database_bytes, is_copied=scratch.copies_snapshots)
-    reserved_there_bytes = measure_reserve(config["config_dir"], config, scratch.parent, database_bytes)
+    reserved_there_bytes = measure_reserve(config, scratch.parent, database_bytes)
     if shutil.disk_usage(scratch.parent).free < restore_bytes + reserved_there_bytes:
         return needs._replace(restored=sys.maxsize, verified=sys.maxsize)
     return needs
 
 
-def _calculate_archive_room(config: Config, reserved_bytes: int, voters: int) -> int:
+def _calculate_archive_room(config: BackupConfig, reserved_bytes: int, voters: int) -> int:
     """Return the free bytes with which the WAL archive can grow as usual until this member's next snapshot."""
-    if not config.get("log_every"):
+    if not config.log_every_seconds:
         return 0
-    hours: float = config["every"] * voters / HOUR_SECONDS
-    growth_bytes = math.ceil(hours * measure_archive(config["directory"], config["cluster"]).hourly_bytes)
+    hours: float = config.every_seconds * voters / HOUR_SECONDS
+    growth_bytes = math.ceil(hours * measure_archive(config.directory, config.cluster).hourly_bytes)
     return calculate_archive_need(reserved_bytes) + growth_bytes
 
 
-def _delete_for_first_goal(config: Config, upcoming: Snapshot, goals: t.Sequence[int], steady_since: float) -> bool:
+def _delete_for_first_goal(
+    config: BackupConfig, upcoming: Snapshot, goals: t.Sequence[int], steady_since: float
+) -> bool:
     """Delete the fewest snapshots that reach the first reachable goal, and return whether any goal is reached.
 
     :param goals: amounts of free space in bytes, the largest first.
     """
-    directory = config["directory"]
+    directory = config.directory
     if shutil.disk_usage(directory).free >= goals[0]:
         return True
-    expired, unexpired = list_deletable_snapshots(directory, upcoming, config["keep"], upcoming.time, steady_since)
+    expired, unexpired = list_deletable_snapshots(directory, upcoming, config.keep_seconds, upcoming.time, steady_since)
     candidates = expired
     if sum(measure_file(snapshot.path) for snapshot in expired) < goals[0] - shutil.disk_usage(directory).free:
-        candidates = [*expired, *_select_stored(config["cluster"], unexpired)]
+        candidates = [*expired, *_select_stored(config.cluster, unexpired)]
     sizes, free_bytes = [measure_file(snapshot.path) for snapshot in candidates], shutil.disk_usage(directory).free
     counts = (count_deletions(sizes, goal - free_bytes) for goal in goals)
     count = next((count for count in counts if count is not None), None)

@@ -10,16 +10,16 @@
 from __future__ import annotations
 
 import functools
-import json
 import os
 import signal
 import subprocess
 import sys
 import time
-import typing as t
 
-from ..._machine.files import modification_time
-from .binaries import Binaries, scheduled_binaries
+from ..._core.backup_config import BackupConfig
+from ..._core.backup_schedule import LOGIN_PASSWORD, LOGIN_USER
+from ..._machine.files import modification_time, read_text
+from .binaries import Binaries, instance_binaries
 from .files import Snapshot, SnapshotError, list_local_snapshots, prune
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
 from .repository import record_stored_snapshot, verify_and_record_store
@@ -48,9 +48,9 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
     :param mark: ``late`` if a newer snapshot than ``taken`` is already stored.
     """
     config = load_config(path)
-    programs = scheduled_binaries(path, config)
+    programs = scheduled_binaries(config)
     if taken:
-        snapshot = next((file for file in list_local_snapshots(config["directory"]) if file.path == taken), None)
+        snapshot = next((file for file in list_local_snapshots(config.directory) if file.path == taken), None)
         if snapshot is None:
             return f"{taken} was removed before it could be stored in the repository"
         store(config, programs, snapshot, is_late=mark == _LATE)
@@ -66,13 +66,26 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
     return _describe_snapshot(snapshot)
 
 
-def load_config(path: str) -> dict[str, t.Any]:
-    """Return the content of ``backup.json``, which any release may have written."""
-    with open(path, encoding="utf-8") as stream:
-        return {"config_dir": os.path.dirname(path), **json.load(stream)}
+def load_config(path: str) -> BackupConfig:
+    """Read the ``backup.json`` that the units name.
+
+    :raises SnapshotError: the file is missing or damaged.
+    """
+    config = BackupConfig.parse(read_text(path), os.path.dirname(path))
+    if not config.is_complete:
+        raise SnapshotError(f"{path} is missing or damaged.", remedy="Install the backup schedule again.")
+    return config
 
 
-def _upload_and_keep_schedule(path: str, config: t.Mapping[str, t.Any], programs: Binaries, first: Snapshot) -> None:
+def scheduled_binaries(config: BackupConfig) -> Binaries:
+    """Return the binaries of the schedule's server. The user and password come from this process's environment."""
+    if config.server is None:
+        return instance_binaries(config.config_dir)
+    login = {name: os.environ[name] for name in (LOGIN_USER, LOGIN_PASSWORD) if name in os.environ}
+    return Binaries(config.server.programs, {**config.server.connection, **login}, config.server.data_dir)
+
+
+def _upload_and_keep_schedule(path: str, config: BackupConfig, programs: Binaries, first: Snapshot) -> None:
     """Upload a snapshot to the repository, and take and upload the snapshots that become due in the meantime.
 
     The timer cannot take those snapshots, because it cannot start a unit that is still running.
@@ -110,10 +123,10 @@ def _upload_and_keep_schedule(path: str, config: t.Mapping[str, t.Any], programs
             sys.stderr.write(f"{len(waiting)} snapshots wait for the repository: uploads take longer than a period.\n")
 
 
-def _wait_for_exit_in_period(process: subprocess.Popen[bytes], config: t.Mapping[str, t.Any]) -> bool:
+def _wait_for_exit_in_period(process: subprocess.Popen[bytes], config: BackupConfig) -> bool:
     """Wait until a process ends or the next period begins. Return whether the process has ended."""
     try:
-        process.wait(config["every"] - (time.time() - config["offset"]) % config["every"])
+        process.wait(config.every_seconds - (time.time() - config.offset_seconds) % config.every_seconds)
     except subprocess.TimeoutExpired:
         return False
     return True
@@ -124,7 +137,7 @@ def host_tool_command(*words: str) -> list[str]:
     return [sys.executable, "-I", "-B", "-X", "utf8", sys.argv[0], *words]
 
 
-def take_snapshot_if_own_turn(config: t.Mapping[str, t.Any], programs: Binaries) -> Snapshot | None:
+def take_snapshot_if_own_turn(config: BackupConfig, programs: Binaries) -> Snapshot | None:
     """Take the current period's snapshot and prune old snapshots. Return ``None`` if it is another member's turn.
 
     The snapshot is not stored in the repository or reported yet.
@@ -135,12 +148,12 @@ def take_snapshot_if_own_turn(config: t.Mapping[str, t.Any], programs: Binaries)
     # Metrics with a cluster ID from before a restore would look overdue until it is this member's turn.
     remove_metrics(config, "backup", except_of=seen.ids[0])
     # The timer fires ``offset`` seconds after the start of a period. Rounding allows for clocks that differ a little.
-    if not seen.is_own_turn(round((time.time() - config["offset"]) / config["every"])):
+    if not seen.is_own_turn(round((time.time() - config.offset_seconds) / config.every_seconds)):
         return None
     return take_with_retention(config, programs, seen.voters)
 
 
-def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> str:
+def back_up(config: BackupConfig, programs: Binaries, voters: int) -> str:
     """Take a snapshot, prune old snapshots, ``store`` the new snapshot with its metrics, and return a message.
 
     :param voters: the number of voters, which share the snapshots that must be kept whatever their age.
@@ -151,7 +164,7 @@ def back_up(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> s
     return _describe_snapshot(snapshot)
 
 
-def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot, *, is_late: bool = False) -> None:
+def store(config: BackupConfig, programs: Binaries, snapshot: Snapshot, *, is_late: bool = False) -> None:
     """Store a snapshot in the restic repository if there is one, and then report it in the metrics as a backup.
 
     The repository is configured by this process's environment.
@@ -159,12 +172,12 @@ def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot,
     :param is_late: whether a newer snapshot was already reported. If so, pruning and the backup metrics are skipped.
     :raises SnapshotError: the snapshot could not be stored.
     """
-    cluster, keep = config["cluster"], 0 if is_late else config["keep"]
+    cluster, keep = config.cluster, 0 if is_late else config.keep_seconds
     if is_repository_configured(os.environ):
         repository = Restic(cluster, os.environ)
-        note = note_path(config["directory"], cluster, config["config_dir"])
+        note = note_path(config.directory, cluster, config.config_dir)
         with verify_and_record_store(repository, programs, note, metrics=config):
-            require_room_for_upload(config["config_dir"], config, repository.place, snapshot.size)
+            require_room_for_upload(config, repository.place, snapshot.size)
             unpruned = repository.store(snapshot, keep, _retained_periods(config))
         if not is_late:
             record_stored_snapshot(repository, note, snapshot)
@@ -176,7 +189,7 @@ def store(config: t.Mapping[str, t.Any], programs: Binaries, snapshot: Snapshot,
         write_metrics(config, snapshot)
 
 
-def take_with_retention(config: t.Mapping[str, t.Any], programs: Binaries, voters: int) -> Snapshot:
+def take_with_retention(config: BackupConfig, programs: Binaries, voters: int) -> Snapshot:
     """Take a snapshot, and prune old snapshots by the schedule's retention.
 
     Whatever the clock shows, this member keeps at least its share, among ``voters`` members, of the snapshots that are
@@ -184,7 +197,7 @@ def take_with_retention(config: t.Mapping[str, t.Any], programs: Binaries, voter
     """
     least = max(_retained_periods(config) // voters, 1)
     room = functools.partial(make_room, config, programs.owner)
-    return take_and_prune(programs, config["directory"], config["cluster"], config["keep"], least, room=room)[0]
+    return take_and_prune(programs, config.directory, config.cluster, config.keep_seconds, least, room=room)[0]
 
 
 def take_and_prune(
@@ -223,9 +236,9 @@ def take_and_prune(
     return snapshot, removed + (prune(directory, snapshot, keep, time.time(), least) if keep else [])
 
 
-def _retained_periods(config: t.Mapping[str, t.Any]) -> int:
+def _retained_periods(config: BackupConfig) -> int:
     """Return how many snapshot periods fit into the retention time, at least 1."""
-    return max(int(config["keep"] // config["every"]), 1)
+    return max(int(config.keep_seconds // config.every_seconds), 1)
 
 
 def _describe_snapshot(snapshot: Snapshot) -> str:

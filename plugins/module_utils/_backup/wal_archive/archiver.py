@@ -30,6 +30,7 @@ import threading
 import time
 import typing as t
 
+from ..._core.backup_config import BackupConfig
 from ..._core.backup_space import PIECE_BYTES, calculate_archive_need
 from ..._core.errors import DataError
 from ..._data_directory.bolt import Database
@@ -45,7 +46,7 @@ from ..._data_directory.wal_tail import (
 )
 from ..._machine.files import list_directory, modification_time, remove_file, require_free_space, write_atomically
 from ..._machine.owner_files import read_file
-from ..snapshot.binaries import Binaries, scheduled_binaries
+from ..snapshot.binaries import Binaries
 from ..snapshot.directory import NotMounted, make_directory, require_mounted
 from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, list_deleted_snapshots, list_local_snapshots
 from ..snapshot.metrics import write_gauges
@@ -53,7 +54,7 @@ from ..snapshot.repository import verify_and_record_store
 from ..snapshot.reserve import measure_reserve, read_member, require_room_for_upload
 from ..snapshot.restic import Restic
 from ..snapshot.restic_program import is_repository_configured
-from ..snapshot.scheduled import back_up, host_tool_command, load_config, take_with_retention
+from ..snapshot.scheduled import back_up, host_tool_command, load_config, scheduled_binaries, take_with_retention
 from ..snapshot.scheduled import main as take_snapshot
 from ..snapshot.stored_note import note_path
 from ..snapshot.verification import NO_SPACE_REMEDY, Cluster
@@ -98,22 +99,15 @@ _MAX_DATABASE_READS = 5
 T = t.TypeVar("T")
 
 
-class Config(t.NamedTuple):
-    """The path and the content of ``backup.json``. The value ``log_every`` is in seconds."""
+def find_wal_and_snap_directories(config: BackupConfig) -> tuple[str, str]:
+    """Return the member's WAL directory and its directory of raft snapshots.
 
-    path: str
-    values: dict[str, t.Any]
-
-    @property
-    def wal_and_snap_directories(self) -> tuple[str, str]:
-        """The member's WAL directory and its directory of raft snapshots.
-
-        :raises SnapshotError: the WAL directory does not exist yet.
-        """
-        places = read_member(os.path.dirname(self.path), self.values).places
-        if not os.path.isdir(places.log):
-            raise SnapshotError(f"There is no WAL in {places.log} yet.")
-        return places.log, places.snap
+    :raises SnapshotError: the WAL directory does not exist yet.
+    """
+    places = read_member(config).places
+    if not os.path.isdir(places.log):
+        raise SnapshotError(f"There is no WAL in {places.log} yet.")
+    return places.log, places.snap
 
 
 @dataclasses.dataclass(frozen=True)
@@ -378,7 +372,7 @@ def read_applied(path: str) -> tuple[int, int]:
     return 0, 0
 
 
-def archive(config: Config, stopping: threading.Event) -> None:
+def archive(config: BackupConfig, stopping: threading.Event) -> None:
     """Archive the WAL until ``stopping`` is set.
 
     An archiving period ends early once the subcommand ``keep`` has taken the first base snapshot, because a chain can
@@ -389,8 +383,8 @@ def archive(config: Config, stopping: threading.Event) -> None:
         directory.
     :raises OSError: the WAL cannot be read, or a piece cannot be written.
     """
-    cluster, backups = config.values["cluster"], config.values["directory"]
-    log, data = config.wal_and_snap_directories
+    cluster, backups = config.cluster, config.directory
+    log, data = find_wal_and_snap_directories(config)
     require_mounted(backups)
     make_directory(backups)
     make_directory(archive_directory(backups, cluster))
@@ -435,18 +429,18 @@ def archive(config: Config, stopping: threading.Event) -> None:
             if not own or not is_replayable(own[-1].pieces):
                 raise Gap("pieces of the archive are missing")
             every = archiving_period_seconds(config, own[-1])
-            due = next_period(now, every, config.values["offset"])
+            due = next_period(now, every, config.offset_seconds)
             if (helper is None or helper.poll() is not None) and _needs_maintenance(config, own[-1], now, every):
                 helper = subprocess.Popen(["nice", *host_tool_command("keep", config.path, current.member_id)])
                 chain_without_base = own[-1] if _needs_base(config, own[-1]) else None
 
 
-def _needs_base(config: Config, chain: Chain) -> bool:
+def _needs_base(config: BackupConfig, chain: Chain) -> bool:
     """Return whether ``keep`` has to take a base snapshot, for the host or for the restic repository."""
     return not has_base(config, chain, stored=is_repository_configured(os.environ))
 
 
-def _needs_maintenance(config: Config, chain: Chain, now: float, every: float) -> bool:
+def _needs_maintenance(config: BackupConfig, chain: Chain, now: float, every: float) -> bool:
     """Return whether maintenance is due: for a restic repository, for pruning, or for a missing base snapshot.
 
     Pruning is due only in the first ``every`` seconds of each hour, because finding the old pieces in an archive of 90
@@ -455,22 +449,22 @@ def _needs_maintenance(config: Config, chain: Chain, now: float, every: float) -
     return is_repository_configured(os.environ) or now % _PRUNE_INTERVAL_SECONDS < every or not has_base(config, chain)
 
 
-def archiving_period_seconds(config: Config, chain: Chain) -> float:
+def archiving_period_seconds(config: BackupConfig, chain: Chain) -> float:
     """Return the archiving period in seconds: how often a piece is written, and how often the members take turns.
 
     While the chain has no base snapshot, it cannot be restored, so the period is at most a minute.
     """
-    every: float = config.values["log_every"]
+    every = config.log_every_seconds
     return every if has_base(config, chain) else min(every, _INITIAL_PERIOD_SECONDS)
 
 
-def has_base(config: Config, chain: Chain, *, stored: bool = False) -> bool:
+def has_base(config: BackupConfig, chain: Chain, *, stored: bool = False) -> bool:
     """Return whether the backup directory has a snapshot on which ``chain`` can be replayed.
 
     With ``stored``, the snapshot that a restore leaves behind does not count, because it is not in the restic
     repository.
     """
-    taken = list_local_snapshots(config.values["directory"], config.values["cluster"])
+    taken = list_local_snapshots(config.directory, config.cluster)
     return any(is_base(snapshot, chain) for snapshot in taken if not stored or snapshot.problem != RESTORED_FROM)
 
 
@@ -490,18 +484,18 @@ def next_period(now: float, every: float, offset: float) -> float:
     return (now - offset) // every * every + every + offset
 
 
-def _verify_space(config: Config) -> None:
+def _verify_space(config: BackupConfig) -> None:
     """Create or verify the backup directory, and check that a piece leaves the member the space that it needs."""
-    directory = config.values["directory"]
+    directory = config.directory
     make_directory(directory)
-    needed_bytes = calculate_archive_need(measure_reserve(os.path.dirname(config.path), config.values, directory))
+    needed_bytes = calculate_archive_need(measure_reserve(config, directory))
     require_free_space(directory, needed_bytes, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
 
 
 class _SpaceWatch:
     """Tells whether the next piece lacks space, and measures a full disk only every few seconds."""
 
-    def __init__(self, config: Config) -> None:
+    def __init__(self, config: BackupConfig) -> None:
         """Store the configuration. Nothing is measured yet."""
         self._config = config
         self._lacked_at = -math.inf
@@ -529,9 +523,9 @@ def _remove_partial_files(directory: str, member_id: str) -> None:
                 os.unlink(os.path.join(directory, chain, name))
 
 
-def write_archive_metrics(config: Config, current: Archive) -> list[Chain]:
+def write_archive_metrics(config: BackupConfig, current: Archive) -> list[Chain]:
     """Write the metrics of the WAL archive, and return the member's chains with the current chain last."""
-    cluster, backups = config.values["cluster"], config.values["directory"]
+    cluster, backups = config.cluster, config.directory
     own = [chain for chain in list_chains(backups, cluster) if chain.member_id == current.member_id]
     own.sort(key=lambda chain: (current.is_writing(chain), chain.pieces[-1].number if current.is_writing(chain) else 0))
     spans = restorable_spans(own, list_local_snapshots(backups, cluster))
@@ -540,58 +534,58 @@ def write_archive_metrics(config: Config, current: Archive) -> list[Chain]:
         "until_timestamp_seconds": until,
         "since_timestamp_seconds": spans[-1][0] if spans and spans[-1][1] == until else 0,
         "gap_timestamp_seconds": own[-1].pieces[0].until if len(own) > 1 else 0,
-        "interval_seconds": config.values["log_every"],
+        "interval_seconds": config.log_every_seconds,
     }
     if is_repository_configured(os.environ):
         mark = os.path.join(archive_directory(backups, cluster), _STORED_MARKER_PREFIX + current.member_id)
         values["stored_timestamp_seconds"] = modification_time(mark)
-    write_gauges(config.values, "log_archive", values, current.cluster_id)
+    write_gauges(config, "log_archive", values, current.cluster_id)
     return own
 
 
-def maintain_archive(config: Config, member_id: str) -> str:
+def maintain_archive(config: BackupConfig, member_id: str) -> str:
     """Do the slow maintenance of the WAL archive, and return a message about what was done, which may be empty.
 
     :raises SnapshotError: another user can change the backup directory, the member has no quorum, or taking the
         snapshot or storing the archive failed.
     """
-    cluster, backups = config.values["cluster"], config.values["directory"]
+    cluster, backups = config.cluster, config.directory
     make_directory(backups)
     now = time.time()
     own = [chain for chain in remove_outdated(config, now) if chain.member_id == member_id]
     if not own:
         return ""
     with contextlib.suppress(SnapshotError):  # the member has lost its data
-        present = find_present_chain(own, config.wal_and_snap_directories[0])
+        present = find_present_chain(own, find_wal_and_snap_directories(config)[0])
         own.sort(key=lambda chain: chain is present)
     repository = Restic(cluster, os.environ) if is_repository_configured(os.environ) else None
     needs_base = _needs_base(config, own[-1])
     if not needs_base and not repository:
         return ""
-    programs = scheduled_binaries(config.path, config.values)
-    turn = int((now - config.values["offset"]) // archiving_period_seconds(config, own[-1]))
+    programs = scheduled_binaries(config)
+    turn = int((now - config.offset_seconds) // archiving_period_seconds(config, own[-1]))
     seen = Cluster(programs)
     if not seen.is_own_turn(rotate_turn(turn, seen.voters)):
         return ""
-    done = back_up(config.values, programs, seen.voters) if needs_base else ""
+    done = back_up(config, programs, seen.voters) if needs_base else ""
     if repository:
         done = "\n".join(filter(None, (done, _upload(config, repository, programs, seen, own))))
     return done
 
 
-def _upload(config: Config, repository: Restic, programs: Binaries, seen: Cluster, own: t.Sequence[Chain]) -> str:
+def _upload(config: BackupConfig, repository: Restic, programs: Binaries, seen: Cluster, own: t.Sequence[Chain]) -> str:
     """Store the member's WAL archive and any missing base snapshot, record the proof, prune, and return a message.
 
     An incomplete listing of the repository proves nothing, so only the WAL archive is stored then.
 
     :param own: the chains of the member, with the current chain last.
     """
-    cluster, backups, chain = config.values["cluster"], config.values["directory"], own[-1]
-    directory, note = archive_directory(backups, cluster), note_path(backups, cluster, config.values["config_dir"])
+    cluster, backups, chain = config.cluster, config.directory, own[-1]
+    directory, note = archive_directory(backups, cluster), note_path(backups, cluster, config.config_dir)
     list_local = functools.partial(list_local_snapshots, backups, cluster)
-    take = functools.partial(take_with_retention, config.values, programs, seen.voters)
-    with verify_and_record_store(repository, programs, note, metrics=config.values):
-        require_room_for_upload(config.values["config_dir"], config.values, repository.place, PIECE_BYTES)
+    take = functools.partial(take_with_retention, config, programs, seen.voters)
+    with verify_and_record_store(repository, programs, note, metrics=config):
+        require_room_for_upload(config, repository.place, PIECE_BYTES)
         listing = repository.list_entries()
         is_provable = not listing.unread and chain.cluster_id == seen.ids[0]
         base = ensure_stored_base(repository, note, listing, chain, list_local, take) if is_provable else None
@@ -602,22 +596,22 @@ def _upload(config: Config, repository: Restic, programs: Binaries, seen: Cluste
     write_atomically(os.path.join(directory, _STORED_MARKER_PREFIX + chain.member_id), "", 0o644)
     unread = f"The repository is neither checked nor pruned, because {listing.unread}." if listing.unread else ""
     uploader, expired_before = Uploader(chain.member_id, seen.ids[0]), _expired_before(config, time.time())
-    unpruned = prune_logs_if_due(repository, listing, uploader, expired_before, note, config.values)
+    unpruned = prune_logs_if_due(repository, listing, uploader, expired_before, note, config)
     return "\n".join(filter(None, (message, unread, unpruned)))
 
 
-def _expired_before(config: Config, now: float) -> float:
+def _expired_before(config: BackupConfig, now: float) -> float:
     """Return the time before which no backups are kept: ``keep`` seconds ago, or the oldest snapshot's time if earlier.
 
     The oldest snapshot guards against a clock that is ahead.
     """
-    cluster, backups = config.values["cluster"], config.values["directory"]
+    cluster, backups = config.cluster, config.directory
     deleted = (snapshot for snapshot in list_deleted_snapshots(backups) if snapshot.cluster == cluster)
     taken = (*list_local_snapshots(backups, cluster), *deleted)
-    return float(min([now - config.values["keep"], *(snapshot.time for snapshot in taken)]))
+    return float(min([now - config.keep_seconds, *(snapshot.time for snapshot in taken)]))
 
 
-def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
+def remove_outdated(config: BackupConfig, now: float) -> tuple[Chain, ...]:
     """Remove replaced pieces and pieces that no snapshot needs. Return the cluster's chains from before the removal.
 
     Pieces that no snapshot needs are also removed from the chains that the cluster archived under another name, but
@@ -626,13 +620,13 @@ def remove_outdated(config: Config, now: float) -> tuple[Chain, ...]:
     The repository can hold older snapshots than the host, and each upload of the archive replaces the previous upload.
     The pieces therefore stay for the whole retention time, and for the snapshot that precedes that time.
     """
-    cluster, backups = config.values["cluster"], config.values["directory"]
+    cluster, backups = config.cluster, config.directory
     taken = list_local_snapshots(
         backups
     )  # of all clusters, because different cluster names can map to the same file name
     all_chains = list_chains(backups, cluster)
     cluster_ids = {chain.cluster_id for chain in all_chains}
-    deleted, retained_since = list_deleted_snapshots(backups), now - config.values["keep"] - config.values["every"]
+    deleted, retained_since = list_deleted_snapshots(backups), now - config.keep_seconds - config.every_seconds
     for chain in (*all_chains, *chains_before_rename(backups, cluster, cluster_ids)):
         since = min([retained_since, *(each.time for each in deleted if each.cluster_id == chain.cluster_id)])
         expired = set(pieces_before(chain, since))
@@ -658,7 +652,7 @@ def main(arguments: t.Sequence[str]) -> None:
         if task == "snapshot":
             _print(take_snapshot(path, *more))
             return
-        config = Config(path, load_config(path))
+        config = load_config(path)
         if task == "keep":
             done = maintain_archive(config, *more)
             if done:
@@ -674,7 +668,7 @@ def main(arguments: t.Sequence[str]) -> None:
         raise SystemExit(f"Stopped during the subcommand {task}.") from None
 
 
-def archive_with_retries(config: Config, stopping: threading.Event) -> None:
+def archive_with_retries(config: BackupConfig, stopping: threading.Event) -> None:
     """Archive the WAL until ``stopping`` is set. After a gap or an error, print the reason and start again.
 
     :raises OSError: a directory is read-only. The unit's sandbox only allows writing to the directories that existed

@@ -13,10 +13,11 @@ from __future__ import annotations
 import time
 import typing as t
 
+from ..._core.backup_config import BackupConfig
 from ..._core.duration import DAY_SECONDS
 from ..._core.lineage import History
 from ..snapshot.files import RepositoryLocked, SnapshotError
-from ..snapshot.metrics import Config, write_gauges
+from ..snapshot.metrics import write_gauges
 from ..snapshot.restic import Restic
 from ..snapshot.restic_entries import Listing
 from ..snapshot.stored_note import read_upkeep, update_upkeep
@@ -73,7 +74,7 @@ def prune_logs(repository: Restic, listing: Listing, uploader: Uploader, expired
 
 
 def prune_logs_if_due(
-    repository: Restic, listing: Listing, uploader: Uploader, expired_before: float, note: str, metrics: Config
+    repository: Restic, listing: Listing, uploader: Uploader, expired_before: float, note: str, metrics: BackupConfig
 ) -> str:
     """Run ``prune_logs`` if it is due, record the outcome, and return a message if pruning has failed.
 

@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule impor
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import write_gauges, write_metrics
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import (
     HOST_TOOL,
     STOPPED,
@@ -132,12 +133,8 @@ def test_a_wrong_password_of_the_repository_is_seen_with_the_variables(
     (tmp_path / "restic").write_text("#!/bin/sh\necho Fatal: wrong password for $RESTIC_REPOSITORY >&2; exit 12\n")
     (tmp_path / "restic").chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
-    config = {
-        **dict.fromkeys(("directory", "metrics", "config_dir"), str(tmp_path)),
-        "cluster": "etcd",
-        "service": "etcd",
-    }
-    files = {**FILES, "config": json.dumps(config), "environment": 'RESTIC_REPOSITORY="/srv/etcd"\n'}
+    config = BackupConfig("etcd", "etcd", str(tmp_path), str(tmp_path), str(tmp_path))
+    files = {**FILES, "config": config.render(), "environment": 'RESTIC_REPOSITORY="/srv/etcd"\n'}
     schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
     for check_mode in (True, False):
         assert "wrong password for /srv/etcd" in find_repository_problem(schedule, files, check_mode=check_mode)
@@ -189,10 +186,10 @@ def test_a_virtual_environment_keeps_its_python(tmp_path: Path) -> None:
 def test_the_metrics_are_removed_with_the_schedule(tmp_path: Path) -> None:
     """The metrics would say forever that the last backup is old."""
     schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
-    config = {"cluster": "a", "metrics": str(tmp_path), "every": 60}
-    schedule.write({**FILES, "config": json.dumps({**config, "service": "etcd"})}, check_mode=False)
+    config = BackupConfig(cluster="a", metrics_dir=str(tmp_path), every_seconds=60)
+    schedule.write({**FILES, "config": dataclasses.replace(config, service="etcd").render()}, check_mode=False)
     for service in ("etcd", "other"):
-        write_metrics({**config, "service": service}, Snapshot("", "a", "", "n1", "", 7, 5, 3))
+        write_metrics(dataclasses.replace(config, service=service), Snapshot("", "a", "", "n1", "", 7, 5, 3))
     assert schedule.remove()
     assert [path.name for path in tmp_path.glob("*.prom")] == ["etcd_backup_other.prom"]
     assert not (tmp_path / "python").is_symlink()
@@ -201,8 +198,8 @@ def test_the_metrics_are_removed_with_the_schedule(tmp_path: Path) -> None:
 def test_a_renamed_cluster_has_no_metrics_under_its_former_name(tmp_path: Path) -> None:
     schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
     for name, keep, files in (("a", 1, 0), ("a", 2, 1), ("b", 2, 0)):
-        config = {"cluster": name, "metrics": str(tmp_path), "keep": keep, "every": 60}
-        schedule.write({**FILES, "config": json.dumps(config)}, check_mode=False)
+        config = BackupConfig(cluster=name, metrics_dir=str(tmp_path), keep_seconds=keep, every_seconds=60)
+        schedule.write({**FILES, "config": config.render()}, check_mode=False)
         assert len(list(tmp_path.glob("*.prom"))) == files
         write_metrics(config, Snapshot("", name, "", "n1", "", 7, 5, 3))
 
@@ -211,9 +208,9 @@ def test_snapshots_that_the_timer_has_not_taken_are_in_its_metrics(tmp_path: Pat
     """Otherwise the alert for old backups would fire until the timer succeeds."""
     snapshot, metrics = Snapshot("", "a", "", "n1", "", 7, 500, 3), tmp_path / "etcd_backup_etcd.prom"
     write_snapshot_metrics(snapshot, str(tmp_path))
-    config = {"cluster": "a", "service": "etcd", "metrics": str(tmp_path), "every": 60}
+    config = BackupConfig(cluster="a", service="etcd", metrics_dir=str(tmp_path), every_seconds=60)
     schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
-    schedule.write({**FILES, "config": json.dumps(config)}, check_mode=False)
+    schedule.write({**FILES, "config": config.render()}, check_mode=False)
     write_snapshot_metrics(dataclasses.replace(snapshot, cluster="b"), str(tmp_path))
     assert not list(tmp_path.glob("*.prom"))
     write_snapshot_metrics(snapshot, str(tmp_path))
@@ -292,7 +289,7 @@ def test_the_archiver_is_removed_when_it_is_no_longer_desired(tmp_path: Path) ->
     archived = {**FILES, "config": config, "log_service": UNIT}
     assert schedule.write(archived, check_mode=False)
     assert schedule.write(archived, check_mode=False) == []
-    write_gauges({"cluster": "a", "metrics": str(tmp_path)}, "log_archive", {"interval_seconds": 60})
+    write_gauges(BackupConfig(cluster="a", metrics_dir=str(tmp_path)), "log_archive", {"interval_seconds": 60})
     assert schedule.write({**FILES, "config": config}, check_mode=False)
     assert schedule.write({**FILES, "config": config}, check_mode=False) == []
     assert schedule.compare(compute_digests(archived))
@@ -369,7 +366,7 @@ def test_a_removal_disables_both_units_except_in_check_mode(
 
 
 def test_a_timer_without_its_configuration_is_no_schedule(installed: Schedule) -> None:
-    os.unlink(installed.config_path)
+    os.unlink(os.path.join(installed.config_dir, "backup.json"))
     assert not installed.exists
 
 
@@ -447,7 +444,9 @@ def test_the_mode_of_the_secrets_is_corrected_without_a_restart(
 
 
 def test_certificate_metrics_are_updated_if_the_instance_has_a_timer(installed: Schedule, tmp_path: Path) -> None:
-    write_gauges({"cluster": "a", "metrics": str(tmp_path)}, "certificate", {"expiration_timestamp_seconds": 5})
+    write_gauges(
+        BackupConfig(cluster="a", metrics_dir=str(tmp_path)), "certificate", {"expiration_timestamp_seconds": 5}
+    )
     update_certificate_metrics(str(tmp_path / "other instance"))
     assert list(tmp_path.glob("*.prom"))
     update_certificate_metrics(str(tmp_path))

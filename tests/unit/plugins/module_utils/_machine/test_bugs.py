@@ -9,9 +9,11 @@ from __future__ import annotations
 import re
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import duration_text
 from ansible_collections.quorum.etcd.plugins.module_utils._host_tool import main as host_tool
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.bugs import COLLECTION_VERSION, describe_bug
@@ -32,8 +34,10 @@ def test_a_bug_has_its_type_its_place_the_version_and_a_traceback() -> None:
     assert ("-v" in bug.remedy, bug.details["traceback"].startswith("Traceback")) == (True, True)
 
 
-def test_the_host_tool_ends_with_a_line_about_the_bug(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    (tmp_path / "backup.json").write_text("{}")
+def test_the_host_tool_ends_with_a_line_about_the_bug(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(archiver, "load_config", mock.Mock(side_effect=KeyError))
     assert host_tool.main(["keep", str(tmp_path / "backup.json"), "1f"]) == 1
     first, *_lines, last = capsys.readouterr().err.splitlines()
     assert (first.startswith("Traceback"), f"{COLLECTION_VERSION}: KeyError" in last) == (True, True)

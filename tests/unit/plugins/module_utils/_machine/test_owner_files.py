@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import remove_metrics, write_gauges
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import replay
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import Content, Piece, write_piece
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import wal_tail
@@ -100,7 +101,7 @@ def test_previous_ids_are_neither_paths_nor_lists_of_tags(tmp_path: Path) -> Non
 
 
 def test_metrics_are_not_written_through_a_link(tmp_path: Path, secret: Path) -> None:
-    config = {"cluster": "etcd", "service": "etcd", "metrics": str(tmp_path)}
+    config = BackupConfig(cluster="etcd", service="etcd", metrics_dir=str(tmp_path))
     (tmp_path / "etcd_backup_etcd.prom.new").symlink_to(secret)
     os.mkfifo(tmp_path / "etcd_backup_pipe.prom")
     (tmp_path / "etcd_backup_bytes.prom").write_bytes(b"\xff")
@@ -113,12 +114,12 @@ def test_metrics_are_not_written_through_a_link(tmp_path: Path, secret: Path) ->
 def test_metrics_do_not_follow_a_directory_link_of_the_exporter(
     tmp_path: Path, secret: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    config = {"cluster": "etcd", "service": "etcd", "metrics": str(tmp_path / "metrics")}
+    config = BackupConfig(cluster="etcd", service="etcd", metrics_dir=str(tmp_path / "metrics"))
     link_as_user(tmp_path / "metrics", secret.parent)
     write_gauges(config, "backup", {"revision": 7})
     remove_metrics(config, "backup")
     assert list(secret.parent.iterdir()) == [secret]
-    assert config["metrics"] in capsys.readouterr().err
+    assert config.metrics_dir in capsys.readouterr().err
 
 
 def test_the_copy_of_a_survivor_follows_no_link(tmp_path: Path, secret: Path) -> None:

@@ -25,10 +25,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binar
     failure_reason,
     find_executable,
     instance_binaries,
-    scheduled_binaries,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import DAMAGED, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import scheduled_binaries
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig, UnmanagedServer
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
@@ -281,8 +282,8 @@ def test_scheduled_backups_use_the_configured_binaries_and_the_login_of_the_unit
 ) -> None:
     monkeypatch.setenv("ETCDCTL_USER", "root")
     monkeypatch.delenv("ETCDCTL_PASSWORD", raising=False)
-    config = {"programs": "/usr/bin", "connection": {"ETCDCTL_ENDPOINTS": "http://n1"}, "data_dir": ""}
-    programs = scheduled_binaries("/nowhere/backup.json", config)
+    server = UnmanagedServer(programs="/usr/bin", connection={"ETCDCTL_ENDPOINTS": "http://n1"})
+    programs = scheduled_binaries(BackupConfig(server=server))
     assert (programs.directory, programs.connection) == (
         "/usr/bin",
         {"ETCDCTL_ENDPOINTS": "http://n1", "ETCDCTL_USER": "root"},

@@ -7,9 +7,9 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import datetime as dt
 import errno
-import json
 import os
 from pathlib import Path
 from unittest import mock
@@ -26,6 +26,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metri
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import main
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.owner_files import UnsafePathError
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
     generate_ca,
@@ -37,9 +38,9 @@ from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import 
 
 def test_metrics_are_written_where_node_exporter_reads_them(tmp_path: Path) -> None:
     snapshot = write(tmp_path, 5)
-    config = {"cluster": "etcd", "service": "etcd", "every": 60}
-    write_metrics({**config, "metrics": str(tmp_path / "nowhere")}, snapshot)
-    write_metrics({**config, "metrics": str(tmp_path)}, snapshot)
+    config = BackupConfig(cluster="etcd", service="etcd", every_seconds=60)
+    write_metrics(dataclasses.replace(config, metrics_dir=str(tmp_path / "nowhere")), snapshot)
+    write_metrics(dataclasses.replace(config, metrics_dir=str(tmp_path)), snapshot)
     (file,) = tmp_path.glob("*.prom")
     assert (
         'etcd_backup_last_success_timestamp_seconds{cluster="etcd",service="etcd",cluster_id="c1"} 5\n'
@@ -51,7 +52,7 @@ def test_metrics_files_of_earlier_releases_are_replaced(tmp_path: Path) -> None:
     """Version 1.0.0 named the files after the member, and escaped the labels in another way."""
     (tmp_path / "etcd_backup_B_ro_n0.prom").write_text('etcd_backup_revision{cluster="B\\u00fcro"} 5\n')
     (tmp_path / "etcd_backup_B_ro_n1.prom").write_text('etcd_backup_revision{cluster="B\u00e4ro"} 5\n')
-    config = {"cluster": "B\u00fcro", "service": "etcd", "metrics": str(tmp_path), "every": 60}
+    config = BackupConfig(cluster="B\u00fcro", service="etcd", metrics_dir=str(tmp_path), every_seconds=60)
     for member in ("n1", "n2"):
         write_metrics(config, write(tmp_path, 5, cluster="B\u00fcro", member=member))
     texts = [path.read_text() for path in sorted(tmp_path.glob("*.prom"))]
@@ -61,13 +62,13 @@ def test_metrics_files_of_earlier_releases_are_replaced(tmp_path: Path) -> None:
 
 def test_clusters_of_one_name_on_one_host_have_metrics_of_their_own(tmp_path: Path) -> None:
     """node_exporter reports nothing from the directory if two series have the same labels."""
-    config = {"cluster": "etcd", "metrics": str(tmp_path), "every": 60}
+    config = BackupConfig(cluster="etcd", metrics_dir=str(tmp_path), every_seconds=60)
     for service, cluster_id in (("etcd", "c1"), ("etcd-events", "c2"), ("etcd", "c1")):
-        write_metrics({**config, "service": service}, write(tmp_path, 5, cluster_id=cluster_id))
-        write_gauges({**config, "service": service}, "certificate", {"expiration_timestamp_seconds": 5})
+        write_metrics(dataclasses.replace(config, service=service), write(tmp_path, 5, cluster_id=cluster_id))
+        write_gauges(dataclasses.replace(config, service=service), "certificate", {"expiration_timestamp_seconds": 5})
     series = [line for path in tmp_path.glob("*.prom") for line in path.read_text().splitlines() if line[0] != "#"]
     assert len(series) == len({line.partition(" ")[0] for line in series}) == 10
-    remove_metrics({**config, "service": "etcd"}, "backup", "certificate")
+    remove_metrics(dataclasses.replace(config, service="etcd"), "backup", "certificate")
     assert [path.name for path in sorted(tmp_path.glob("*.prom"))] == [
         "etcd_backup_etcd-events.prom",
         "etcd_certificate_etcd-events.prom",
@@ -77,7 +78,7 @@ def test_clusters_of_one_name_on_one_host_have_metrics_of_their_own(tmp_path: Pa
 def test_a_restored_cluster_has_no_metrics_of_its_former_id(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The metrics would grow old, and an alert would fire until this member takes a snapshot."""
     monkeypatch.setattr(Cluster, "is_own_turn", lambda *_arguments: False)
-    config = {"cluster": "etcd", "service": "etcd", "metrics": str(tmp_path), "every": 60, "offset": 0}
+    config = BackupConfig(cluster="etcd", service="etcd", metrics_dir=str(tmp_path), every_seconds=60, offset_seconds=0)
     for cluster_id, files in (("ff", 1), ("f0", 0)):  # the cluster of FakePrograms has the ID ff
         write_metrics(config, write(tmp_path, 5, cluster_id=cluster_id))
         assert scheduled.take_snapshot_if_own_turn(config, FakePrograms(1, {})) is None
@@ -91,8 +92,10 @@ def test_the_first_certificate_that_expires_is_in_the_metrics(tmp_path: Path, mo
         generate_ca("etcd", dt.datetime(year, 1, 2, 3, 4, 5, tzinfo=dt.timezone.utc)) for year in (2026, 2040)
     ]
     ends = [not_after(authority.certificate).timestamp() for authority in authorities]
-    config = {"cluster": "a", "metrics": str(tmp_path), "offset": 0, "every": 3600}
-    (tmp_path / "backup.json").write_text(json.dumps(config))
+    config = BackupConfig(
+        cluster="a", metrics_dir=str(tmp_path), directory=str(tmp_path), every_seconds=3600, keep_seconds=3600
+    )
+    (tmp_path / "backup.json").write_text(config.render())
     monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: FakePrograms(1, {}))
     monkeypatch.setattr(Cluster, "is_own_turn", lambda *_arguments: False)
     tls = tmp_path / "tls"
@@ -125,12 +128,12 @@ def test_own_certificates_are_in_the_metrics(
     if in_container:
         (tmp_path / "m1.service").write_text(f"ExecStart=docker run --volume={tmp_path}:/pki:ro --env-file=etcd.env")
     monkeypatch.setattr(metrics_module, "_UNIT_DIRECTORY", str(tmp_path))
-    write_certificate_metrics({"cluster": "a", "service": "m1", "metrics": str(tmp_path)}, str(tmp_path))
+    write_certificate_metrics(BackupConfig(cluster="a", service="m1", metrics_dir=str(tmp_path)), str(tmp_path))
     assert int((tmp_path / "etcd_certificate_m1.prom").read_text().split()[-1]) == not_after(certificate).timestamp()
 
 
 def test_a_power_cut_leaves_the_old_metrics_or_the_new(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    config = {"cluster": "etcd", "service": "etcd", "metrics": str(tmp_path)}
+    config = BackupConfig(cluster="etcd", service="etcd", metrics_dir=str(tmp_path))
     write_gauges(config, "backup", {"revision": 1})
     events: list[object] = []
     monkeypatch.setattr(os, "fsync", lambda descriptor: events.append(os.fstat(descriptor).st_size > 0))
@@ -152,7 +155,7 @@ def test_files_of_the_exporters_user_do_not_stop_backups(
 ) -> None:
     monkeypatch.setattr(f"{write_gauges.__module__}.replace_entry", mock.Mock(side_effect=error))
     with pytest.raises(OSError, match="failure") if is_raised else contextlib.nullcontext():
-        write_gauges({"cluster": "etcd", "metrics": str(tmp_path)}, "backup", {"revision": 1})
+        write_gauges(BackupConfig(cluster="etcd", metrics_dir=str(tmp_path)), "backup", {"revision": 1})
     assert ("failure" in capsys.readouterr().err) != is_raised
 
 
@@ -160,7 +163,7 @@ def test_only_metrics_files_of_the_named_subjects_are_removed(tmp_path: Path) ->
     kept = {"etcd_backup_old.txt", "etcd_certificate_old.prom", "node.prom"}
     for name in (*kept, "etcd_backup_old.prom"):
         (tmp_path / name).write_text('metric{cluster="etcd"} 1\nmetric{cluster_id=""} 1\n')
-    remove_metrics({"cluster": "etcd", "metrics": str(tmp_path)}, "backup")
+    remove_metrics(BackupConfig(cluster="etcd", metrics_dir=str(tmp_path)), "backup")
     assert set(os.listdir(tmp_path)) == kept
 
 
@@ -169,5 +172,5 @@ def test_a_full_disk_leaves_the_metrics_of_an_earlier_release(tmp_path: Path, mo
     full = mock.Mock(flush=mock.Mock(side_effect=OSError(errno.ENOSPC, "full")))
     monkeypatch.setattr(f"{write_gauges.__module__}.replace_entry", lambda *_arguments: contextlib.nullcontext(full))
     with pytest.raises(OSError, match="full"):
-        write_gauges({"cluster": "etcd", "metrics": str(tmp_path)}, "backup", {"revision": 1})
+        write_gauges(BackupConfig(cluster="etcd", metrics_dir=str(tmp_path)), "backup", {"revision": 1})
     assert os.listdir(tmp_path) == ["etcd_backup_old.prom"]

@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.store
     note_path,
     read_store_outcome,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 
@@ -92,7 +93,7 @@ class Member:
 
     def store(self, place: Place, *, new: bool = False) -> bool:
         programs, repository = t.cast("Binaries", self.etcd), t.cast("Restic", place)
-        metrics = {"cluster": "etcd", "metrics": str(self.directory)}
+        metrics = BackupConfig(cluster="etcd", metrics_dir=str(self.directory))
         try:
             with verify_and_record_store(repository, programs, self.note, metrics=metrics, new=new):
                 return True
@@ -202,7 +203,7 @@ def test_new_variables_are_tested_before_the_first_backup(
     """Otherwise a wrong password or location would only be noticed at the next backup."""
     member, place = members[0], tmp_path / "restic"
     monkeypatch.setenv("PATH", f"{tmp_path}:/usr/bin:/bin")
-    config = {**dict.fromkeys(("directory", "metrics"), str(member.directory)), "cluster": "etcd", "config_dir": "etcd"}
+    config = BackupConfig("etcd", "", "etcd", str(member.directory), str(member.directory))
 
     def problem(answer: str, *, check_mode: bool = False) -> str:
         place.write_text(f"#!/bin/sh\necho $1 >>{tmp_path}/calls\n{answer}\n")
@@ -214,7 +215,7 @@ def test_new_variables_are_tested_before_the_first_backup(
     assert problem(missing) == "", "the first backup creates it"
     assert problem("echo 'Fatal: config or key 5f is damaged' >&2; exit 1") == "", "other members are creating it"
     assert "wrong password" in problem("echo 'Fatal: wrong password or no key found' >&2; exit 12")
-    noted = read_store_outcome(note_path(config["directory"], "etcd", "etcd"))
+    noted = read_store_outcome(note_path(config.directory, "etcd", "etcd"))
     assert (noted.time, "wrong password" in noted.problem) == (0, True), "the status has it, too"
     assert 'etcd_repository_failed{cluster="etcd"} 1' in member.metrics
     opened = 'echo \'{"id": "a"}\''
@@ -223,10 +224,10 @@ def test_new_variables_are_tested_before_the_first_backup(
     assert problem(read_only, check_mode=True) == "", "check mode writes no lock"
     assert problem(read_only.replace("Access Denied", "repository is already locked")) == ""
     assert problem(opened) == ""
-    assert read_store_outcome(note_path(config["directory"], "etcd", "etcd")) == StoreOutcome()
+    assert read_store_outcome(note_path(config.directory, "etcd", "etcd")) == StoreOutcome()
     assert member.store(Place("/former", FIRST_ID))
     assert FIRST_ID[:8] in problem(missing, check_mode=True)
-    assert not read_store_outcome(note_path(config["directory"], "etcd", "etcd")).problem
+    assert not read_store_outcome(note_path(config.directory, "etcd", "etcd")).problem
     assert set((tmp_path / "calls").read_text().split()) == {"cat"}, "nothing was created"
 
 
@@ -254,8 +255,7 @@ def test_the_note_and_the_metrics_have_the_last_success_and_the_last_failure(
     assert not member.store(share)
     assert member.noted.time == moment
     assert 'etcd_repository_failed{cluster="etcd"} 1\n' in member.metrics
-    config = dict.fromkeys(("directory", "metrics"), str(member.directory))
-    config.update(cluster="etcd", config_dir="/etc/etcd")
+    config = BackupConfig("etcd", "", "/etc/etcd", str(member.directory), str(member.directory))
     assert not check_new_variables(config, {}, t.cast("Binaries", member.etcd), check_mode=False)
     assert (member.noted, member.metrics) == (StoreOutcome(moment), "")
 
@@ -327,7 +327,7 @@ def test_the_backup_directory_is_only_created_to_record_a_problem(
     monkeypatch.setattr(binaries, "_USUAL_PATH", "")
     monkeypatch.setattr(Restic, "_run", lambda *_arguments: (12, "", "Fatal: wrong password"))
     tmp_path.chmod(mode)
-    config = {"directory": str(tmp_path / "backups"), "metrics": "", "cluster": "etcd", "config_dir": "etcd"}
+    config = BackupConfig(directory=str(tmp_path / "backups"), metrics_dir="", cluster="etcd", config_dir="etcd")
     problem = check_new_variables(config, environment, t.cast("Binaries", Etcd()), check_mode=False)
     assert (bool(problem), (tmp_path / "backups").exists()) == (is_reported, is_recorded)
 

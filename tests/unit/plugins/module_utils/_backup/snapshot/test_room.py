@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.unpri
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import pieces_to_replay
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig, UnmanagedServer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, Branch, Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedDisk
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool import launcher
@@ -54,13 +55,15 @@ class Host:
     def __init__(self, archived: ArchivedMember, etcd: FakeEtcd, clock: FakeClock, patch: pytest.MonkeyPatch) -> None:
         self.archived, self.etcd, self.clock = archived, etcd, clock
         self.directory, self.config_dir = str(archived.backups), archived.backups.parent
-        paths = {"directory": self.directory, "config_dir": str(self.config_dir), "metrics": ""}
-        self.config: dict[str, t.Any] = {**paths, "cluster": "etcd", "every": DAY, "keep": 7 * DAY, "offset": 0}
+        self.config = BackupConfig("etcd", "", str(self.config_dir), self.directory, "", DAY, 7 * DAY)
         (self.config_dir / "etcd.env").write_text(f'ETCD_DATA_DIR="{self.config_dir}/data"\n')
         clock.now = NOW
         self.capacity_bytes = 1 << 40
         self.snapshot_bytes = 0
         patch.setattr(shutil, "disk_usage", lambda _path: FakeDisk(self.capacity_bytes - self._count_used_bytes()))
+
+    def configure(self, **settings: t.Any) -> None:
+        self.config = dataclasses.replace(self.config, **settings)
 
     def _count_used_bytes(self) -> int:
         return sum(measure_file(str(path)) for path in self.archived.backups.glob("*.db"))
@@ -172,7 +175,7 @@ def test_only_the_parts_of_the_member_on_the_same_file_system_are_reserved(
     host: Host, monkeypatch: pytest.MonkeyPatch, devices: dict[str, str], expected_bytes: int
 ) -> None:
     use_devices(monkeypatch, **devices)
-    assert reserve.measure_reserve(str(host.config_dir), host.config, host.directory, DATABASE) == expected_bytes
+    assert reserve.measure_reserve(host.config, host.directory, DATABASE) == expected_bytes
 
 
 def test_a_disk_of_its_own_keeps_the_previous_limit(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -190,9 +193,9 @@ def test_the_reserve_follows_the_settings_and_the_files_of_the_member(host: Host
     with (host.config_dir / "etcd.env").open("a") as settings:
         settings.write(f'ETCD_WAL_DIR="{wal}"\nETCD_MAX_WALS="10"\n')
     expected_bytes = RESERVE + 5 * 64_000_000 - measure_file(str(wal / "0.wal"))
-    assert reserve.measure_reserve(str(host.config_dir), host.config, host.directory, DATABASE) == expected_bytes
-    unmanaged = {**host.config, "data_dir": "/nowhere", "wal_dir": str(wal)}
-    assert reserve.measure_reserve("/nowhere", unmanaged, host.directory, DATABASE) == expected_bytes - 5 * 64_000_000
+    assert reserve.measure_reserve(host.config, host.directory, DATABASE) == expected_bytes
+    unmanaged = dataclasses.replace(host.config, server=UnmanagedServer("/nowhere", str(wal)))
+    assert reserve.measure_reserve(unmanaged, host.directory, DATABASE) == expected_bytes - 5 * 64_000_000
 
 
 @pytest.mark.parametrize(("device", "has_data", "member_count"), [("a", True, 2), ("b", True, 1), ("a", False, 1)])
@@ -209,7 +212,7 @@ def test_the_members_of_other_clusters_on_the_disk_keep_their_space_too(
     os.symlink(host.config_dir / "away", launcher.LINK)
     os.symlink(other / "away", f"{launcher.LINK}-other")
     use_devices(monkeypatch, backups="a", data="a", wal="a", keys=device, log=device)
-    assert reserve.measure_reserve(str(host.config_dir), host.config, host.directory) == member_count * RESERVE
+    assert reserve.measure_reserve(host.config, host.directory) == member_count * RESERVE
 
 
 def test_the_largest_database_of_the_cluster_counts_for_the_archiver_too(host: Host) -> None:
@@ -218,7 +221,7 @@ def test_the_largest_database_of_the_cluster_counts_for_the_archiver_too(host: H
     with mock.patch.object(host.etcd.binaries, "run_etcdctl", return_value=statuses):
         needs = room.make_room(host.config, None, seen)
     assert needs.unverified == UNVERIFIED + 16 * MIB
-    assert reserve.measure_reserve(str(host.config_dir), host.config, host.directory) == RESERVE + 8 * MIB
+    assert reserve.measure_reserve(host.config, host.directory) == RESERVE + 8 * MIB
 
 
 def test_the_database_of_a_standby_member_does_not_count() -> None:
@@ -273,8 +276,15 @@ def test_a_repository_on_the_disk_of_the_member_leaves_the_space_of_etcd(
 
 def test_the_configuration_of_an_earlier_release_works(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     """The tool only relies on the settings that it has always needed."""
-    del host.config["config_dir"]
-    (host.config_dir / "backup.json").write_text(json.dumps(host.config))
+    released = {
+        "cluster": "etcd",
+        "directory": host.directory,
+        "metrics": "",
+        "every": DAY,
+        "keep": 7 * DAY,
+        "offset": 0,
+    }
+    (host.config_dir / "backup.json").write_text(json.dumps(released))
     monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: host.etcd.binaries)
     host.add(9, 8, 1)
     host.leave_free(VERIFIED, less_snapshots=1)
@@ -329,7 +339,7 @@ def test_room_is_made_for_the_snapshot_alone_if_no_verification_can_fit(host: Ho
 def test_room_is_left_for_the_wal_archive(host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch) -> None:
     """On a disk of its own, the archiver needs more free space than the verification of a small snapshot."""
     use_devices(monkeypatch, backups="a", data="b", wal="b")
-    host.config["log_every"] = 60
+    host.configure(log_every_seconds=60)
     host.add(3, 2, 1, is_stored=True)
     host.leave_free(DATABASE + 256 * MIB, less_snapshots=1)
     host.take()
@@ -337,7 +347,7 @@ def test_room_is_left_for_the_wal_archive(host: Host, repository: PlainRestic, m
 
 
 def test_unverified_snapshots_do_not_take_the_room_of_the_wal_archive(host: Host, repository: PlainRestic) -> None:
-    host.config["log_every"] = 60
+    host.configure(log_every_seconds=60)
     host.add(3, 2, 1, is_stored=True)
     host.leave_free(UNVERIFIED + 16 * MIB, less_snapshots=1)
     assert (host.take().proven, host.ages) == (False, [0, 1, 2])
@@ -423,13 +433,13 @@ def test_after_a_jump_of_the_clock_only_the_oldest_snapshot_counts_as_expired(ho
 
 @pytest.mark.parametrize("keep_days", [7, 1], ids=["same retention", "shortened retention"])
 def test_snapshots_that_have_failed_for_long_are_no_jump_of_the_clock(host: Host, keep_days: int) -> None:
-    host.config["every"] = HOUR
+    host.configure(every_seconds=HOUR)
     host.add(0.4, 0.3, 0.2, 0.1)
     host.leave_free(0)
     for day in range(keep_days + 2):
         host.clock.now = NOW + day * DAY
         assert host.try_to_take() is None
-    host.config["keep"] = keep_days * DAY
+    host.configure(keep_seconds=keep_days * DAY)
     host.leave_free(UNVERIFIED, less_snapshots=2)
     host.take()
     assert host.ages == [-keep_days - 1, 0.1, 0.2]
@@ -504,7 +514,7 @@ def archive_days(host: Host, day_count: int) -> None:
 
 def list_replayable_ages(host: Host) -> list[int]:
     """Prune the WAL archive, and return the ages of the snapshots of ``archive_days`` on which it can be replayed."""
-    archiver.remove_outdated(archiver.Config("", host.config), host.clock.now)
+    archiver.remove_outdated(host.config, host.clock.now)
     last_index, pieces = len(host.archived.entries), host.archived.chain.pieces
     return [age for age in range(1, 20) if pieces_to_replay(pieces, last_index - 2 * (age - 1))]
 
@@ -529,7 +539,7 @@ def test_a_jump_of_the_clock_does_not_shorten_the_wal_archive_for_deleted_snapsh
     assert host.ages == [0, 1]
     host.clock.now += jump_days * DAY
     assert list_replayable_ages(host) == [1, 2, 3, 4, 5, 6]
-    assert archiver._expired_before(archiver.Config("", host.config), host.clock.now) <= NOW - 6 * DAY
+    assert archiver._expired_before(host.config, host.clock.now) <= NOW - 6 * DAY
 
 
 def test_the_descriptions_of_deleted_snapshots_expire_like_snapshots(host: Host, repository: PlainRestic) -> None:

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import json
 import re
 import subprocess
@@ -24,11 +25,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import PlainRestic
-from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY, FakePrograms, write
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import FakePrograms, write
+
+DAY = 86400
 
 
 class Uploads:
@@ -55,8 +59,8 @@ class Uploads:
 @pytest.fixture
 def uploads(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, clock: FakeClock) -> Uploads:
     """Configure a snapshot every 100 seconds with a repository. The clock is at the start of a period."""
-    config = {"cluster": "etcd", "metrics": "", "directory": str(tmp_path), "every": 100, "offset": 0}
-    (tmp_path / "backup.json").write_text(json.dumps(config))
+    config = BackupConfig(cluster="etcd", metrics_dir="", directory=str(tmp_path), every_seconds=100, keep_seconds=DAY)
+    (tmp_path / "backup.json").write_text(config.render())
     fake = Uploads(clock)
     monkeypatch.setenv("RESTIC_REPOSITORY_FILE", "/etc/place")
     monkeypatch.setattr(subprocess, "Popen", fake.start)
@@ -88,7 +92,7 @@ def test_a_failed_upload_names_all_snapshots_that_are_not_stored(
 
 
 def test_a_late_snapshot_does_not_set_the_metrics_back(tmp_path: Path) -> None:
-    config = {"cluster": "etcd", "metrics": str(tmp_path), "every": 60, "keep": DAY}
+    config = BackupConfig(cluster="etcd", metrics_dir=str(tmp_path), every_seconds=60, keep_seconds=DAY)
     scheduled.store(config, FakePrograms(1, {}), write(tmp_path, 900))
     scheduled.store(config, FakePrograms(1, {}), write(tmp_path, 500), is_late=True)
     assert '"c1"} 900' in (tmp_path / "etcd_backup_.prom").read_text()
@@ -122,11 +126,11 @@ def test_a_shorter_time_to_keep_frees_a_full_disk(tmp_path: Path, monkeypatch: p
         return write(tmp_path, now, cluster_id="ff")
 
     monkeypatch.setattr(scheduled, "take_verified_snapshot", take)
-    config = {"cluster": "etcd", "metrics": "", "directory": str(tmp_path), "every": DAY}
+    config = BackupConfig(cluster="etcd", metrics_dir="", directory=str(tmp_path), every_seconds=DAY)
     with pytest.raises(SnapshotError, match="etcd_backup_keep"):
-        scheduled.back_up({**config, "keep": 7 * DAY}, FakePrograms(1, {}), 1)
+        scheduled.back_up(dataclasses.replace(config, keep_seconds=7 * DAY), FakePrograms(1, {}), 1)
     assert len(list_local_snapshots(str(tmp_path))) == 5
-    scheduled.back_up({**config, "keep": 2.5 * DAY}, FakePrograms(1, {}), 1)
+    scheduled.back_up(dataclasses.replace(config, keep_seconds=5 * DAY // 2), FakePrograms(1, {}), 1)
     assert [round((now - each.time) / DAY) for each in list_local_snapshots(str(tmp_path))] == [0, 1, 2]
 
 
@@ -144,10 +148,9 @@ def test_an_upload_that_ends_within_the_next_period_is_no_backlog(
 @pytest.fixture
 def config_path(tmp_path: Path, etcd: FakeEtcd) -> str:
     """Return the path of a configuration with a snapshot every 100 seconds, which are kept for a day."""
-    config = {"cluster": "etcd", "service": "etcd", "every": 100, "offset": 0, "keep": DAY}
-    paths = {"directory": str(tmp_path / "backups"), "metrics": str(tmp_path), "config_dir": str(tmp_path)}
-    (tmp_path / "backup.json").write_text(json.dumps({**config, **paths}))
-    return str(tmp_path / "backup.json")
+    config = BackupConfig("etcd", "etcd", str(tmp_path), str(tmp_path / "backups"), str(tmp_path), 100, DAY)
+    Path(config.path).write_text(config.render())
+    return config.path
 
 
 @pytest.mark.parametrize(("now", "is_own_turn"), [(299, True), (301, True), (400, False)])
@@ -217,5 +220,5 @@ def test_a_base_snapshot_is_stored_in_the_repository_at_once(
     config_path: str, etcd: FakeEtcd, restic: PlainRestic, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("RESTIC_REPOSITORY", "plain")
-    scheduled.back_up(json.loads(Path(config_path).read_text()), etcd.binaries, 3)
+    scheduled.back_up(scheduled.load_config(config_path), etcd.binaries, 3)
     assert len(restic.entries) == 1

@@ -14,7 +14,8 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import directory, verification
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.archiver import archive_with_retries
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import unmounted_parent
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
@@ -65,13 +66,12 @@ def test_neither_snapshots_nor_the_wal_are_written(tmp_path: Path, monkeypatch: 
     backups = tmp_path / "share/etcd"
     monkeypatch.setattr(directory, "unmounted_parent", lambda _path: str(backups.parent))
     monkeypatch.setattr(verification, "Cluster", mock.Mock())
-    config = mock.Mock(
-        values={"cluster": "etcd", "directory": str(backups)}, wal_and_snap_directories=("/wal", "/data")
-    )
+    config = BackupConfig(cluster="etcd", directory=str(backups))
+    monkeypatch.setattr(archiver, "find_wal_and_snap_directories", lambda _config: ("/wal", "/data"))
 
     with pytest.raises(directory.NotMounted):
         verification.take_verified_snapshot(mock.Mock(), str(backups), "etcd")
     with pytest.raises(directory.NotMounted):
-        archive_with_retries(config, threading.Event())
+        archiver.archive_with_retries(config, threading.Event())
 
     assert not backups.parent.exists()

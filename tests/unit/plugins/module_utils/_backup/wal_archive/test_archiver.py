@@ -43,9 +43,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verif
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver, log_pruning
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.archiver import (
     Archive,
-    Config,
     archive,
     archive_with_retries,
+    find_wal_and_snap_directories,
     maintain_archive,
     next_period,
     read_applied,
@@ -63,6 +63,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     read_piece,
     replaced_pieces,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig, UnmanagedServer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import RepositoryProof
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import (
@@ -336,7 +337,7 @@ def test_the_log_of_a_cluster_whose_name_looks_the_same_is_kept(member: Member, 
     (member.backups / "a_b.db").write_bytes(b"x")
     (member.backups / "a_b.db.json").write_text(json.dumps(dataclasses.asdict(snapshot)))
     other = config(member, tmp_path)
-    maintain_archive(other._replace(values={**other.values, "cluster": "a_b"}), "another member")
+    maintain_archive(dataclasses.replace(other, cluster="a_b"), "another member")
     assert len(list_chains(str(member.backups), "a-b")) == 1
 
 
@@ -366,7 +367,6 @@ def test_a_repository_gets_a_snapshot_of_a_restored_cluster(
     (member.backups / "a.db").write_bytes(b"x")
     (member.backups / "a.db.json").write_text(json.dumps(dataclasses.asdict(snapshot)))
     configured = config(member, tmp_path)
-    configured.values.update(config_dir=str(tmp_path), keep=3600)
     monkeypatch.setenv("RESTIC_REPOSITORY", repository)
     replaced_names = {
         name: mock.MagicMock()
@@ -386,8 +386,7 @@ def test_a_first_snapshot_does_not_wait_for_the_next_piece(
     member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Pieces may be written once an hour. Members take turns with their first snapshots."""
-    configured = config(member, tmp_path)
-    configured.values["log_every"] = 3600
+    configured = config(member, tmp_path, log_every=3600)
     helpers, now, stopping = mock.Mock(), [1000.0], threading.Event()
     monkeypatch.setattr(subprocess, "Popen", helpers)
     monkeypatch.setattr("time.time", lambda: now[0])
@@ -420,14 +419,13 @@ def test_old_pieces_are_looked_for_once_an_hour(
     assert helpers.call_count == 3
 
 
-def config(member: Member, directory: Path, log_every: int = 60) -> Config:
+def config(member: Member, directory: Path, log_every: int = 60) -> BackupConfig:
     (directory / "etcd.env").write_text(f'ETCD_DATA_DIR="{directory}"\nETCD_WAL_DIR="{member.log}"\n')
     (directory / "member").mkdir()
     (directory / "member" / "snap").symlink_to(member.raft)
-    values = {"cluster": "etcd", "directory": str(member.backups), "log_every": log_every, "offset": 7}
-    values.update(metrics=str(directory), every=60, keep=3600)
-    (directory / "backup.json").write_text(json.dumps(values))
-    return Config(str(directory / "backup.json"), values)
+    configured = BackupConfig("etcd", "", str(directory), str(member.backups), str(directory), 60, 3600, log_every, 7)
+    Path(configured.path).write_text(configured.render())
+    return configured
 
 
 def test_space_is_left_for_etcd(member: Member, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -480,7 +478,9 @@ def test_old_pieces_are_removed_while_there_is_no_space(
 def test_a_stop_leaves_no_traceback(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """systemd sends SIGINT to all processes of the unit."""
     monkeypatch.setattr(archiver, "maintain_archive", mock.Mock(side_effect=KeyboardInterrupt))
-    (tmp_path / "backup.json").write_text("{}")
+    (tmp_path / "backup.json").write_text(
+        BackupConfig("etcd", directory="/nowhere", every_seconds=1, keep_seconds=1).render()
+    )
     with pytest.raises(BaseException, match="keep") as caught:
         archiver.main(["keep", str(tmp_path / "backup.json"), "1f"])
     assert caught.type is SystemExit
@@ -612,7 +612,7 @@ def test_sigint_stops_the_archiver_while_the_main_thread_holds_the_lock_of_the_e
 ) -> None:
     stops: list[bool] = []
 
-    def interrupted(_config: Config, stopping: threading.Event) -> None:
+    def interrupted(_config: BackupConfig, stopping: threading.Event) -> None:
         with stopping._cond:  # type: ignore[attr-defined]
             signal.raise_signal(signal.SIGINT)
         stops.append(stopping.wait(30))
@@ -621,7 +621,9 @@ def test_sigint_stops_the_archiver_while_the_main_thread_holds_the_lock_of_the_e
         raise TimeoutError
 
     monkeypatch.setattr(archiver, "archive_with_retries", interrupted)
-    (tmp_path / "backup.json").write_text("{}")
+    (tmp_path / "backup.json").write_text(
+        BackupConfig("etcd", directory="/nowhere", every_seconds=1, keep_seconds=1).render()
+    )
     former = {number: signal.getsignal(number) for number in (signal.SIGINT, signal.SIGALRM)}
     signal.signal(signal.SIGALRM, hangs)
     signal.alarm(30)
@@ -733,7 +735,7 @@ def test_the_journal_is_emptied_with_each_piece_and_only_synced_for_new_entries(
     assert [path.stat().st_size for path in member.backups.glob("etcd.log/times-*")] == [0]
 
 
-def run_archiver(configured: Config, clock: FakeClock, *steps: t.Callable[[], object]) -> None:
+def run_archiver(configured: BackupConfig, clock: FakeClock, *steps: t.Callable[[], object]) -> None:
     """Run the archiver, and take one step in each of its pauses, which lasts a second. Stop it after the last step."""
     remaining = list(steps)
 
@@ -845,8 +847,9 @@ def test_the_directories_of_a_member_come_from_the_configuration_or_else_from_it
     (tmp_path / "etcd.env").write_text(f"ETCD_DATA_DIR={tmp_path}/set\n")
 
     def directories(**names: str) -> list[str]:
-        configured = Config(str(tmp_path / "backup.json"), {key: str(tmp_path / name) for key, name in names.items()})
-        return [os.path.relpath(path, tmp_path) for path in configured.wal_and_snap_directories]
+        server = UnmanagedServer(*(str(tmp_path / name) for name in names.values())) if names else None
+        configured = BackupConfig(config_dir=str(tmp_path), server=server)
+        return [os.path.relpath(path, tmp_path) for path in find_wal_and_snap_directories(configured)]
 
     assert directories() == ["set/member/wal", "set/member/snap"]
     assert directories(data_dir="configured", wal_dir="wal") == ["wal", "configured/member/snap"]
@@ -874,19 +877,18 @@ def test_the_metrics_show_a_gap_and_that_a_new_chain_cannot_be_restored_yet(memb
 
 
 @pytest.fixture
-def maintained(archived: ArchivedMember, etcd: FakeEtcd, tmp_path: Path, clock: FakeClock) -> Config:
+def maintained(archived: ArchivedMember, etcd: FakeEtcd, tmp_path: Path, clock: FakeClock) -> BackupConfig:
     """Return the configuration of a member whose chain has no base snapshot, at a time when it has its turn."""
     archived.archive(110, raft_snapshot=True)
     clock.now = 0
-    paths = {"directory": str(archived.backups), "metrics": str(tmp_path), "config_dir": str(tmp_path)}
-    values = {"cluster": "etcd", "log_every": 60, "every": 3600, "offset": 0, "keep": 3600, **paths}
-    (tmp_path / "backup.json").write_text(json.dumps(values))
-    return Config(str(tmp_path / "backup.json"), values)
+    configured = BackupConfig("etcd", "", str(tmp_path), str(archived.backups), str(tmp_path), 3600, 3600, 60)
+    Path(configured.path).write_text(configured.render())
+    return configured
 
 
 @pytest.mark.parametrize(("now", "is_own_turn"), [(300, True), (240, False)])
 def test_the_member_whose_turn_it_is_takes_the_first_base_snapshot(
-    maintained: Config,
+    maintained: BackupConfig,
     archived: ArchivedMember,
     clock: FakeClock,
     capsys: pytest.CaptureFixture[str],
@@ -901,7 +903,7 @@ def test_the_member_whose_turn_it_is_takes_the_first_base_snapshot(
 
 
 def test_without_a_repository_a_chain_with_a_base_needs_no_cluster(
-    maintained: Config, archived: ArchivedMember, etcd: FakeEtcd
+    maintained: BackupConfig, archived: ArchivedMember, etcd: FakeEtcd
 ) -> None:
     archived.save_snapshot(110)
     assert (maintain_archive(maintained, "1f"), etcd.calls) == ("", [])
@@ -909,8 +911,12 @@ def test_without_a_repository_a_chain_with_a_base_needs_no_cluster(
 
 @pytest.fixture
 def prunable(
-    maintained: Config, archived: ArchivedMember, restic: PlainRestic, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> Config:
+    maintained: BackupConfig,
+    archived: ArchivedMember,
+    restic: PlainRestic,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> BackupConfig:
     """Return a member whose next upload prunes the replaced uploads of another member, but none of another cluster."""
     monkeypatch.setattr(log_pruning, "MAX_REPLACED_UPLOADS", 2)
     archived.upload_snapshot(110)
@@ -927,12 +933,16 @@ def list_uploaders(restic: PlainRestic) -> list[str]:
     return sorted(entry["tags"][1] for entry in restic.entries if "quorum.etcd.log" in entry["tags"])
 
 
-def has_pruning_failed(config: Config) -> bool:
-    return Path(config.values["metrics"], "etcd_repository_pruning_.prom").read_text().endswith(" 1\n")
+def has_pruning_failed(config: BackupConfig) -> bool:
+    return Path(config.metrics_dir, "etcd_repository_pruning_.prom").read_text().endswith(" 1\n")
 
 
 def test_an_upload_prunes_for_all_members_once_enough_uploads_are_replaced(
-    prunable: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+    prunable: BackupConfig,
+    archived: ArchivedMember,
+    restic: PlainRestic,
+    clock: FakeClock,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     upload(prunable, clock, monkeypatch)
     assert (list_uploaders(restic), restic.index_files) == (["1f", "2f", "3f", "3f", "3f"], 1)
@@ -942,7 +952,7 @@ def test_an_upload_prunes_for_all_members_once_enough_uploads_are_replaced(
 
 
 def test_an_append_only_repository_is_not_pruned_and_is_tried_once_a_day(
-    prunable: Config, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+    prunable: BackupConfig, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     restic.removes = False
     upload(prunable, clock, monkeypatch)
@@ -955,7 +965,7 @@ def test_an_append_only_repository_is_not_pruned_and_is_tried_once_a_day(
 
 
 def test_pruning_that_meets_a_lock_is_tried_again_with_the_next_upload(
-    prunable: Config, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+    prunable: BackupConfig, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with mock.patch.object(Restic, "forget", side_effect=RepositoryLocked("already locked")):
         assert upload(prunable, clock, monkeypatch)
@@ -964,9 +974,9 @@ def test_pruning_that_meets_a_lock_is_tried_again_with_the_next_upload(
 
 
 def test_nothing_is_pruned_while_an_entry_is_unreadable(
-    prunable: Config, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+    prunable: BackupConfig, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    note = note_path(prunable.values["directory"], "etcd", prunable.values["config_dir"])
+    note = note_path(prunable.directory, "etcd", prunable.config_dir)
     restic.warnings = "could not load snapshot 0a1b2c3d: 403 Forbidden\n"
     upload(prunable, clock, monkeypatch)
     assert ("1f" in list_uploaders(restic), "forget" in restic.calls, has_pruning_failed(prunable)) == (
@@ -980,7 +990,7 @@ def test_nothing_is_pruned_while_an_entry_is_unreadable(
     assert ("forget" in restic.calls, has_pruning_failed(prunable), read_upkeep(note).unread) == (True, False, "")
 
 
-def upload(config: Config, clock: FakeClock, monkeypatch: pytest.MonkeyPatch) -> RepositoryProof | None:
+def upload(config: BackupConfig, clock: FakeClock, monkeypatch: pytest.MonkeyPatch) -> RepositoryProof | None:
     """Run the member's turn to upload its archive, and return the proof that the host has afterwards."""
     monkeypatch.setenv("RESTIC_REPOSITORY", "plain")
     clock.now = 300
@@ -988,8 +998,8 @@ def upload(config: Config, clock: FakeClock, monkeypatch: pytest.MonkeyPatch) ->
     return read_recorded_proof(config)
 
 
-def read_recorded_proof(config: Config) -> RepositoryProof | None:
-    return read_proof(note_path(config.values["directory"], "etcd", config.values["config_dir"]))
+def read_recorded_proof(config: BackupConfig) -> RepositoryProof | None:
+    return read_proof(note_path(config.directory, "etcd", config.config_dir))
 
 
 def list_stored_files(restic: PlainRestic) -> list[str]:
@@ -998,7 +1008,7 @@ def list_stored_files(restic: PlainRestic) -> list[str]:
 
 @pytest.mark.parametrize("has_namesake", [False, True])
 def test_a_new_repository_gets_a_snapshot_before_the_archive(
-    maintained: Config,
+    maintained: BackupConfig,
     archived: ArchivedMember,
     restic: PlainRestic,
     clock: FakeClock,
@@ -1016,7 +1026,11 @@ def test_a_new_repository_gets_a_snapshot_before_the_archive(
 
 
 def test_the_proof_needs_no_further_call_of_restic(
-    maintained: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+    maintained: BackupConfig,
+    archived: ArchivedMember,
+    restic: PlainRestic,
+    clock: FakeClock,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     archived.upload_snapshot(110)
     archived.archive(250)
@@ -1026,7 +1040,11 @@ def test_the_proof_needs_no_further_call_of_restic(
 
 
 def test_an_incomplete_listing_proves_nothing(
-    maintained: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+    maintained: BackupConfig,
+    archived: ArchivedMember,
+    restic: PlainRestic,
+    clock: FakeClock,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     archived.upload_snapshot(110)
     restic.warnings = 'Ignoring "0a1b2c3d", could not load snapshot: 403 Forbidden\n'
@@ -1035,7 +1053,11 @@ def test_an_incomplete_listing_proves_nothing(
 
 
 def test_a_repository_that_rejects_the_snapshot_is_recorded_as_empty(
-    maintained: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+    maintained: BackupConfig,
+    archived: ArchivedMember,
+    restic: PlainRestic,
+    clock: FakeClock,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     snapshot = archived.save_snapshot(110)
     monkeypatch.setattr(Restic, "store", mock.Mock(side_effect=SnapshotError("Access Denied")))
@@ -1047,7 +1069,11 @@ def test_a_repository_that_rejects_the_snapshot_is_recorded_as_empty(
 
 
 def test_a_stored_snapshot_from_before_the_archive_is_no_base(
-    maintained: Config, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock, monkeypatch: pytest.MonkeyPatch
+    maintained: BackupConfig,
+    archived: ArchivedMember,
+    restic: PlainRestic,
+    clock: FakeClock,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     archived.upload_snapshot(110)
     archived.put_times(120, 130)
@@ -1064,7 +1090,9 @@ def test_maintenance_removes_outdated_and_replaced_pieces_with_their_directories
     own = member.open()
     for _period in range(4):
         member.archive(own)
-    configured = Config("", {"cluster": "etcd", "directory": str(member.backups), "every": 60, "keep": 3600})
+    configured = BackupConfig(
+        "etcd", directory=str(member.backups), every_seconds=60, keep_seconds=3600, log_every_seconds=60
+    )
     remove_outdated(configured, 5000)
     assert len(list(member.backups.rglob("*.gz"))) == 2
     remove_outdated(configured, 2 * DAY)
@@ -1092,7 +1120,7 @@ def retry(monkeypatch: pytest.MonkeyPatch, clock: FakeClock, *failures: tuple[fl
         raise error
 
     monkeypatch.setattr(archiver, "archive", fail)
-    archive_with_retries(Config("", {}), mock.Mock(is_set=lambda: not remaining, wait=pauses.append))
+    archive_with_retries(BackupConfig(), mock.Mock(is_set=lambda: not remaining, wait=pauses.append))
     return pauses
 
 

@@ -43,9 +43,10 @@ options:
       - V(prepared) creates the new data of the member in a staging directory next to its current data.
       - V(placed) stops the server, moves its data aside, and moves the new data into place. It does not start the
         server.
+      - V(published) adds the snapshot of the new data to the scheduled backups, once the restored cluster has a quorum.
       - V(verified) writes and reads a key, and compares the data of all members at O(endpoints).
     type: str
-    choices: [listed, provided, prepared, placed, verified]
+    choices: [listed, provided, prepared, placed, published, verified]
     required: true
   source:
     description:
@@ -299,6 +300,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._backup.restore.base_snapshot import publish_base_snapshot
 from ..module_utils._backup.restore.lost_clusters import check_for_previous_backups
 from ..module_utils._backup.restore.place import place_data
 from ..module_utils._backup.restore.prepare import prepare_data
@@ -329,7 +331,11 @@ _CONNECT_TIMEOUT_SECONDS = 1.0
 def argument_spec() -> ArgumentSpec:
     """Return the options of all restore steps, with the instance and connection options."""
     own = {
-        "state": {"type": "str", "choices": ["listed", "provided", "prepared", "placed", "verified"], "required": True},
+        "state": {
+            "type": "str",
+            "choices": ["listed", "provided", "prepared", "placed", "published", "verified"],
+            "required": True,
+        },
         "source": {"type": "str", "choices": ["file", "data", "moment", "restic", "convert"], "default": "file"},
         "snapshot": {"type": "path"},
         "backups": {"type": "path"},
@@ -405,6 +411,9 @@ def act(module: AnsibleModule) -> Result:
                 stop_server=lambda: stop(build_service(instance_from_params(params), run), check_mode=False),
             )
         if module.check_mode:
+            return {"changed": False, "actions": []}
+        if params["state"] == "published":
+            publish_base_snapshot(request.config_dir, request.data_dir)
             return {"changed": False, "actions": []}
         with open_clients(params["endpoints"], connection_from_params(params), params["transport"]) as clients:
             return {"changed": False, "actions": verify_restored_cluster(clients)}

@@ -13,6 +13,8 @@ This module does no I/O. ``tests/unit/simulations/test_small_histories.py`` chec
    the user has dropped from the record, are exempt.
 3. A majority that was never replaced serves again by itself, except for the waits that the manual names.
 4. Repeating a successful ``site`` with the same options changes nothing, including the record.
+5. A restore that has never had a quorum decides nothing later. The status does not advise completing it once a later
+   restore has served, and ``etcd_restore=latest`` chooses as if it had not happened (``_planner/restore_state.py``).
 
 The planner obtains the consent (``_planner/pending_restore.py``), and gives each restore a higher ID than all earlier
 restores that the hosts or the controller know. With fencing, each host asks all current and previous members for their

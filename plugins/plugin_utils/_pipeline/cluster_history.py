@@ -26,6 +26,7 @@ from ...module_utils._core.lineage import (
 from ...module_utils._core.model import ObservedBackup, ObservedData, ObservedHost
 from ...module_utils._core.settings.data_directories import is_staging_path
 from .._desired.variables import ObservedHosts
+from .._planner.restore_state import find_unused_ids
 
 HostBackup = t.Tuple[str, ObservedBackup]  # the host is empty for the controller
 
@@ -70,14 +71,18 @@ def list_host_backups(observed: ObservedHosts) -> t.Iterator[HostBackup]:
                 yield host, backup
 
 
-def build_history(observed: ObservedHosts, other_traces: t.Iterable[Trace] = (), name: str = "") -> History:
+def build_history(
+    observed: ObservedHosts, other_traces: t.Iterable[Trace] = (), name: str = "", *, skipped_ids: t.Container[str] = ()
+) -> History:
     """Return the history that the hosts' data and backups show together with ``other_traces``.
 
     :param name: the cluster name that the hosts' backups get.
+    :param skipped_ids: the clusters whose data and backups on the hosts do not count.
     """
     backups = (backup_trace(backup, name) for _host, backup in list_host_backups(observed))
+    on_hosts = [*build_data_traces(member_data_by_host(observed)), *backups]
     now = max((host.clock for host in observed.values()), default=0.0) or math.inf
-    return History([*build_data_traces(member_data_by_host(observed)), *backups, *other_traces], now)
+    return History([*(trace for trace in on_hosts if trace.cluster_id not in skipped_ids), *other_traces], now)
 
 
 def member_data_by_host(observed: ObservedHosts) -> dict[str, ObservedData]:
@@ -135,6 +140,19 @@ def find_current_id(observed: ObservedHosts, history: History, cluster_id: str) 
         if not serving or any(each == data.cluster_id or has_successor_id(each, data.cluster_id) for each in serving)
     }
     return next(iter(history.newest_first(times)), "")
+
+
+def find_last_served_id(observed: ObservedHosts, history: History, current_id: str) -> str:
+    """Return the cluster that would be current without the unused restores, or ``current_id`` if there is none."""
+    unused_ids = find_unused_ids(observed.values())
+    if current_id not in unused_ids:
+        return current_id
+    previous_id = next((each for each in history.own_periods(current_id) if each not in unused_ids), "")
+    served = {host: each for host, each in observed.items() if each.data.cluster_id not in unused_ids}
+    served_id = find_current_id(served, history, current_id) if previous_id else ""
+    if served_id and not history.is_newer(previous_id, served_id):
+        return served_id
+    return previous_id or current_id
 
 
 def _is_healthy(observed: ObservedHost) -> bool:

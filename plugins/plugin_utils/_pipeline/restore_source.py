@@ -34,6 +34,7 @@ from .._desired.errors import make_fatal_error
 from .._desired.restore_setting import LATEST, MOMENT, RESTIC, SURVIVORS, parse_restore_setting
 from .._desired.variables import ObservedHosts
 from .._planner.plan import Source
+from .._planner.restore_state import find_unused_ids
 from .cluster_history import (
     HostBackup,
     OwnBackups,
@@ -41,6 +42,7 @@ from .cluster_history import (
     build_wanted_cluster,
     describe_restore,
     find_current_id,
+    find_last_served_id,
     list_host_backups,
     select_backups,
 )
@@ -109,7 +111,8 @@ def find_source(
     search = _Search(cluster, observed, passing, now, log_every or {}, backup_dirs or {})
     history = build_history(observed, name=cluster)
     current_id = find_current_id(observed, history, identity.ids[0]) if identity.ids else ""
-    wanted = build_wanted_cluster(identity, history, current_id, seeks_original=declared == COPY)
+    served_id = find_last_served_id(observed, history, current_id)
+    wanted = build_wanted_cluster(identity, history, served_id, seeks_original=declared == COPY)
     if selected.kind == SURVIVORS:
         source = find_survivor_source(observed, history, named, passing, search.now)
         current_id = source.origin.cluster_id
@@ -143,9 +146,12 @@ def _find_backup_source(
         copied += [group for family in list_cluster_backups(directory, search.name) for group in family.split_by_id()]
     newest_copies = [("", _copy_as_backup(group.snapshots[0])) for group in copied if group.snapshots]
     traces = [snapshot.trace for group in copied for snapshot in group.snapshots]
-    history = build_history(search.observed, [*traces, *wanted.traces], search.name)
+    # Releases up to 1.6.0 keep a snapshot of restored data before its cluster has a quorum. That data may be old.
+    unused_ids = find_unused_ids(search.observed.values()) - {named}
+    history = build_history(search.observed, [*traces, *wanted.traces], search.name, skipped_ids=unused_ids)
     chosen = history.choose(WantedCluster((named,)) if named else wanted)
-    kept = [*list_host_backups(search.observed), *newest_copies]
+    everything = [*list_host_backups(search.observed), *newest_copies]
+    kept = [pair for pair in everything if backup_trace(pair[1]).cluster_id not in unused_ids]
     own = select_backups(history, chosen[0], kept) if len(chosen) == 1 else None
     if own is None or not own.backups:
         listed = chosen if len(chosen) > 1 else history.current_clusters()

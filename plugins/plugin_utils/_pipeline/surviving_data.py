@@ -15,8 +15,8 @@ from ...module_utils._core.lineage import History
 from ...module_utils._core.model import ObservedData, ObservedHost, ObservedSalvage
 from .._desired.errors import make_fatal_error
 from .._desired.variables import ObservedHosts
-from .._planner.left_behind_members import is_unused_restore
 from .._planner.plan import Source
+from .._planner.restore_state import find_unused_ids
 from .cluster_history import member_data_by_host
 
 
@@ -43,7 +43,7 @@ def find_survivor_source(observed: ObservedHosts, history: History, named: str, 
     )
     if not data_by_host:
         return Source()
-    newest_id = _find_newest_id(list(data_by_host.values()), history)
+    newest_id = _find_newest_id(list(data_by_host.values()), history, find_unused_ids(observed.values()))
     if not named and not history.family([newest_id]).issuperset(data.cluster_id for data in data_by_host.values()):
         listed = ", ".join(f"{data.cluster_id} on {host}" for host, data in data_by_host.items())
         raise make_fatal_error("etcd_restore/clusters", listed=listed)
@@ -129,17 +129,20 @@ def _describe_losses(observed: ObservedHosts, own_cluster_id: str) -> t.Iterator
             yield f"on {host}, {salvage.loss}"
 
 
-def _find_newest_id(everything: t.Sequence[ObservedData], history: History) -> str:
-    """Return the newest cluster that has data, except for a restore that the previous cluster has overtaken."""
-    current = [data for data in everything if not _is_overtaken(data, everything)]
+def _find_newest_id(everything: t.Sequence[ObservedData], history: History, unused_ids: t.Container[str]) -> str:
+    """Return the newest cluster that has data, except for an unused restore that the previous cluster has overtaken."""
+    current = [data for data in everything if not (data.cluster_id in unused_ids and _is_overtaken(data, everything))]
     return history.newest_first({data.cluster_id: data.restored for data in current})[0]
 
 
-def _is_overtaken(restored: ObservedData, everything: t.Iterable[ObservedData]) -> bool:
-    """Return whether data was restored from survivors but never used, while the previous cluster advanced."""
-    if not is_unused_restore(restored) or not restored.former_ids or not any(restored.former_end):
+def _is_overtaken(unused: ObservedData, everything: t.Iterable[ObservedData]) -> bool:
+    """Return whether the previous cluster has data beyond the source of an unused restore.
+
+    A restore from a backup records no end of a WAL, so any data of the previous cluster counts as newer.
+    """
+    if not unused.former_ids:
         return False
-    origin = Position(restored.former_ids[0], 0, *restored.former_end)
+    origin = Position(unused.former_ids[0], 0, *unused.former_end)
     return any(_end_of(data) > origin for data in everything if data.cluster_id == origin.cluster_id)
 
 

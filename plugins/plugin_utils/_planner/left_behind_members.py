@@ -27,12 +27,12 @@ from ...module_utils._core.left_behind_members import (
     with_port_of,
     without_fencing,
 )
-from ...module_utils._core.model import Desired, FenceRecord, Member, ObservedData, ObservedHost
+from ...module_utils._core.model import Desired, FenceRecord, Member, ObservedHost
 from ...module_utils._core.settings.data_directories import is_staging_path
 from ...module_utils._core.settings.server_settings import ServerSettings
 from ...module_utils._core.text import escape_unprintable, format_extra_vars_option
+from .restore_state import find_unused_ids
 
-RESTORED_TERM = 1  # the raft term of restored data; the first leader begins the second term
 _PEER_TLS_PREFIX = "ETCD_PEER_"
 
 
@@ -45,14 +45,9 @@ def merge_records(observed: t.Iterable[ObservedHost], cluster_id: str) -> FenceR
     return merged if may_have_fencing else without_fencing(merged)
 
 
-def is_unused_restore(data: ObservedData) -> bool:
-    """Return whether data was restored, and has never been in contact with a leader since."""
-    return bool(data.restored) and data.last_term == RESTORED_TERM
-
-
 def has_only_restored_data(host: ObservedHost) -> bool:
     """Return whether a restore has prepared or placed data on a host, but has not set up a server for that data."""
-    return is_staging_path(host.data.path) or (is_unused_restore(host.data) and host.files.unit is None)
+    return is_staging_path(host.data.path) or (host.files.unit is None and bool(find_unused_ids([host])))
 
 
 def find_taken_addresses(observed: t.Collection[ObservedHost], cluster_id: str) -> set[str]:

@@ -14,21 +14,21 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._cluster.fencing_rules import PENDING_RESTORE
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.left_behind_members import LeftBehindMember, select_left_behind
 from ...module_utils._core.lineage import continues_any_cluster
-from ...module_utils._core.model import ObservedHost, ServerAtLeftBehindAddress
+from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.settings.data_directories import is_staging_path
 from ...module_utils._core.text import escape_unprintable, format_extra_vars_option
-from .left_behind_members import RESTORED_TERM, is_unused_restore, merge_records
+from .left_behind_members import merge_records
 from .messages import Message, PlanWarning
 from .refusals import make_refusal
+from .restore_state import RestoreState, collect_servers, judge_restores
 from .view import ClusterView
 
 
 @dataclasses.dataclass(frozen=True)
-class PendingRestore:
+class UnusedRestore:
     """A restored cluster that has never had a quorum, as far as the observed hosts show.
 
     :ivar hosts: the hosts on which the restored data is in place.
@@ -37,49 +37,31 @@ class PendingRestore:
     """
 
     cluster_id: str
+    state: RestoreState
     hosts: tuple[str, ...]
     time: int
     left_behind: tuple[LeftBehindMember, ...]
 
 
-def find_pending_ids(observed: t.Collection[ObservedHost]) -> set[str]:
-    """Return the IDs of the restored clusters that have never had a quorum."""
-    restored_ids = {host.data.cluster_id for host in observed if is_unused_restore(host.data) or _is_held_back(host)}
-    served_ids = {host.data.cluster_id for host in observed if _has_served(host)}
-    serving_ids = {server.cluster_id for server in collect_servers(observed).values() if server.has_quorum}
-    return restored_ids - served_ids - serving_ids
+def find_unused_restores(
+    observed: t.Mapping[str, ObservedHost], other_hosts: t.Iterable[ObservedHost] = ()
+) -> list[UnusedRestore]:
+    """Return the pending and the replaced restores on the hosts. Interrupted attempts can leave several.
 
-
-def find_pending_restores(observed: t.Mapping[str, ObservedHost]) -> list[PendingRestore]:
-    """Return the pending restores on the hosts. Interrupted attempts can leave several."""
+    :param other_hosts: hosts that only help to judge the restores.
+    """
     placed = {host: each for host, each in observed.items() if not is_staging_path(each.data.path)}
     servers = collect_servers(observed.values())
     restores = []
-    for cluster_id in sorted(find_pending_ids(placed.values())):
+    for cluster_id, state in sorted(judge_restores([*placed.values(), *other_hosts]).items()):
         own = {host: each for host, each in placed.items() if each.data.cluster_id == cluster_id}
+        if state is RestoreState.SERVED or not own:
+            continue
         own_addresses = {address for address, server in servers.items() if server.cluster_id == cluster_id}
         left_behind = select_left_behind(merge_records(own.values(), cluster_id), (), own_addresses)
-        time = min(each.data.restored for each in own.values() if each.data.restored)
-        restores.append(PendingRestore(cluster_id, tuple(own), time, tuple(left_behind)))
+        time = min((each.data.restored for each in own.values() if each.data.restored), default=0)
+        restores.append(UnusedRestore(cluster_id, state, tuple(own), time, tuple(left_behind)))
     return restores
-
-
-def _has_served(host: ObservedHost) -> bool:
-    """Return whether a host shows that its cluster has had a quorum. The WAL of a healthy server may not be read."""
-    has_had_leader = host.data.last_term > RESTORED_TERM and not _is_held_back(host)
-    return has_had_leader or (host.local is not None and host.local.healthy)
-
-
-def _is_held_back(host: ObservedHost) -> bool:
-    """Return whether fencing takes the host's restore for pending, as it does if the first leader committed nothing."""
-    return bool(host.data.restored) and host.fence is not None and host.fence.doubt == PENDING_RESTORE
-
-
-def collect_servers(observed: t.Iterable[ObservedHost]) -> dict[str, ServerAtLeftBehindAddress]:
-    """Return the most informative answer from each address. A server may reject the hosts that it does not know."""
-    servers = [server for host in observed for server in host.internal.servers_at_left_behind_addresses]
-    servers.sort(key=lambda server: (server.has_quorum is not False, server.cluster_id))
-    return {server.address: server for server in servers}
 
 
 def find_serving_members(
@@ -134,21 +116,27 @@ def warn_of_unidentified_servers(view: ClusterView, left_behind: t.Iterable[Left
 
 def refuse_displacement(view: ClusterView, serving: t.Mapping[LeftBehindMember, str]) -> Problem:
     """Return the refusal to displace a cluster that serves, which etcd_allow_data_loss overrides."""
-    pending_hosts = {host for restore in find_pending_restores(view.observed) for host in restore.hosts}
-    names = [desired.name for desired in view.desired if desired.host in pending_hosts]
-    code = "data-would-be-lost/pending" if names else "data-would-be-lost/left-behind"
+    restores = find_unused_restores(view.observed)
+    names = [desired.name for desired in view.desired if any(desired.host in restore.hosts for restore in restores)]
+    if any(restore.state is RestoreState.REPLACED for restore in restores):
+        code = "data-would-be-lost/replaced"
+    else:
+        code = "data-would-be-lost/pending" if restores else "data-would-be-lost/left-behind"
     option = format_extra_vars_option("etcd_replace_members", names)
     return make_refusal(code, view.options.cluster, members=describe_members(serving), option=option)
 
 
 def check_completion(view: ClusterView) -> t.Iterator[Message]:
-    """Check a start of the cluster ``view.cluster_id``, which completes that cluster's restore if it is pending."""
-    for restore in find_pending_restores(view.observed):
+    """Check a start of the cluster ``view.cluster_id``, which completes that cluster's restore if it is unused."""
+    for restore in find_unused_restores(view.observed):
         if restore.cluster_id != view.cluster_id:
             continue
-        yield PlanWarning("as far as the observed hosts show, this start completes a pending restore")
+        yield PlanWarning(f"as far as the observed hosts show, this start completes a {restore.state.value} restore")
         yield from warn_of_unidentified_servers(view, restore.left_behind)
         serving = find_serving_members(restore.left_behind, view.observed.values())
         if serving:
             refusal = refuse_displacement(view, serving)
             yield PlanWarning(refusal.reason) if view.options.allow_data_loss else refusal
+
+
+find_pending_restores = find_unused_restores

@@ -48,8 +48,8 @@ LAYERS = (*PACKAGES, "modules", "action", "filter", "lookup", "inventory", "call
 # The files and subpackages of the planner. Each may import only the entries before it.
 PLANNER_LAYERS = (
     "member_options",
-    *("step_options", "plan", "refusals", "view", "messages", "broken_links", "clients", "left_behind_members"),
-    "pending_restore",
+    *("step_options", "plan", "refusals", "view", "messages", "broken_links", "clients"),
+    *("restore_state", "left_behind_members", "pending_restore"),
     *("planned_changes", "differences", "step_changes", "protection", "users", "titles", "text"),
     *("upgrades", "draft", "hosts", "checks", "changes", "startup", "snapshots", "datacenters", "maintenance"),
     *("finish", "planner", "upgrade_steps"),

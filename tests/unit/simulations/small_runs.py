@@ -18,12 +18,15 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
     member_id,
     parse_initial_cluster,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import DAY_SECONDS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.left_behind_members import address_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Desired,
     InternalObservations,
     Member,
+    ObservedBackup,
     ObservedData,
     ObservedEndpoint,
     ObservedFiles,
@@ -43,7 +46,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.left
     choose_addresses,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import with_standby_roles
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.restore_setting import SURVIVORS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.restore_setting import LATEST, SURVIVORS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, cluster_identity
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.roster import IS_UNREACHABLE
@@ -76,6 +79,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.small_world import (
     OFF,
     RUNNING,
     STRANGER,
+    Backup,
     Data,
     Listed,
     Machine,
@@ -174,6 +178,7 @@ def _look(world: World, inventory: t.Iterable[int], *, is_for_restore: bool = Fa
 
 
 def _look_at(world: World, machine: Machine, *, is_for_restore: bool) -> _Sight:
+    machine = machine._replace(backups=frozenset())  # Only ``choose_latest_backup`` looks at the backups.
     data = machine.data or (machine.staged if is_for_restore else NO_DATA)
     if not data:
         return _Sight(machine._replace(staged=NO_DATA), "", None, (), is_for_restore)
@@ -307,6 +312,41 @@ def _read_status(layout: Layout, inventory: tuple[int, ...], sights: tuple[_Sigh
     observed = _observe_all(layout, sights)
     names = {host_name(number): layout.names[number - 1] for number in inventory}
     return cluster_status("etcd", observed, {host: IS_UNREACHABLE for host in names if host not in observed}, names)
+
+
+# --- The choice of a backup ---
+
+
+def list_backups(machine: Machine) -> frozenset[Backup]:
+    """Return a machine's snapshots, with the snapshot that release 1.6.0 has kept of any restored data."""
+    data = machine.data
+    return machine.backups | {Backup(data.cluster_id, data.note)} if data.note.time else machine.backups
+
+
+def choose_latest_backup(layout: Layout, world: World, inventory: tuple[int, ...]) -> str:
+    """Return the cluster whose snapshot ``etcd_restore=latest`` chooses, or an empty string if the restore asks."""
+    sights = _look(world, inventory, is_for_restore=True)
+    backups = tuple(list_backups(world.machine(sight.machine.number)) for sight in sights)
+    return _choose_latest_backup(layout, sights, backups) if sights else ""
+
+
+@functools.lru_cache(maxsize=None)
+def _choose_latest_backup(layout: Layout, sights: tuple[_Sight, ...], backups: tuple[frozenset[Backup], ...]) -> str:
+    observed = {
+        host: dataclasses.replace(each, clock=NOW + DAY_SECONDS, backup_parts=tuple(map(_observe_backup, sorted(own))))
+        for (host, each), own in zip(_observe_all(layout, sights).items(), backups)
+    }
+    identity = cluster_identity([_make_spec(layout, sight.machine.number, "") for sight in sights], observed)
+    return find_source(LATEST, "etcd", observed, (), identity).origin.cluster_id
+
+
+def _observe_backup(backup: Backup) -> ObservedBackup:
+    return ObservedBackup(
+        f"/var/backups/etcd/{backup.cluster_id}.db",
+        time=backup.note.time or NOW - DAY_SECONDS,
+        identity=Identity((backup.cluster_id, *backup.note.former_ids)),
+        branches=backup.note.branches,
+    )
 
 
 # --- Plans ---

@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.small_runs import (
     SITE,
     Command,
     Layout,
+    choose_latest_backup,
     format_numbers,
     read_status,
     run,
@@ -34,6 +35,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.small_world import (
     STOPPED,
     STRANGER,
     WAITING,
+    Backup,
     Data,
     Listed,
     Machine,
@@ -48,7 +50,7 @@ PREVIOUS = (1, 2, 3)
 _FIRST_CLUSTER_ID = "1000000000000000"
 
 # The rules.
-ONLY_A_RUN_DECIDES, NO_SPLIT_BRAIN, MAJORITY_RETURNS, SITE_IS_IDEMPOTENT = 1, 2, 3, 4
+ONLY_A_RUN_DECIDES, NO_SPLIT_BRAIN, MAJORITY_RETURNS, SITE_IS_IDEMPOTENT, NO_WAY_BACK = 1, 2, 3, 4, 5
 
 
 class Scenario(t.NamedTuple):
@@ -176,6 +178,7 @@ def _make_first_world(scenario: Scenario) -> World:
         Machine(member.number, RUNNING, Data(_FIRST_CLUSTER_ID, member.id, members, 100), True, member.is_learner)
         for member in members
     ]
+    machines = [machine._replace(backups=frozenset({Backup(_FIRST_CLUSTER_ID)})) for machine in machines]
     machines += [Machine(number) for number in range(len(members) + 1, len(layout.names) + 1)]
     return World(tuple(machines), scenario.has_fencing, (_FIRST_CLUSTER_ID,))
 
@@ -259,10 +262,7 @@ def _has_consent(scenario: Scenario, world: World, command: Command, serving: Qu
         return True
     if command.restore_as:
         # The user has chosen the option of a pending restore before the previous members returned.
-        machines = [world.machine(number) for number in command.inventory]
-        observed = [
-            each for each in machines if each.data and not each.is_cut_off and each.state not in (OFF, STRANGER)
-        ]
+        observed = [machine for machine in _list_observed(world, command.inventory) if machine.data]
         return all(machine.data.cluster_id in world.served_ids for machine in observed)
     return all(scenario.layout.names[number - 1] in command.replace for number in serving.numbers)
 
@@ -274,6 +274,43 @@ def _check_state(scenario: Scenario, world: World) -> t.Iterator[Violation]:
             yield from _check_two_clusters(scenario, world, older, newer)
     for is_cut_off in (False, True):
         yield from _check_latest_cluster(world, is_cut_off=is_cut_off)
+    for inventory in dict.fromkeys(command.inventory for command in scenario.commands if world.restore_count):
+        yield from _check_advice(scenario, world, inventory)
+        yield from _check_choice_of_backup(scenario, world, inventory)
+
+
+def _list_observed(world: World, inventory: t.Iterable[int]) -> list[Machine]:
+    machines = map(world.machine, inventory)
+    return [machine for machine in machines if not machine.is_cut_off and machine.state not in (OFF, STRANGER)]
+
+
+def _check_advice(scenario: Scenario, world: World, inventory: tuple[int, ...]) -> t.Iterator[Violation]:
+    """Check what the status says about each restore that has never served."""
+    on_hosts = [machine.data for machine in _list_observed(world, inventory) if machine.data]
+    served_at = max((data.note.time for data in on_hosts if data.has_served), default=0)
+    for data in on_hosts:
+        if data.cluster_id in world.served_ids:
+            continue
+        findings = read_status(scenario.layout, world, inventory).findings
+        codes = {found.code for found in findings if f"the cluster {data.cluster_id} " in found.reason}
+        if "restore-pending" in codes and served_at > data.note.time:
+            yield Violation(NO_WAY_BACK, "the status advises repeating a restore that a later restore has replaced")
+        if "restore-replaced" in codes and world.served_ids[-1] in data.note.former_ids:
+            yield Violation(NO_WAY_BACK, "the status calls a restore replaced, although no later restore has served")
+
+
+def _check_choice_of_backup(scenario: Scenario, world: World, inventory: tuple[int, ...]) -> t.Iterator[Violation]:
+    """Check that ``latest`` asks, or chooses a cluster that has served, and whose restores have no snapshot."""
+    chosen_id = choose_latest_backup(scenario.layout, world, inventory)
+    if not chosen_id:
+        return
+    if chosen_id not in world.served_ids:
+        yield Violation(NO_WAY_BACK, "latest chooses the snapshot of a restore that has never served")
+        return
+    # Two independent restores that have both served have no order.
+    backups = [backup for machine in _list_observed(world, inventory) for backup in machine.backups]
+    if any(chosen_id in backup.note.former_ids for backup in backups):
+        yield Violation(NO_WAY_BACK, "latest chooses the snapshot of a cluster that a later restore has replaced")
 
 
 def _check_two_clusters(scenario: Scenario, world: World, older: Quorum, newer: Quorum) -> t.Iterator[Violation]:

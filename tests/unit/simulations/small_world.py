@@ -77,11 +77,19 @@ class Data(t.NamedTuple):
 NO_DATA = Data("", "", (), 0)
 
 
+class Backup(t.NamedTuple):
+    """A snapshot of a cluster. The note of a restored cluster has the snapshot's time and history."""
+
+    cluster_id: str
+    note: RestoreNote = RestoreNote()
+
+
 class Machine(t.NamedTuple):
     """A machine. Machines that are cut off reach only each other, and the controller reaches only the other machines.
 
     :ivar staged: the data that a restore has prepared on a machine that has no other data.
     :ivar doubts: what a waiting start remembers.
+    :ivar backups: the snapshots of the first cluster, and of each restore that has served with this machine.
     """
 
     number: int
@@ -92,6 +100,7 @@ class Machine(t.NamedTuple):
     is_cut_off: bool = False
     staged: Data = NO_DATA
     doubts: tuple[fencing.Doubt, ...] = ()
+    backups: frozenset[Backup] = frozenset()
 
 
 class Quorum(t.NamedTuple):
@@ -186,7 +195,9 @@ def replicate(world: World, serving: Quorum, members: t.Sequence[Listed] | None 
         for member in members or newest.members
     )
     for number in serving.numbers:
-        data = world.machine(number).data
+        data, backups = world.machine(number).data, world.machine(number).backups
+        if data.note.time and Backup(data.cluster_id, data.note) not in backups:
+            world = world.change(number, backups=backups | {Backup(data.cluster_id, data.note)})
         if (data.members, data.last_index) != (listed, last_index):
             world = world.change(
                 number, data=data._replace(members=listed, last_index=last_index, has_had_leader=False)

@@ -18,13 +18,15 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing_rules
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import planner
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import restore_source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import planner, restore_state
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RemovalTargets
 from ansible_collections.quorum.etcd.tests.unit.simulations import small_runs, small_world
 from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
 from ansible_collections.quorum.etcd.tests.unit.simulations.small_search import (
     MAJORITY_RETURNS,
     NO_SPLIT_BRAIN,
+    NO_WAY_BACK,
     ONLY_A_RUN_DECIDES,
     PREVIOUS,
     SITE_IS_IDEMPOTENT,
@@ -115,3 +117,13 @@ def test_the_search_finds_a_repeated_removal_that_drops_a_namesake(monkeypatch: 
 
     monkeypatch.setattr(small_runs, "format_record", format_without_namesakes)
     assert len(find_shortest_history(NAMESAKES, Bounds(1, 2), SITE_IS_IDEMPOTENT)) == 3
+
+
+def test_the_search_finds_advice_to_repeat_a_replaced_restore(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(restore_state, "_is_restored_later", lambda *_hosts: False)
+    assert len(find_shortest_history(UNFENCED, Bounds(2, 2), NO_WAY_BACK)) == 3
+
+
+def test_the_search_finds_the_choice_of_a_pending_restore(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(restore_source, "find_unused_ids", lambda _observed: set())
+    assert len(find_shortest_history(FENCED, Bounds(2, 1), NO_WAY_BACK)) == 2

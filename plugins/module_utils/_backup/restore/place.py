@@ -10,7 +10,6 @@ import time
 import typing as t
 
 from ..._machine.waiting import poll_until
-from .base_snapshot import publish_base_snapshot
 from .request import RestoreRequest, Result
 from .staging import move_into_place
 
@@ -34,5 +33,4 @@ def place_data(
     poll_until(find_running_peers, lambda running: not running, _PEER_STOP_TIMEOUT_SECONDS, _POLL_INTERVAL_SECONDS)
     actions = stop_server()
     actions += move_into_place(request.places, time.time())
-    publish_base_snapshot(request.config_dir, request.data_dir)
     return {"changed": True, "actions": actions}

@@ -161,8 +161,17 @@ def _change_server(
     options = _server_options(plan, step, timing, joined, discovery, secrets, check_mode=check_mode)
     call = Call("server", options, undo=None if check_mode else functools.partial(_make_return_call, plan, step))
     started = yield from _generate_server_calls(call, timing)
-    if step.promote and timing.phase != "start" and not started.get("waiting") and not check_mode:
+    if timing.phase != "start" and not started.get("waiting") and not check_mode:
+        yield from _generate_calls_when_healthy(plan, step)
+
+
+def _generate_calls_when_healthy(plan: HostPlan, step: Step) -> Calls:
+    """Yield the calls that need the step's server to be part of a quorum."""
+    if step.promote:
         yield _make_member_call(plan, peer_urls=list(plan.desired.peer_urls), state="voter")
+    if isinstance(step.options, RestoreOptions):
+        # Before a quorum, the snapshot of a restore that may never take effect would count as the latest backup.
+        yield _make_restore_call(plan, "published", step.options)
 
 
 def _generate_server_calls(call: Call, timing: Timing) -> t.Generator[Call, Result, Result]:

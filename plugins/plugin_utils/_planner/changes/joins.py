@@ -25,6 +25,7 @@ from ..member_options import format_remove_option
 from ..messages import Message, PlanNote
 from ..plan import Step, classify_host
 from ..refusals import make_refusal
+from ..restore_state import find_unused_ids
 from ..upgrades.version_checks import forgets_promotions
 from ..view import ClusterView
 from .lost_data import ObstaclesByHost, explain_why_not_replaced, refuse_lost_data
@@ -222,17 +223,16 @@ def _is_left_behind(view: ClusterView, desired: Desired, member: Member | None) 
     history = _read_history(view)
     is_related = own.initialised and own.cluster_id in history.family([view.cluster_id])
     is_replaced = bool(history.is_newer(view.cluster_id, own.cluster_id))
-    return has_two_datacenters and is_related and (is_replaced or not _has_served(own))
+    return has_two_datacenters and is_related and (is_replaced or _is_unused_restore(view, own))
 
 
 def _is_of_newer_cluster(view: ClusterView, data: ObservedData) -> bool:
     """Return whether the data is from a cluster that was restored later than this cluster, and has served."""
-    return _has_served(data) and bool(_read_history(view).is_newer(data.cluster_id, view.cluster_id))
+    return not _is_unused_restore(view, data) and bool(_read_history(view).is_newer(data.cluster_id, view.cluster_id))
 
 
-def _has_served(data: ObservedData) -> bool:
-    """Return whether the data's cluster may have had a leader. The first leader begins the second term."""
-    return data.last_term != 1
+def _is_unused_restore(view: ClusterView, data: ObservedData) -> bool:
+    return data.cluster_id in find_unused_ids(view.observed.values())
 
 
 def _read_history(view: ClusterView) -> History:
@@ -244,7 +244,7 @@ def _read_history(view: ClusterView) -> History:
 def _explain_rejoin(view: ClusterView, desired: Desired) -> str:
     """Return why a left-behind host joins again, and what happens to its data."""
     own = view.observed[desired.host].data
-    if own.cluster_id != view.cluster_id and not _has_served(own):
+    if own.cluster_id != view.cluster_id and _is_unused_restore(view, own):
         return f"has never served its restored data; that data is moved aside to {own.path}.aside-TIME"
     reason = "becomes a standby, now that the other data center serves" if desired.stands_by else "was left behind"
     return f"{reason}{_describe_lost_entries(view, own)}"

@@ -19,9 +19,9 @@ from ..hosts.data_directory import move_aside_hint
 from ..hosts.majority import are_needed_for_quorum, find_member_ids
 from ..hosts.matching import replace_option
 from ..messages import Message, PlanWarning
-from ..pending_restore import find_pending_ids
 from ..plan import classify_host
 from ..refusals import make_refusal
+from ..restore_state import find_unused_ids
 from ..view import ClusterView
 
 
@@ -97,7 +97,7 @@ def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterat
             and not view.is_healthy(desired.host)
             and not _is_stopped_member(view, observed)
         ):
-            if observed.process is None and observed.data.cluster_id in find_pending_ids(view.observed.values()):
+            if observed.process is None and observed.data.cluster_id in find_unused_ids(view.observed.values()):
                 yield make_refusal("unmanaged-member-down/restored", desired.host, path=observed.data.path)
             else:
                 yield _refuse_unmanaged(desired, observed)

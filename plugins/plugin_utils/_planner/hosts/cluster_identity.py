@@ -12,10 +12,10 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ....module_utils._core.text import format_extra_vars_option
-from ..left_behind_members import is_unused_restore
 from ..messages import Message, PlanWarning, make_refusal_error
 from ..plan import CONVERGE
 from ..refusals import make_refusal
+from ..restore_state import RestoreState, judge_restores
 from ..view import ClusterView
 from .split import group_by_cluster
 
@@ -138,14 +138,21 @@ def refuse_several_clusters(
     every_name = [name for names in clusters.values() for name in names.values()]
     if len(set(every_name)) < len(every_name):
         return make_refusal("clusters-mixed/same-names", subject, details=details)
-    # A restore that has never served has not replaced its predecessor.
-    former_ids = {each for host in observed if not is_unused_restore(host.data) for each in host.data.former_ids}
+    replaced_ids = _find_replaced_ids(list(observed))
     options = []
-    for cluster in [cluster for cluster in clusters if cluster not in former_ids] or clusters:
+    for cluster in [cluster for cluster in clusters if cluster not in replaced_ids] or clusters:
         others = [name for other, names in clusters.items() if other != cluster for name in names.values()]
         option = _format_option_to_keep(clusters[cluster].values(), replace, others)
         options.append(f"{option} keeps the cluster of {', '.join(clusters[cluster])}")
     return make_refusal("clusters-mixed/members", subject, details=details, options=", and ".join(options))
+
+
+def _find_replaced_ids(observed: t.Collection[ObservedHost]) -> set[str]:
+    """Return the clusters that a later restore has replaced. A restore that has never served has replaced nothing."""
+    states = judge_restores(observed)
+    served = [host.data for host in observed if states.get(host.data.cluster_id) is RestoreState.SERVED]
+    replaced_attempts = {cluster_id for cluster_id, state in states.items() if state is RestoreState.REPLACED}
+    return replaced_attempts.union(*(data.former_ids for data in served))
 
 
 def _format_option_to_keep(kept: t.Collection[str], given: t.Iterable[str], others: t.Iterable[str]) -> str:

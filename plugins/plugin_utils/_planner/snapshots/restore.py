@@ -28,13 +28,14 @@ from ..hosts.participants import select_proxies
 from ..hosts.removal_targets import describe_targets_of_new_cluster
 from ..messages import Message, MissingConsent, PlanNote, PlanWarning, raise_if_refused
 from ..pending_restore import (
-    find_pending_restores,
     find_serving_members,
+    find_unused_restores,
     refuse_displacement,
     warn_of_unidentified_servers,
 )
 from ..plan import RESTORE, Step, Turn
 from ..refusals import make_refusal
+from ..restore_state import find_unused_ids
 from ..startup.bootstrap import fresh_token
 from ..step_options import (
     KeptSnapshot,
@@ -337,7 +338,7 @@ def _find_displaced_members(view: ClusterView) -> dict[LeftBehindMember, str]:
         return {}
     # The hosts may be a former member's machines, on which the user only wants to practise. For a pending restore, the
     # user has chosen etcd_restore_as before the members returned.
-    if _list_members_serving_elsewhere(view) and not find_pending_restores(view.observed):
+    if _list_members_serving_elsewhere(view) and not find_unused_restores(view.observed):
         return {}
     left_out = find_left_behind(view, plan_succession(view, view)) or find_members_in_backups(view)
     return find_serving_members(left_out, view.observed.values(), view.options.source.restore.hosts.identity.ids)
@@ -390,7 +391,7 @@ def _find_data_loss_risks(view: ClusterView) -> t.Iterator[Problem]:
     if view.options.source.loss:
         yield refuse_possible_loss(view)
     if view.options.source.kind != "data":
-        newer = [desired.host for desired in view.desired if _may_have_newer_data(view.observed[desired.host])]
+        newer = [desired.host for desired in view.desired if _may_have_newer_data(view, desired.host)]
         if view.healthy_voters():
             yield _refuse_lost_revisions(view)
         elif newer:
@@ -427,14 +428,14 @@ def _refuse_lost_revisions(view: ClusterView) -> Problem:
     )
 
 
-def _may_have_newer_data(observed: ObservedHost) -> bool:
-    """Return whether a host has data that may contain writes."""
+def _may_have_newer_data(view: ClusterView, host: str) -> bool:
+    """Return whether a host has data that may contain writes which no backup has."""
+    observed = view.observed[host]
     if observed.data.salvage is not None:
         return True
-    # The first leader begins the second term.
-    is_unchanged = observed.files.environment is None or observed.data.last_term == 1
-    never_started = observed.data.restored > 0 and is_unchanged
-    return observed.data.initialised and not observed.unused and not never_started
+    is_from_survivors = any(observed.data.former_end)
+    is_only_backup = not is_from_survivors and observed.data.cluster_id in find_unused_ids(view.observed.values())
+    return observed.data.initialised and not observed.unused and not is_only_backup
 
 
 def _check_snapshot_version(view: ClusterView) -> t.Iterator[Problem]:

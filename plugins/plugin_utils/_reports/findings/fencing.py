@@ -14,7 +14,7 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable
-from ..._planner.pending_restore import find_pending_restores
+from ..._planner.pending_restore import find_unused_restores
 
 
 def diagnose_fencing(observed: t.Mapping[str, ObservedHost], names: t.Mapping[str, str]) -> t.Iterator[Problem]:
@@ -22,11 +22,11 @@ def diagnose_fencing(observed: t.Mapping[str, ObservedHost], names: t.Mapping[st
 
     :param names: the member name of each host.
     """
-    # The previous cluster may serve next to a pending restore, which has its own finding.
-    pending_hosts = {host for restore in find_pending_restores(observed) for host in restore.hosts}
+    # The previous cluster may serve next to an unused restore, which has its own finding.
+    unused_hosts = {host for restore in find_unused_restores(observed) for host in restore.hosts}
     names_by_problem: dict[str, list[str]] = {}
     for host, each in observed.items():
-        if each.fence is None or host in pending_hosts:
+        if each.fence is None or host in unused_hosts:
             continue
         yield from _diagnose_watcher(names[host], f"{each.service.name}-fence", each.fence.watcher)
         is_fenced = each.fence.stop or each.fence.doubt or each.service.fenced

@@ -17,38 +17,48 @@ from ....module_utils._core.left_behind_members import LeftBehindMember
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 from ..._planner.left_behind_members import describe_left_behind_members, find_left_behind_members
-from ..._planner.pending_restore import (
-    collect_servers,
-    describe_members,
-    find_pending_ids,
-    find_pending_restores,
-    find_serving_members,
-)
+from ..._planner.pending_restore import UnusedRestore, describe_members, find_serving_members, find_unused_restores
+from ..._planner.restore_state import RestoreState, collect_servers, find_unused_ids
 
 
-def diagnose_pending_restores(
-    cluster: str, observed: t.Mapping[str, ObservedHost], names: t.Mapping[str, str]
+def diagnose_unused_restores(
+    cluster: str,
+    observed: t.Mapping[str, ObservedHost],
+    names: t.Mapping[str, str],
+    other_hosts: t.Iterable[ObservedHost],
 ) -> t.Iterator[Problem]:
-    """Yield a finding for each pending restore, which names the previous cluster if that cluster serves.
+    """Yield a finding for each restore that has never had a quorum.
 
     :param names: the member name of each host.
+    :param other_hosts: the hosts in other parts of the status, which may have a later restore.
     """
-    for restore in find_pending_restores(observed):
+    for restore in find_unused_restores(observed, other_hosts):
         members = [names[host] for host in restore.hosts]
         evidence = (
             f"the cluster {restore.cluster_id} on {', '.join(members)} was restored at {time_text(restore.time)}, and "
             "has never had a quorum, as far as the observed hosts show"
         )
-        serving = find_serving_members(restore.left_behind, observed.values())
-        if serving:
-            evidence += f". The previous cluster serves on {describe_members(serving)}"
-        found = finding("restore-pending", cluster, evidence)
-        # Only a cluster with a quorum can take these hosts back.
-        if serving or any(host.local is not None and host.local.healthy for host in observed.values()):
-            option = format_extra_vars_option("etcd_replace_members", members)
-            keep = f"list its members in the inventory, and run quorum.etcd.site with {option}"
-            found = dataclasses.replace(found, remedy=f"{found.remedy} To keep the previous cluster, {keep}.")
-        yield found
+        option = format_extra_vars_option("etcd_replace_members", members)
+        rejoin = f"list its members in the inventory, and run quorum.etcd.site with {option}"
+        if restore.state is RestoreState.REPLACED:
+            found = finding("restore-replaced", cluster, evidence)
+            yield dataclasses.replace(found, remedy=f"{found.remedy} To keep the later cluster, {rejoin}.")
+        else:
+            yield _diagnose_pending_restore(cluster, restore, observed.values(), evidence, rejoin)
+
+
+def _diagnose_pending_restore(
+    cluster: str, restore: UnusedRestore, observed: t.Collection[ObservedHost], evidence: str, rejoin: str
+) -> Problem:
+    """Return the finding for a pending restore, which names the previous cluster if that cluster serves."""
+    serving = find_serving_members(restore.left_behind, observed)
+    if serving:
+        evidence += f". The previous cluster serves on {describe_members(serving)}"
+    found = finding("restore-pending", cluster, evidence)
+    # Only a cluster with a quorum can take these hosts back.
+    if serving or any(host.local is not None and host.local.healthy for host in observed):
+        return dataclasses.replace(found, remedy=f"{found.remedy} To keep the previous cluster, {rejoin}.")
+    return found
 
 
 def diagnose_previous_cluster(cluster: str, observed: t.Collection[ObservedHost]) -> t.Iterator[Problem]:
@@ -65,7 +75,7 @@ def note_left_behind_members(observed: t.Collection[ObservedHost]) -> t.Iterator
     """Yield the notes about the left-behind members that are not known to have returned."""
     returned, servers = find_returned_members(observed), collect_servers(observed)
     left_behind = [
-        member for member in find_left_behind_members(_without_pending_restores(observed)) if member not in returned
+        member for member in find_left_behind_members(_without_unused_restores(observed)) if member not in returned
     ]
     if left_behind:
         yield describe_left_behind_members(left_behind)
@@ -83,15 +93,15 @@ def find_returned_members(observed: t.Collection[ObservedHost]) -> dict[LeftBehi
     answers = {address: server.cluster_id for address, server in collect_servers(observed).items()}
     return {
         member: escape_unprintable(answers[member.address])
-        for member in find_left_behind_members(_without_pending_restores(observed))
+        for member in find_left_behind_members(_without_unused_restores(observed))
         if answers.get(member.address) in former_ids
     }
 
 
-def _without_pending_restores(observed: t.Collection[ObservedHost]) -> list[ObservedHost]:
-    """Return the hosts whose clusters have served. A pending restore has not left any member behind yet."""
-    pending_ids = find_pending_ids(observed)
-    return [host for host in observed if host.data.cluster_id not in pending_ids]
+def _without_unused_restores(observed: t.Collection[ObservedHost]) -> list[ObservedHost]:
+    """Return the hosts whose clusters have served. An unused restore has not left any member behind."""
+    unused_ids = find_unused_ids(observed)
+    return [host for host in observed if host.data.cluster_id not in unused_ids]
 
 
 def _describe_rejoin(returned: t.Iterable[LeftBehindMember]) -> str:

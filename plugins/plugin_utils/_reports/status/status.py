@@ -47,7 +47,7 @@ from ..findings.findings import APPLIED, Server, diagnose_cluster
 from ..findings.hosts import diagnose_hosts
 from ..findings.links import FailedConnection, Peer, diagnose_links, explain_isolation, find_failed_connections
 from ..findings.machines import Machines, diagnose_machines
-from ..findings.previous_cluster import diagnose_pending_restores, diagnose_previous_cluster, note_left_behind_members
+from ..findings.previous_cluster import diagnose_previous_cluster, diagnose_unused_restores, note_left_behind_members
 from ..findings.releases import diagnose_releases
 from ..findings.services import diagnose_services
 from ..play_roster import RosterVariables
@@ -242,7 +242,7 @@ def cluster_status(
     :param performance: the measurements by inventory name, for the hosts that were measured.
     """
     measured, controller = performance or {}, controller or ControllerFacts()
-    whole = _single_cluster_status(name, observed, absent, names, measured, name_addresses, controller)
+    whole = _single_cluster_status(name, observed, absent, names, measured, name_addresses, controller, elsewhere={})
     found = _find_clusters(observed)
     if len(found) < 2:
         return whole
@@ -256,7 +256,7 @@ def cluster_status(
             measured,
             name_addresses,
             controller,
-            checked_elsewhere={names[host] for host in observed if host not in hosts},
+            elsewhere={names[host]: each for host, each in observed.items() if host not in hosts},
         )
         others = {names[host] for host in names if host not in hosts}
         rows = tuple(
@@ -342,13 +342,13 @@ def _single_cluster_status(
     name_addresses: NameAddresses,
     controller: ControllerFacts,
     *,
-    checked_elsewhere: t.Container[str] = (),
+    elsewhere: t.Mapping[str, ObservedHost],
 ) -> ClusterStatus:
     """Build the status of a single cluster: its rows, quorum, alarms, backups, findings and all other fields.
 
     :param absent: the reason for each host that was not observed, by inventory name.
     :param names: the member name of each observed or absent host, by inventory name.
-    :param checked_elsewhere: the member names of the observed hosts that are in another part of the status.
+    :param elsewhere: the observed hosts that are in another part of the status, by member name.
     """
     answers = [host.local for host in observed.values() if host.local is not None]
     roster = controller.roster_variables.build_roster(
@@ -396,12 +396,12 @@ def _single_cluster_status(
     diagnosis = sort_results(
         [
             *_diagnose_members(name, rows, observed, performance, failures, controller),
-            *_note_unobserved_members(rows, checked_elsewhere),
+            *_note_unobserved_members(rows, elsewhere),
             *diagnose_machines(name, rows, peers, observed, controller.machines),
             *diagnose_backups(name, evidence, repository),
             *diagnose_differing_data(name, peers),
             *diagnose_previous_cluster(name, observed.values()),
-            *diagnose_pending_restores(name, observed, names),
+            *diagnose_unused_restores(name, observed, names, elsewhere.values()),
             *fencing_findings,
         ],
         {member.name: controller.accepted.get(member.host, ()) for member in evidence.members},

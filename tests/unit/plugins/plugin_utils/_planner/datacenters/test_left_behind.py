@@ -58,7 +58,7 @@ def test_data_of_an_unrelated_cluster_is_only_moved_aside_by_name(last_term: int
 def test_data_of_a_newer_cluster_is_kept_once_that_cluster_has_had_a_leader() -> None:
     scene = left_behind(cluster_id="b2", former_ids=(CURRENT_ID,), last_term=2).set_desired(4, stands_by=True)
     assert scene.refusal_cases() == {"data-of-another-member/newer"}
-    assert actions(scene.change(4, "data", last_term=1).plan()) == [{"etcd4": "join"}]
+    assert actions(scene.change(4, "data", last_term=1, restored=1).plan()) == [{"etcd4": "join"}]
 
 
 def test_the_plan_says_that_it_abandons_a_failed_failover() -> None:
@@ -72,7 +72,7 @@ def test_the_plan_says_that_it_abandons_a_failed_failover() -> None:
 
 
 def test_data_of_an_interrupted_restore_is_not_reported_as_having_newer_writes() -> None:
-    scene = left_behind(cluster_id="b2", former_ids=(CURRENT_ID,), last_term=1)
+    scene = left_behind(cluster_id="b2", former_ids=(CURRENT_ID,), last_term=1, restored=1)
     assert scene.refusal_cases() == {"data-of-another-member/unlisted"}
 
 

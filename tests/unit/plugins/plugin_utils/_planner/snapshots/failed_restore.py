@@ -53,6 +53,12 @@ def after_failed_restore(servers: tuple[ServerAtLeftBehindAddress, ...] = answer
     )
 
 
+def after_replaced_restore() -> Scene:
+    """Return the scene of ``after_failed_restore``, in which etcd2 and etcd3 serve as a later restore."""
+    attempt_id = after_failed_restore().observed["etcd1"].data.cluster_id
+    return after_failed_restore(answers(f"{int(attempt_id, 16) + 1000:x}"))
+
+
 def list_previous_members(scene: Scene) -> None:
     """Put etcd2 and etcd3, which serve as the previous cluster, back into the inventory."""
     previous = Scene().down(1)

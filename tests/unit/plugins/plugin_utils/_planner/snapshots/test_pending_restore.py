@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedFence,
     ServerAtLeftBehindAddress,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.pending_restore import find_pending_restores
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.pending_restore import find_unused_restores
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import PrepareOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.planned_remedies import (
@@ -135,7 +135,7 @@ def test_a_member_that_starts_late_does_not_displace_its_own_cluster(has_quorum:
     own_id = after_failed_restore().observed["etcd1"].data.cluster_id
     scene = after_failed_restore(answers(own_id, has_quorum=has_quorum))
     assert scene.plan().kind == "cold-start"
-    assert bool(find_pending_restores(scene.observed)) is not bool(has_quorum)
+    assert bool(find_unused_restores(scene.observed)) is not bool(has_quorum)
 
 
 @pytest.mark.parametrize(
@@ -176,9 +176,9 @@ def test_a_restore_that_has_served_starts_again_without_consent() -> None:
 
 def test_one_member_that_has_served_ends_the_pending_state() -> None:
     scene = Scene().down(1, 2, 3).change_all("data", restored=1000, last_term=1)
-    assert [restore.hosts for restore in find_pending_restores(scene.observed)] == [("etcd1", "etcd2", "etcd3")]
-    assert find_pending_restores(scene.change(3, "data", last_term=2).observed) == []
-    assert find_pending_restores(Scene().down(1).change(1, "data", restored=1000, last_term=1).observed) == []
+    assert [restore.hosts for restore in find_unused_restores(scene.observed)] == [("etcd1", "etcd2", "etcd3")]
+    assert find_unused_restores(scene.change(3, "data", last_term=2).observed) == []
+    assert find_unused_restores(Scene().down(1).change(1, "data", restored=1000, last_term=1).observed) == []
 
 
 def test_either_cluster_can_be_kept_while_both_are_down() -> None:

@@ -166,10 +166,10 @@ def test_an_interrupted_restore_onto_empty_hosts_continues_without_consent(lost:
         scene.change(number, "data", restored=1, last_term=2)
     assert scene.refusal(operation=RESTORE, source=SNAPSHOT) == {"data-would-be-lost": ["etcd1, etcd2, etcd3"]}
     for number in (1, 2, 3):
-        if lost == "hosts":
+        if lost == "hosts":  # Data that has served counts without the collection's files, too, as after unadopt.
             scene.change(number, "files", environment=None)
-        else:
-            scene.change(number, "data", last_term=1)
+    assert "data-would-be-lost" in scene.refusal(operation=RESTORE, source=SNAPSHOT)
+    scene.change_all("data", last_term=1)
     assert scene.plan(operation=RESTORE, source=SNAPSHOT).kind == RESTORE
 
 

@@ -45,6 +45,10 @@ KINDS = {
     "restore-pending": Kind(
         "a restore has not taken effect", "To complete the restore, repeat the command that has failed."
     ),
+    "restore-replaced": Kind(
+        "hosts have the data of a failed restore that a later restore has replaced",
+        "Do not repeat the restore, which would lose the later writes.",
+    ),
     "previous-cluster-running": Kind(
         "members that a restore has left behind are running", "Keep clients away from these machines."
     ),

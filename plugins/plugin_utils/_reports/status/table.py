@@ -74,7 +74,7 @@ def _cluster_text(title: str, status: ClusterStatus, now: float, quorum_advice: 
 def _advise_on_quorum(status: ClusterStatus) -> t.Iterator[str]:
     """Yield the lines that say how a cluster can regain its quorum."""
     stopped = ", ".join(_find_stopped_voters_for_quorum(status))
-    if stopped and not any(found.code == "restore-pending" for found in status.findings):
+    if stopped and not any(found.code in ("restore-pending", "restore-replaced") for found in status.findings):
         yield f"  to regain the quorum, start {stopped}: run quorum.etcd.site"
     missing = ", ".join(_find_missing_majority(status))
     if missing:

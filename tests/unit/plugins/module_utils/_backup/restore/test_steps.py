@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import
     left_behind_members,
     staging,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.base_snapshot import publish_base_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.place import place_data
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.prepare import prepare_data
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.provide import provide_snapshot
@@ -257,7 +258,7 @@ def test_space_is_checked_on_a_host_without_a_data_directory(asked: RestoreReque
 
 
 @pytest.mark.parametrize("has_wal_dir", [False, True])
-def test_restored_data_becomes_the_base_snapshot_once_it_is_in_place(
+def test_restored_data_becomes_the_base_snapshot_once_it_is_published(
     asked: RestoreRequest, tmp_path: Path, has_wal_dir: bool
 ) -> None:
     backups = tmp_path / "scheduled"
@@ -265,9 +266,10 @@ def test_restored_data_becomes_the_base_snapshot_once_it_is_in_place(
     request = dataclasses.replace(asked, former_ids=("c1",), wal_dir=str(tmp_path / "wal") if has_wal_dir else "")
     for _run in range(2):  # the first run is killed
         prepare_data(request, RUN)
+    place(request)
     assert list_local_snapshots(str(backups)) == ()
 
-    place(request)
+    publish_base_snapshot(request.config_dir, request.data_dir)
     (base,) = list_local_snapshots(str(backups))
     assert (base.ids, base.revision, base.problem) == ((RESTORED_CLUSTER_ID, "c1"), 2, RESTORED_FROM)
     assert is_intact(base.path)
@@ -286,6 +288,7 @@ def test_a_restore_continues_without_a_base_snapshot(
         backups.chmod(0o777)
     prepare_data(asked, RUN)
     place(asked)
+    publish_base_snapshot(asked.config_dir, asked.data_dir)
     assert (restored_keys(asked), os.listdir(backups)) == (["110"], [])
 
 

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import dataclasses
 import hashlib
-import json
 import posixpath
 import re
 import typing as t
 
+from ...module_utils._core.backup_config import BackupConfig, UnmanagedServer
+from ...module_utils._core.backup_schedule import LOGIN_PASSWORD, LOGIN_USER
 from ...module_utils._core.duration import DAY_SECONDS, HOUR_SECONDS, parse_duration
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings.envfile import render_quoted
@@ -141,7 +142,8 @@ def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
 
     :param options: ``cluster``, ``service``, ``config_dir``, ``every``, ``log_every``, ``keep``, ``directory`` and
         ``metrics``. For an unmanaged server, ``server`` has its ``data_dir``, ``wal_dir``, ``programs`` and
-        ``connection``. ``environment`` has the secret environment variables of etcdctl and restic.
+        ``connection``. ``environment`` has the secret environment variables of etcdctl and restic. With
+        ``default``, the schedule has neither a WAL archive nor a repository.
     """
     try:
         every, keep = parse_duration(str(options["every"])), parse_duration(str(options["keep"]))
@@ -153,31 +155,42 @@ def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
     offset = _schedule_offset_seconds(str(options["cluster"]), every)
     names = {name: str(options[name]) for name in ("cluster", "service", "config_dir")}
     names["cluster"] = names["cluster"].replace("%", "%%")
-    # The host tool expects strings, but YAML may have made a number of the cluster's name.
-    texts = ("cluster", "service", "config_dir", "directory", "metrics")
-    config: dict[str, t.Any] = {name: str(options[name] or "") for name in texts}
-    server = options.get("server") or {}
-    config.update(server)
+    server, is_default = options.get("server") or {}, bool(options.get("default"))
+    config = BackupConfig(
+        cluster=str(options["cluster"] or ""),  # YAML may have made a number of the name
+        service=str(options["service"] or ""),
+        config_dir=str(options["config_dir"] or ""),
+        directory=str(options["directory"] or ""),
+        metrics_dir=str(options["metrics"] or ""),
+        every_seconds=every,
+        keep_seconds=keep,
+        log_every_seconds=0 if is_default else log_every,
+        offset_seconds=offset,
+        is_default=is_default,
+        server=UnmanagedServer(**server) if server else None,
+    )
     files = [names["config_dir"], *map(str, [*server.values(), *server.get("connection", {}).values()])]
     names["private_tmp"] = "false" if any(map(is_temporary, files)) else "true"
-    environment = options.get("environment") or {}
-    secrets = {name: str(value) for name, value in environment.items() if value not in (None, "")}
-    names["directory"] = _quote(config["directory"]).replace("$", "$$")
+    secrets = {
+        name: str(value)
+        for name, value in (options.get("environment") or {}).items()
+        if value not in (None, "") and (name in (LOGIN_USER, LOGIN_PASSWORD) or not is_default)
+    }
+    names["directory"] = _quote(config.directory).replace("$", "$$")
     names["sandbox"] = _render_sandbox(config, secrets, private_tmp=names["private_tmp"] == "true")
-    numbers = {"every": every, "keep": keep, "offset": offset, **({"log_every": log_every} if log_every else {})}
-    log = {"log_service": render_template("log.service", **names)} if log_every else {}
+    log = {"log_service": render_template("log.service", **names)} if config.log_every_seconds else {}
     return {
         **log,
-        "config": json.dumps({**config, **numbers}, indent=1, sort_keys=True) + "\n",
+        "config": config.render(),
         "environment": "# Managed by quorum.etcd\n" + render_quoted(secrets),
         "service": render_template("backup.service", **names),
         "timer": render_template("backup.timer", calendar=calendar_expression(every, offset), **names),
     }
 
 
-def _render_sandbox(config: t.Mapping[str, t.Any], environment: t.Mapping[str, str], *, private_tmp: bool) -> str:
+def _render_sandbox(config: BackupConfig, environment: t.Mapping[str, str], *, private_tmp: bool) -> str:
     """Render the systemd directives that confine both backup units, with a wider sandbox if restic is used."""
-    writable = [config["directory"], config["metrics"], f"{config['config_dir']}/programs"]
+    writable = [config.directory, config.metrics_dir, f"{config.config_dir}/programs"]
     writable += [] if private_tmp else ["/tmp", "/var/tmp"]  # noqa: S108
     # A local repository may be below /usr or /etc. The first backup creates it, so its parent must be writable.
     repository = posixpath.normpath(re.sub(r"\Alocal:", "", environment.get("RESTIC_REPOSITORY", "")))

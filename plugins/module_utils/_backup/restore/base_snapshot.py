@@ -17,7 +17,7 @@ from ..._data_directory import datadir, wal
 from ..._data_directory.bolt import Database
 from ..._machine.files import list_directory, move_atomically
 from ..._machine.owner_files import copy_stream, open_file
-from ..schedule import read_backup_config
+from ..installed_schedule import read_config
 from ..snapshot.binaries import Binaries
 from ..snapshot.directory import is_safe
 from ..snapshot.files import RESTORED_FROM, Snapshot, move_snapshot_into, pack_snapshot, safe_file_name
@@ -29,12 +29,12 @@ def _pending_snapshot_location(config_dir: str, data_dir: str) -> tuple[str, str
     """Return the cluster name of the scheduled backups, and the directory for the pending snapshot of restored data.
 
     Both strings are empty if there is no schedule, or if another user can change the backup directory. The restore then
-    continues without that snapshot.
+    continues without that snapshot. The default schedule has no WAL archive, and would never delete the snapshot.
     """
-    config = read_backup_config(config_dir)
-    if not config or not is_safe(config["directory"]):
+    config = read_config(config_dir)
+    if not config.directory or config.is_default or not is_safe(config.directory):
         return "", ""
-    return config["cluster"], os.path.join(config["directory"], f".restored{data_dir.replace(os.sep, '-')}")
+    return config.cluster, os.path.join(config.directory, f".restored{data_dir.replace(os.sep, '-')}")
 
 
 def stage_base_snapshot(programs: Binaries, config_dir: str, places: DataDirectories, member: NewMember) -> None:

@@ -162,10 +162,14 @@ def _check_all_hosts_present(view: ClusterView, need: str) -> t.Iterator[Problem
 
 
 def _check_discovery_service(view: ClusterView) -> t.Iterator[Problem]:
-    """Refuse a first start by discovery without a discovery service. A formed cluster no longer needs the service."""
+    """Refuse a first start by discovery that has no service, or that would log the service's password unasked."""
     hosts = [desired.host for desired in view.desired if desired.bootstrap == "discovery" and not desired.registry]
     if hosts:
         yield make_refusal("registry-missing", ", ".join(hosts))
+    discovering = [desired.host for desired in view.desired if desired.bootstrap == "discovery"]
+    exposed = [host for host in discovering if host in view.options.refuses_logged_password]
+    if exposed:
+        yield make_refusal("discovery-password-logged", ", ".join(exposed))
 
 
 def _refuse_other_bootstrap(view: ClusterView, with_data: t.Sequence[Desired]) -> t.Iterator[Problem]:

@@ -44,7 +44,7 @@ from .._desired.tls_settings import check_tls_settings_take_effect
 from .._desired.validation.validate_cluster import check_proxies, note_single_dns_host, warnings
 from .._desired.variables import MemberSpec
 from .._planner.differences import with_readable_differences
-from .._planner.pending_restore import find_pending_restores
+from .._planner.pending_restore import find_unused_restores
 from .._planner.plan import (
     BACKUP,
     CONVERGE,
@@ -214,7 +214,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Ver
         refuse_disputed_consents(cluster, consents)  # Some consents only apply to certain sources.
         if not fails_over and cluster_values(cluster.specs).restore_keys is not None:
             return _plan_operation(cluster, run)
-    elif not rounds and cluster_values(cluster.specs).allow_data_loss and find_pending_restores(cluster.observed):
+    elif not rounds and cluster_values(cluster.specs).allow_data_loss and find_unused_restores(cluster.observed):
         refuse_restore_of_several(cluster, run)
     if cluster.operation == SWITCHOVER:
         raise_if_invalid(cluster, check_switchover(cluster.specs))

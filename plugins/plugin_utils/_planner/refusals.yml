@@ -47,6 +47,13 @@ Backups and restores:
       remedy: >-
         To keep that cluster, add its members to the inventory, and run quorum.etcd.site with {option}. To complete the
         restore anyway, add -e etcd_allow_data_loss=true.
+    replaced:
+      reason: >-
+        the hosts have the data of a failed restore, but a later restore serves clients now: {members}. Their writes
+        would be lost
+      remedy: >-
+        To keep that cluster, add its members to the inventory, and run quorum.etcd.site with {option}. To use the older
+        data anyway, add -e etcd_allow_data_loss=true.
     v2:
       reason: >-
         there is data of the v2 API on {subject}, and the restored cluster would have no v2 keys. They would only remain

@@ -773,6 +773,7 @@ argument_specs:
           - repository-overdue
           - repository-unreadable
           - restore-pending
+          - restore-replaced
           - settings-differ
           - start-blocked
           - tls-setting-ineffective

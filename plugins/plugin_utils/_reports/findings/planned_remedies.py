@@ -14,7 +14,7 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost, Space
 from ....module_utils._core.settings.exposure import list_open_client_urls
 from ..._planner.left_behind_members import list_server_addresses
-from ..._planner.pending_restore import find_pending_restores
+from ..._planner.pending_restore import find_unused_restores
 from .previous_cluster import find_returned_members
 from .releases import diagnose_releases
 
@@ -64,7 +64,7 @@ class PlannedRemedies:
             return found not in diagnose_releases(found.subject, staying)
         if found.code == "open-to-anyone" and not any(map(self._may_stay_open, self.members)):
             return True
-        if found.code in ("previous-cluster-running", "restore-pending", "fencing-incomplete"):
+        if found.code in ("previous-cluster-running", "restore-pending", "restore-replaced", "fencing-incomplete"):
             return self._covers_split_brain_risk(found)
         if found.code == "database-nearly-full":
             return not any(map(self._stays_nearly_full, self.members))
@@ -96,8 +96,8 @@ class PlannedRemedies:
     def _covers_split_brain_risk(self, found: Problem) -> bool:
         if found.code == "previous-cluster-running":
             return self._stops_all_returned_members()
-        if found.code == "restore-pending":
-            return self._ends_pending_restores()
+        if found.code in ("restore-pending", "restore-replaced"):
+            return self._ends_unused_restores()
         return any(f" {name} (" in found.reason for name in self._list_repaired_peers())
 
     def _stops_all_returned_members(self) -> bool:
@@ -110,12 +110,12 @@ class PlannedRemedies:
         }
         return stopped.issuperset(member.address for member in find_returned_members(observed))
 
-    def _ends_pending_restores(self) -> bool:
-        """Return whether the plan starts or decommissions all hosts that have the data of a pending restore."""
+    def _ends_unused_restores(self) -> bool:
+        """Return whether the plan starts or decommissions all hosts that have the data of an unused restore."""
         observed = {member.host: member.observed for member in self.members if member.observed}
-        pending = {host for restore in find_pending_restores(observed) for host in restore.hosts}
+        unused = {host for restore in find_unused_restores(observed) for host in restore.hosts}
         codes = (*_START_CODES, *_LEAVING_CODES)
-        return all(self._has_change(member, codes) for member in self.members if member.host in pending)
+        return all(self._has_change(member, codes) for member in self.members if member.host in unused)
 
     def _list_repaired_peers(self) -> t.Iterator[str]:
         """Yield the names of the members that the plan replaces, removes, certifies or drops from the record."""

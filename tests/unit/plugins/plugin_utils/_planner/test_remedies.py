@@ -499,6 +499,13 @@ CASES: dict[str, Case] = {
             "`-e etcd_allow_data_loss=true`": again,
         },
     ),
+    "data-would-be-lost/replaced": Case(
+        failed_restore.after_replaced_restore,
+        {
+            "run `quorum.etcd.site` with `-e etcd_replace_members=etcd1`": keep_previous_cluster,
+            "`-e etcd_allow_data_loss=true`": again,
+        },
+    ),
     "data-would-be-lost/v2": Case(
         lambda: Scene(version="3.5.35").down(1, 2, 3).change(2, "data", v2_keys=True),
         {"`-e etcd_allow_data_loss=true`": again},

@@ -1142,7 +1142,9 @@ server:
           type: str
           sample: /var
         device:
-          description: The major and minor number of the device, which are equal for all mounts of a file system.
+          description:
+            - The major and minor number of the device, which are equal for all mounts of a file system.
+            - For ZFS, the value is C(zfs:POOL), because the datasets of a pool share their free space.
           type: str
           sample: "254:1"
         file_system:
@@ -1227,6 +1229,13 @@ server:
           description: The directory for the backup metrics.
           type: str
           sample: /var/lib/prometheus/node-exporter
+        default:
+          description:
+            - Whether this is the role's default schedule, which applies while
+              O(quorum.etcd.etcd#role:main:etcd_backup_every) is not set.
+          type: bool
+          sample: false
+          version_added: 2.0.0
         variables:
           description:
             - The environment variables of restic and etcdctl in C(backup.env). Values and parts of the repository's

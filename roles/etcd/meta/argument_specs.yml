@@ -343,6 +343,8 @@ argument_specs:
             removed.
           - The settings are validated for the member's version before any host is changed. C(advertise-client-urls)
             must be reachable from other hosts, like O(etcd_address).
+          - Without C(auto-compaction-retention), a new cluster compacts after one hour, and an existing cluster keeps
+            the value that its members run with.
         type: dict
         default: {}
       etcd_deployment:

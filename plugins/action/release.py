@@ -11,8 +11,10 @@ import os
 
 from ..module_utils._core.url_passwords import without_password
 from ..module_utils._core.version import Version
+from ..module_utils._deployment.releases.desired import GO
 from ..module_utils._machine.files import read_text
 from ..plugin_utils._ansible.action import Result
+from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.transfer import CopyingAction
 from ..plugin_utils._desired.parse import TYPES, to_dict
 
@@ -27,7 +29,12 @@ class ActionModule(CopyingAction):
 
     def act(self, options: Result, variables: Result) -> Result:
         """Run the module with the upstream checksums added, and with the passwords in ``sources`` masked."""
-        return super().act(with_checksums(with_separate_passwords(options)), variables)
+        result = super().act(with_checksums(with_separate_passwords(options)), variables)
+        # A real build reports its own progress.
+        if self._task.check_mode and {"source": GO, "ok": True, "reason": ""} in result.get("attempts", ()):
+            host = variables["inventory_hostname"]
+            show(f"{host}: etcd {options['version']} must be built from source, which takes a few minutes")
+        return result
 
 
 def with_separate_passwords(options: Result) -> Result:

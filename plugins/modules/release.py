@@ -79,6 +79,8 @@ options:
       - The module looks for a checksum in this option first, then in the upstream checksums that the collection
         includes, and then in the file C(SHA256SUMS) next to the archive. An archive without a known checksum is never
         used.
+      - An C(http) source is only used if this option or the collection has the checksum. Otherwise, an C(https) source
+        other than etcd's own locations causes a warning.
       - Builds with V(go) are verified by Go's checksum database instead.
     type: dict
   arch:

@@ -106,12 +106,7 @@ class Action(ActionBase):
         if "refusals" in result:
             host = self._task.delegate_to or variables.get("inventory_hostname")
             result["refusals"] = read_refusals(result["refusals"], str(host))
-        if not result.get("failed"):
-            return result
-        if is_in_own_role(variables):
-            roles = [variables["ansible_role_name"], *variables.get("ansible_parent_role_names", ())]
-            result = shorten_failure(module, reword_for_role(module, result, roles))
-        return _explain_syntax_error(result)
+        return explain_failure(module, result, variables) if result.get("failed") else result
 
     def _execute(self, module: str, options: Result, variables: Result) -> Result:
         """Run a module, and repeat the call while the module asks the controller to parse configuration files."""
@@ -190,6 +185,14 @@ def _pause_cycle_collection() -> t.Iterator[None]:
     finally:
         if was_enabled:
             gc.enable()
+
+
+def explain_failure(module: str, failure: Result, variables: Result) -> Result:
+    """Return a module's failed result in the terms of the task's author, who may only have set a role's variables."""
+    if is_in_own_role(variables):
+        roles = [variables["ansible_role_name"], *variables.get("ansible_parent_role_names", ())]
+        failure = shorten_failure(module, reword_for_role(module, failure, roles))
+    return _explain_syntax_error(failure)
 
 
 def _explain_syntax_error(failure: Result) -> Result:

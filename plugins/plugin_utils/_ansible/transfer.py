@@ -31,7 +31,7 @@ from ...module_utils._core.duration import duration_text
 from ...module_utils._core.errors import Refused
 from ...module_utils._core.model import format_size
 from ...module_utils._core.version import Version
-from ...module_utils._deployment.releases.desired import SUMS, archive_base_name, is_on_controller
+from ...module_utils._deployment.releases.desired import OTHER_VERSION_REMEDY, SUMS, archive_base_name, is_on_controller
 from ...module_utils._machine.files import (
     no_space_error,
     read_text,
@@ -42,7 +42,7 @@ from ...module_utils._machine.files import (
 from ...module_utils._machine.owner_files import open_file
 from ...module_utils._machine.process import descendants
 from .._desired.parse import TYPES
-from .action import Action, Result
+from .action import Action, Result, explain_failure
 from .compat import RemoteFiles, ansible_setting
 from .inventory_dir import ignore_snapshots_in_git
 from .leftovers import MARK, filter_abandoned, find_abandoned, process_mark
@@ -215,7 +215,9 @@ class CopyingAction(_RemoteDirectoryAction):
                     options["sources"] = remaining
                 else:
                     what = f"no {names[0]}" if names else "no such file"
-                    return {"failed": True, "msg": f"The controller has {what}: {next_source}."}
+                    remedy = f"Add the file. {OTHER_VERSION_REMEDY}"
+                    message = f"The controller has {what}: {next_source}. {remedy}"
+                    return explain_failure(self.module, {"failed": True, "msg": message, "remedy": remedy}, variables)
 
     def _call_in_background(self, options: Result, variables: Result) -> Result:
         """Run the module, poll its background job while showing its progress, and return the final result."""

@@ -28,7 +28,6 @@ BUILD_COMMAND = "ansible-galaxy collection build"
 # Matches a warning, a note, a "not checked" line, and the code at the end of a finding.
 REMARK = re.compile(r"(?i:warning|\bnote:|not checked)|^ .*\[[a-z]+(-[a-z0-9]+)+\]")
 EXPECTED_REMARKS = {
-    "has no pinned checksum": "docs/guides/releases.md says that this release has no pinned checksum",
     "note: to use the cluster from here": "the user needs this command to connect",
     "keep it secret, and keep a copy": "the run has created CA keys, and the README sets no vault password",
     **dict.fromkeys(

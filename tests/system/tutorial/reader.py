@@ -128,10 +128,9 @@ def _write_ssh_command(directory: Path, lab: str) -> None:
 
 
 def _mirror_variables(machine: Host) -> dict[str, t.Any]:
-    """Return the variables that select the lab's mirror, without hiding the warning about an unpinned release."""
-    is_pinned = VERSION in json.loads((ROOT / "plugins" / "plugin_utils" / "_checksums.json").read_text())
+    """Return the variables that select the lab's mirror, and pin its build."""
     checksum = (ROOT / ".cache" / "mirror" / f"v{VERSION}" / "SHA256SUMS").read_text().split()[0]
     return {
         "etcd_release_sources": [f"http://{machine.address.rpartition('.')[0]}.2"],
-        "etcd_release_checksums": {VERSION: {"amd64": checksum}} if is_pinned else {},
+        "etcd_release_checksums": {VERSION: {"amd64": checksum}},
     }

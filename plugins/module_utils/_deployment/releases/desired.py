@@ -55,6 +55,9 @@ def is_on_controller(source: str) -> bool:
 
 UPSTREAM = ("https://github.com/etcd-io/etcd/releases/download", "https://storage.googleapis.com/etcd")
 GO = "go"
+OTHER_VERSION_REMEDY = (
+    "To use another release, set etcd_version, or etcd_upgrade_through for an intermediate release of an upgrade."
+)
 
 _ARCHES = {"x86_64": "amd64", "aarch64": "arm64", "i386": "386", "i486": "386", "i586": "386", "i686": "386"}
 _ARCH = re.compile(r"[a-z0-9]+\Z")

@@ -46,6 +46,12 @@ TOOLCHAIN_HASHES = {
 """Hashes from Go's checksum database. They cover the files in the zip archive, not the archive itself."""
 
 _UPSTREAM_PROXY = "https://proxy.golang.org"
+# These values override a host's settings that turn the checksum database off, including GOPRIVATE.
+_VERIFY_ALL_MODULES = {"GOSUMDB": "sum.golang.org", "GONOSUMDB": "none"}
+_PLAIN_HTTP_REMEDY = (
+    "Source code that comes over plain HTTP is always verified with Go's checksum database. Let the host or its proxy "
+    "reach sum.golang.org, or use an https URL in GOPROXY."
+)
 # The first Go version that downloads a newer toolchain by itself if a module requires that.
 _FIRST_SELF_UPGRADING_GO = Version(1, 21, 0)
 _GO_LINE = re.compile(r"^go (\d+)\.(\d+)(?:\.(\d+))?", re.MULTILINE)
@@ -112,6 +118,9 @@ class GoBuilder:
             "GOTOOLCHAIN": "auto",
             "GOWORK": "off",
         }
+        is_plain_http = any(proxy.lower().startswith("http:") for proxy in proxies)
+        if is_plain_http:
+            environ.update(_VERIFY_ALL_MODULES)
         if go != installed or not self.environ.get("HOME"):  # an installed Go uses its own caches
             environ["GOPATH"] = os.path.join(workdir, "gopath")
             environ["GOMODCACHE"] = os.path.join(workdir, "gopath", "mod")
@@ -120,7 +129,8 @@ class GoBuilder:
         command = [go.path, "build", "-trimpath", f"-ldflags={flags}", "-o", f"{out}/", *PACKAGES.values()]
         rc, stdout, stderr = self._execute(command, cwd=module, environ=environ)
         if rc != 0:
-            raise ReleaseError(f"go build failed: {_last_lines(stderr or stdout, proxies)}")
+            remedy = _PLAIN_HTTP_REMEDY if is_plain_http and "verifying" in stderr else ""
+            raise ReleaseError(f"go build failed: {_last_lines(stderr or stdout, proxies)}", remedy=remedy)
         os.replace(os.path.join(out, "server"), os.path.join(out, "etcd"))
         return {name: os.path.join(out, name) for name in PACKAGES}
 

@@ -23,7 +23,7 @@ from ..._core.image_name import ImageName
 from ..._machine.files import read_text, reporting_os_errors, write_atomically
 from ..containers import Engine
 from .archive import disk_space, reports_full_disk
-from .desired import SCHEME, Attempt, OnController, is_on_controller
+from .desired import OTHER_VERSION_REMEDY, SCHEME, Attempt, OnController, is_on_controller
 
 if t.TYPE_CHECKING:
     from .download import UrlFetcher
@@ -220,7 +220,7 @@ def ensure(desired: DesiredImage, engine: Engine, *, fetcher: UrlFetcher, check_
         return InstallResult(changed=True, before=before, after=image, source=shown, attempts=tuple(attempts))
     reasons = "; ".join(f"{attempt.source} {attempt.reason}" for attempt in attempts)
     message = f"No source provided the image {desired.name}: {reasons}."
-    remedy = "Fix one of these sources, or set another source in etcd_image_sources."
+    remedy = f"Fix one of these sources, or set another source in etcd_image_sources. {OTHER_VERSION_REMEDY}"
     if reports_full_disk(reasons):
         message = (
             f"A disk is full: {disk_space(engine.storage_directory() or '/', needed=_IMAGE_SPACE_BYTES)}. {message}"

@@ -15,14 +15,25 @@ import tempfile
 import typing as t
 import urllib.parse
 
-from ..._core.address import without_credentials
+from ..._core.address import parse_url, without_credentials
 from ..._core.errors import Refused, ReleaseError
 from ..._core.model import RunCommand
 from ..._core.version import Version
 from ..._machine.files import move_atomically, read_text, write_atomically
 from ..._machine.service_user import make_public_directory
 from .archive import EXECUTABLE_MODE, SHA256, file_sha256, pack, unpack, verify
-from .desired import GO, SUMS, Attempt, DesiredRelease, OnController, archive_base_name, binary_names, is_on_controller
+from .desired import (
+    GO,
+    OTHER_VERSION_REMEDY,
+    SUMS,
+    UPSTREAM,
+    Attempt,
+    DesiredRelease,
+    OnController,
+    archive_base_name,
+    binary_names,
+    is_on_controller,
+)
 
 if t.TYPE_CHECKING:
     from .download import UrlFetcher
@@ -31,9 +42,9 @@ NOT_CACHED = "does not contain"  # the start of the reason for a cache miss
 _MAX_ARCHIVE_BYTES = 1 << 29
 _MAX_SUMS_BYTES = 1 << 20
 _MISSING_RELEASE_REMEDY = (
-    "Check the version. Then add the archive to a source, or add another source to etcd_release_sources: a mirror, a "
-    "file:// or controller:// directory, or `go`, which builds etcd. If only a checksum is missing, set "
-    "etcd_release_checksums."
+    "Add the archive to a source, or add another source to etcd_release_sources: a mirror, a file:// or controller:// "
+    "directory, or `go`, which builds etcd. If only a checksum is missing, set etcd_release_checksums. "
+    f"{OTHER_VERSION_REMEDY}"
 )
 
 
@@ -206,9 +217,10 @@ class SourceSearch:
                 # If the archive is missing too, report that instead of the missing checksum.
                 self._call_with_error_prefix(name, lambda: self._fetcher.check_exists(f"{folder}/{name}"))
             raise
+        self._refuse_unpinned_http(source, checksum)
         if not workdir:
             self._call_with_error_prefix(name, lambda: self._fetcher.check_exists(f"{folder}/{name}"))
-            self._warn_if_not_pinned(source, checksum)
+            self._warn_of_unpinned_mirror(source, checksum)
             return _Fetched()
         self._call_with_error_prefix(
             name, lambda: self._fetcher.save(f"{folder}/{name}", archive, limit=_MAX_ARCHIVE_BYTES)
@@ -216,7 +228,7 @@ class SourceSearch:
         verify(archive, checksum)
         unpacked = unpack(archive, os.path.join(workdir, "unpacked"), self._top, self._names)
         self._cache_archive(archive, checksum, self._desired.cache)
-        self._warn_if_not_pinned(source, checksum)
+        self._warn_of_unpinned_mirror(source, checksum)
         return _Fetched(unpacked, checksum)
 
     @staticmethod
@@ -249,20 +261,29 @@ class SourceSearch:
         """Return the archive's SHA-256 from the options, or an empty string."""
         return self._desired.checksums.get(str(self._desired.version), {}).get(self._desired.arch, "")
 
-    def _warn_if_not_pinned(self, source: str, checksum: str) -> None:
-        """Add a warning unless the archive's checksum is pinned.
+    def _refuse_unpinned_http(self, source: str, checksum: str) -> None:
+        """Raise ``ReleaseError`` if the archive and its only checksum would both come over plain HTTP."""
+        if parse_url(source).scheme == "http" and not self._pinned_checksum():
+            raise ReleaseError(
+                f"{self._top}.tar.gz has no pinned checksum, and anyone on the network path can replace both that "
+                f"file and {SUMS} over plain HTTP",
+                remedy=self._advise_to_pin(checksum),
+            )
 
-        A checksum that comes from the same source as the archive only detects corruption.
-        """
-        if self._pinned_checksum():
-            return
-        risk = "Whoever controls that source can replace both files."
-        if source.startswith("http:"):
-            risk = "Both files came over unencrypted http, so anyone on the network path could have replaced them."
-        self._warnings.append(
-            f"{self._top}.tar.gz has no pinned checksum, and was only compared with the {SUMS} of its own source. "
-            f"{risk} Compare the checksum with the {SUMS} on etcd's release page, and add it to the inventory: "
-            f'etcd_release_checksums: {{"{self._desired.version}": {{{self._desired.arch}: "{checksum}"}}}}'
+    def _warn_of_unpinned_mirror(self, source: str, checksum: str) -> None:
+        """Add a warning if only a mirror vouches for the archive. etcd's own locations and local files are trusted."""
+        is_upstream = f"{source}/".startswith(tuple(f"{location}/" for location in UPSTREAM))
+        if parse_url(source).scheme == "https" and not is_upstream and not self._pinned_checksum():
+            self._warnings.append(
+                f"{self._top}.tar.gz has no pinned checksum, and was only compared with the {SUMS} of its own mirror. "
+                f"Whoever controls that mirror can replace both files. {self._advise_to_pin(checksum)}"
+            )
+
+    def _advise_to_pin(self, checksum: str) -> str:
+        """Return the advice that ends with the inventory line for a checksum, without quotes, which JSON escapes."""
+        return (
+            f"Compare this checksum with the {SUMS} on etcd's release page, and then add it to the inventory: "
+            f"etcd_release_checksums: {{{self._desired.version}: {{{self._desired.arch}: {checksum}}}}}"
         )
 
     def _published_checksum(self, sums: str) -> str:

@@ -7,12 +7,16 @@ from __future__ import annotations
 import json
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.playbook.task import Task
+from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action import release
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import desired_release
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import Attempt, desired_release
 
 AMD64 = "ffe840ff9295808e88cce2794a18a5ac87f12a5203c8314d0bf6aa119b41bac5"
 OWN = "0" * 64
@@ -60,3 +64,28 @@ def test_invalid_options_are_left_for_the_module_to_report(options: dict[str, t.
     checksums = release.with_checksums(options).get("checksums")
     assert checksums == options.get("checksums", checksums)
     assert checksums in (None, {}, options.get("checksums"))
+
+
+def run_in_check_mode(source: str, answer: dict[str, t.Any], **variables: t.Any) -> dict[str, t.Any]:
+    """Run the action with one source and a module that gives this answer."""
+    loader, task = DataLoader(), Task()
+    task.args, task.check_mode = {"version": "3.7.5", "dest": "/opt/etcd/3.7.5", "sources": [source]}, True
+    plugin = release.ActionModule(task, mock.Mock(), mock.Mock(), loader, Templar(loader), mock.Mock())
+    with mock.patch.object(plugin, "call", return_value=answer):
+        return dict(plugin.run(task_vars={"inventory_hostname": "etcd1", **variables}))
+
+
+@pytest.mark.parametrize(("source", "is_announced"), [("go", True), ("https://mirror.test", False)])
+def test_a_dry_run_announces_a_build(source: str, is_announced: bool) -> None:
+    with mock.patch.object(release, "show") as show:
+        run_in_check_mode(source, {"changed": True, "attempts": [Attempt(source, True, "")._asdict()]})
+    assert show.called is is_announced
+
+
+@pytest.mark.parametrize("role", ["etcd", "proxy"])
+def test_a_release_that_the_controller_lacks_names_the_version_variable(tmp_path: Path, role: str) -> None:
+    source = f"controller://{tmp_path}"
+    answer = {"failed": True, "wanted": {"source": source, "names": ["etcd-v3.7.5-linux-amd64.tar.gz"]}}
+    result = run_in_check_mode(source, answer, ansible_role_name=f"quorum.etcd.{role}")
+    assert result["failed"]
+    assert [name for name in ("etcd", "proxy") if f"{name}_version" in result["msg"]] == [role]

@@ -102,15 +102,13 @@ def test_an_empty_cache_causes_no_warning(
     assert [warning for warning in warnings if "no pinned checksum" not in warning] == []
 
 
-def test_a_pinned_checksum_causes_no_warning(
+def test_a_local_archive_causes_no_warning(
     tmp_path: Path, mirror: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     warnings: list[str] = []
     monkeypatch.setattr(AnsibleModule, "warn", lambda _self, warning, **_options: warnings.append(warning))
-    params: dict[str, t.Any] = {"version": "3.6.16", "sources": [f"file://{mirror}"]}
-    first = run_module(capfd, **params, dest=str(tmp_path / "first"))
-    run_module(capfd, **params, dest=str(tmp_path / "second"), checksums={"3.6.16": {first["arch"]: first["checksum"]}})
-    assert len(warnings) == 1
+    assert run_module(capfd, version="3.6.16", sources=[f"file://{mirror}"], dest=str(tmp_path / "etcd"))["changed"]
+    assert warnings == []
 
 
 def test_fails_with_a_sentence_for_each_source(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:

@@ -235,6 +235,17 @@ def test_3_4_cannot_be_built(tmp_path: Path) -> None:
     assert network.asked == []
 
 
+@pytest.mark.parametrize(("proxy", "is_forced"), [("http://proxy.example.com", True), (PROXY, False)])
+def test_source_code_from_a_plain_http_proxy_is_always_verified(
+    tmp_path: Path, installed: t.Callable[[str], str], proxy: str, is_forced: bool
+) -> None:
+    machine = Machine({installed("go"): "1.26.1"})
+    build(tmp_path / "work", Network(mod(proxy=proxy)), machine, environ={"GOPROXY": proxy, "GOSUMDB": "off"})
+    ((_args, environ, _text),) = machine.builds
+    expected = ("sum.golang.org", "none") if is_forced else (None, None)
+    assert (environ.get("GOSUMDB"), environ.get("GONOSUMDB")) == expected
+
+
 def test_failed_build_reports_the_reason(tmp_path: Path, installed: t.Callable[[str], str]) -> None:
     machine = Machine({installed("go"): "1.26.1"}, fails=f"a\nb\nc\n{SECRET}/x: 403\n")
     with pytest.raises(ReleaseError) as caught:

@@ -21,11 +21,13 @@ from types import SimpleNamespace
 from unittest import mock
 
 import pytest
+import yaml
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused, ReleaseError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases import download, release
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import (
+    UPSTREAM,
     Attempt,
     OnController,
     binary_names,
@@ -459,22 +461,56 @@ def test_unwritable_cache_is_a_warning(place: Place) -> None:
     assert mentions(outcome.warnings[0], str(place.cache), os.strerror(errno.ENOTDIR))
 
 
+def read_pin(advice: str) -> t.Any:
+    """Return the checksums in the inventory line of a warning or a remedy."""
+    (checksums,) = re.findall(r"etcd_release_checksums: ({.*}})", advice)
+    return yaml.safe_load(checksums)
+
+
 @pytest.mark.parametrize("check_mode", [True, False])
-@pytest.mark.parametrize(("scheme", "risk"), [("https", "controls that source"), ("http", "unencrypted http")])
-def test_a_release_without_a_pinned_checksum_is_a_warning(
-    place: Place, scheme: str, risk: str, check_mode: bool
-) -> None:
-    source = f"{scheme}://mirror.test"
+@pytest.mark.parametrize("source", [MIRROR, f"{UPSTREAM[1]}-fork"])
+def test_an_unpinned_release_from_a_mirror_is_a_warning(place: Place, source: str, check_mode: bool) -> None:
     fetcher = FakeFetcher(mirror(archive(), base=source))
     (warning,) = place.ensure(fetcher, sources=[source], check_mode=check_mode).warnings
-    assert "has no pinned checksum" in warning
-    assert risk in warning
-    # The warning ends with a line of YAML that removes it.
-    line = warning[warning.index("etcd_release_checksums: ") :]
-    assert line == f'etcd_release_checksums: {{"3.6.16": {{amd64: "{sha256(archive())}"}}}}'
+    assert read_pin(warning) == {"3.6.16": {"amd64": sha256(archive())}}
     place.dest = place.root / "pinned"
-    checksums = {"3.6.16": {"amd64": sha256(archive())}}
-    assert not place.ensure(fetcher, sources=[source], check_mode=check_mode, checksums=checksums).warnings
+    assert not place.ensure(fetcher, sources=[source], check_mode=check_mode, checksums=read_pin(warning)).warnings
+
+
+@pytest.mark.parametrize("check_mode", [True, False])
+@pytest.mark.parametrize("source", [*UPSTREAM, "file:///nonexistent/etcd"])
+def test_etcds_own_locations_and_local_files_need_no_pin(place: Place, source: str, check_mode: bool) -> None:
+    outcome = place.ensure(FakeFetcher(mirror(archive(), base=source)), sources=[source], check_mode=check_mode)
+    assert (outcome.changed, outcome.warnings) == (True, ())
+
+
+@pytest.mark.parametrize("check_mode", [True, False])
+@pytest.mark.parametrize("source", ["http://mirror.test", "HTTP://mirror.test", "http://127.0.0.1:8080"])
+def test_an_archive_over_plain_http_needs_a_pin(place: Place, source: str, check_mode: bool) -> None:
+    fetcher = FakeFetcher(mirror(archive(), base=source))
+    with pytest.raises(ReleaseError) as raised:
+        place.ensure(fetcher, sources=[source, OTHER], check_mode=check_mode, cache=str(place.cache))
+    assert (fetcher.fetched, place.dest.exists(), place.cache.exists()) == ([], False, False)
+    outcome = place.ensure(fetcher, sources=[source], check_mode=check_mode, checksums=read_pin(raised.value.remedy))
+    assert (outcome.changed, outcome.warnings) == (True, ())
+
+
+def test_the_source_after_an_unpinned_http_mirror_is_used(place: Place) -> None:
+    fetcher = FakeFetcher({**mirror(archive(), base="http://mirror.test"), **mirror(archive(), base=UPSTREAM[0])})
+    outcome = place.ensure(fetcher, sources=["http://mirror.test", UPSTREAM[0]])
+    assert [attempt.ok for attempt in outcome.attempts] == [False, True]
+
+
+def test_an_installed_release_needs_no_pin(place: Place) -> None:
+    place.ensure(FakeFetcher(mirror(archive())))
+    outcome = place.ensure(FakeFetcher({}), sources=["http://mirror.test"])
+    assert (outcome.changed, outcome.warnings) == (False, ())
+
+
+def test_a_missing_release_names_the_variable_for_another_version(place: Place) -> None:
+    with pytest.raises(ReleaseError) as raised:
+        place.ensure(FakeFetcher({}))
+    assert mentions(raised.value.remedy, "etcd_version", "etcd_upgrade_through")
 
 
 def test_build_is_cached(place: Place) -> None:

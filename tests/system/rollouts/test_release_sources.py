@@ -40,15 +40,13 @@ def test_a_restore_with_a_mirror_that_lacks_the_default_names_the_variable(
     cluster = make_cluster(members=1, etcd_backup_fetch_dir=str(tmp_path / "backups"))
     cluster.etcdctl("put color green")
     cluster.play("quorum.etcd.backup")
-    (snapshot,) = (tmp_path / "backups").rglob("*.db")
     cluster.reset()
     (tmp_path / f"v{VERSION}").symlink_to(ROOT / ".cache" / "mirror" / f"v{VERSION}")
     cluster.variables.update(etcd_version="", etcd_release_sources=[f"controller://{tmp_path}"])
-    options = {"etcd_restore": f"controller://{snapshot}"}
 
-    assert "set etcd_version" in cluster.play("quorum.etcd.restore", fails=True, **options).output
+    assert "set etcd_version" in cluster.play("quorum.etcd.restore", fails=True, etcd_restore="latest").output
 
-    cluster.play("quorum.etcd.restore", etcd_version=VERSION, **options)
+    cluster.play("quorum.etcd.restore", etcd_version=VERSION, etcd_restore="latest")
     assert cluster.etcdctl("get color")[0]["count"] == 1
 
 

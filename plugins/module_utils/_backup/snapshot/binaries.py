@@ -330,17 +330,6 @@ def instance_binaries(config_dir: str) -> Binaries:
     return Binaries(release, {**connection, **_login()}, data_dir, container.get("QUORUM_IMAGE", ""))
 
 
-def scheduled_binaries(path: str, config: t.Mapping[str, t.Any]) -> Binaries:
-    """Return the binaries for scheduled backups: the binaries that ``config`` names, or else those of the instance.
-
-    ``config`` is the content of ``backup.json``, and ``path`` is its path. The user and password come from this
-    process's environment.
-    """
-    if config.get("programs"):
-        return Binaries(config["programs"], {**config["connection"], **_login()}, config["data_dir"])
-    return instance_binaries(os.path.dirname(path))
-
-
 def _login() -> dict[str, str]:
     """Return ``ETCDCTL_USER`` and ``ETCDCTL_PASSWORD`` from this process's environment, as far as they are set."""
     return {name: os.environ[name] for name in _LOGIN if name in os.environ}

@@ -59,7 +59,7 @@ DOCUMENTATION:
       description: The preparations that earlier results of this round have asked for with RV(next).
       type: list
       elements: str
-      choices: [install_client, find_releases, read_users]
+      choices: [install_client, read_users]
       default: []
   author:
     - The quorum.etcd authors (@quorum-etcd)
@@ -86,18 +86,7 @@ RETURN:
     returned: success
     type: list
     elements: str
-    sample: [find_releases]
-  release_questions:
-    description:
-      - The releases that each host must look for with M(quorum.etcd.find_releases). Nothing else is planned yet.
-    returned: if the collection has to choose a release for a new cluster, or for a step of an upgrade
-    type: dict
-    sample: {"etcd1": [{"version": "3.7.5", "release": "/opt/etcd/3.7.5", "sources": ["file:///srv/etcd"]}]}
-  release_answers:
-    description: RV(quorum.etcd.find_releases#module:availability) of each host, for the later plans of the run.
-    returned: if hosts have looked for releases
-    type: dict
-    sample: {"etcd1": {"3.7.5": "missing", "3.7.3": "available"}}
+    sample: [read_users]
   clusters_with_new_client:
     description: The clusters on whose hosts this run installs the gRPC client library.
     returned: if the plans are postponed

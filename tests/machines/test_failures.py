@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.tests.lab.machines import (
     machines,
 )
 from ansible_collections.quorum.etcd.tests.machines.witness import Witness
-from ansible_collections.quorum.etcd.tests.system.harness import SITE, VERSION, Run, eventually, mirror_checksums
+from ansible_collections.quorum.etcd.tests.system.harness import SITE, VERSION, Run, eventually
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6
 from ansible_collections.quorum.etcd.tests.unit.support import pki
 
@@ -54,7 +54,6 @@ def rolled_out(image: Image, log_directory: Path) -> t.Iterator[MachineCluster]:
             machine.run(f"mkdir {DATA} && mount {DATA} && restorecon -R {DATA} && sync")
         variables = {
             "etcd_version": PREVIOUS_VERSION,
-            "etcd_release_checksums": mirror_checksums(PREVIOUS_VERSION),
             "etcd_tls": True,
             "etcd_backup_every": "1d",
             "etcd_backup_log_every": 0,

@@ -117,20 +117,6 @@ def eventually(what: t.Callable[[], T], why: str, within: float = STATE_TIMEOUT_
         time.sleep(0.1)
 
 
-def mirror_checksums(*versions: str) -> dict[str, dict[str, str]]:
-    """Return the ``etcd_release_checksums`` of releases in the lab's mirror.
-
-    A test needs them for each release that the collection pins, because the lab's builds are not the official archives.
-    """
-    checksums: dict[str, dict[str, str]] = {}
-    for version in versions:
-        for line in (ROOT / ".cache" / "mirror" / f"v{version}" / "SHA256SUMS").read_text().splitlines():
-            checksum, name = line.split()
-            architecture = name.rpartition("-")[2].partition(".")[0]
-            checksums.setdefault(version, {})[architecture] = checksum
-    return checksums
-
-
 # Hosts
 
 

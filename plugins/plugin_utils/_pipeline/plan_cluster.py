@@ -24,7 +24,6 @@ from ...module_utils._core.duration import time_text
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
 from ...module_utils._core.settings.exposure import list_open_client_urls
 from ...module_utils._core.settings.server_settings import ServerSettings
-from ...module_utils._core.version import Version
 from .._ansible.compat import command_line_option
 from .._ansible.host_consents import HostConsents
 from .._ansible.hosts import PlayHost, VariablesOf, find_ignored_variable_files, read_member_name
@@ -177,13 +176,12 @@ class SecuredPlan(t.NamedTuple):
     directory: Directory
 
 
-def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Version] = ()) -> ClusterPlan:
+def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     """Gather and validate the named cluster, plan the run's operation, and return the text and each host's part.
 
     Outside check mode, planning may write the cluster's CAs and other files on the controller.
 
     :param rounds: how many plans this run has made for the cluster before. Later rounds converge the cluster.
-    :param fallbacks: releases to use instead of the recommended release of their minor version.
     :raises QuorumError: the variables are invalid, or the plan is refused.
     """
     if rounds and run.operation == FAILOVER:
@@ -192,7 +190,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0, fallbacks: t.Sequence[Ver
     fails_over = operation == FAILOVER
     operation = RESTORE if fails_over else operation
     cluster = gather_cluster(
-        name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds, fallbacks=fallbacks
+        name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds
     )
     cluster = cluster._replace(targets=run.targets.get(name, RemovalTargets()))
     if not cluster.specs:

@@ -28,14 +28,12 @@ from .changes.installations import list_client_installations
 from .changes.planned_work import PlanRecord
 from .gather_clusters import warn_of_skipped_clusters
 from .plan_cluster import Run, plan_cluster
-from .releases.choose_releases import choose_releases
 from .split_by_host import list_task_files
 from .users_fallback import choose_users_fallback
 
 # The files in the role's directory tasks/plan with which a run can continue. All but the first are preparations.
 APPLY = "apply"
 INSTALL_CLIENT = "install_client"
-FIND_RELEASES = "find_releases"
 READ_USERS = "read_users"
 
 Parts = t.Dict[str, t.Dict[str, t.Any]]  # for each host its plan as plain data, or the refusal of its cluster
@@ -69,10 +67,6 @@ def plan_run(
         return {**postponed, "next": INSTALL_CLIENT, **_announce_clients(clusters)}
     rounds = _count_rounds(clusters, previous)
     run = run._replace(targets=_read_targets(previous))
-    releases = {name: choose_releases(clusters[name], run, number) for name, number in rounds.items()}
-    questions = {host: wanted for choice in releases.values() for host, wanted in choice.questions.items()}
-    if questions:
-        return {**postponed, "next": FIND_RELEASES, "release_questions": questions}
     fallbacks = {
         host: fallback
         for name, number in rounds.items()
@@ -89,7 +83,7 @@ def plan_run(
     records = {}
     for name, number in rounds.items():
         try:
-            planned = plan_cluster(name, run, number, releases[name].fallbacks)
+            planned = plan_cluster(name, run, number)
         except Exception as error:  # noqa: BLE001 - a mistake in one cluster must not end the run for others
             parts.update(refusal_results(name, clusters[name], error, again=number > 0))
         else:
@@ -99,7 +93,7 @@ def plan_run(
             endpoints.update(planned.endpoints)
             texts += filter(None, [planned.text])
             changes += encode_changes(name, planned.changes)
-            warnings += [*releases[name].warnings, *planned.warnings, *list_warnings(name, planned.changes)]
+            warnings += [*planned.warnings, *list_warnings(name, planned.changes)]
     return {
         "msg": "\n".join(texts),
         "hosts": parts,

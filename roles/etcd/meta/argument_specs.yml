@@ -170,8 +170,7 @@ argument_specs:
           - The exact etcd version, such as V(3.6.18). 3.4 to 3.7 are supported.
           - If it is empty, running members keep their version, and a host that joins installs the oldest version in the
             cluster. A new cluster uses the newest release that this collection knows, or the installed version with
-            O(etcd_install=package) and O(etcd_install=existing). If the sources lack that release, the run warns, and
-            uses the default of an earlier version of the collection.
+            O(etcd_install=package) and O(etcd_install=existing).
           - One run can do a rolling upgrade across any number of minor versions. A downgrade is limited to one minor
             version at a time.
         type: str
@@ -180,8 +179,7 @@ argument_specs:
         description:
           - The intermediate releases of an upgrade across several minor versions. An example is V([3.5.33, 3.6.14]).
             Use it if your mirror does not have all releases.
-          - For a minor version that is not in the list, the newest release that this collection knows is used, with the
-            same fallback as for O(etcd_version).
+          - For a minor version that is not in the list, the newest release that this collection knows is used.
         type: list
         elements: str
         default: []

@@ -6,7 +6,6 @@
 #
 # * The planner first needs a preparation, which adds its name to __etcd_completed_preparations:
 #     plan/install_client.yml   a host lacks the gRPC client library, so its observation is incomplete
-#     plan/find_releases.yml    the collection must choose a release, and has to know what the sources offer
 #     plan/read_users.yml       the member that was to read the cluster's users could not read them
 # * Some changes can only be planned after a plan has been applied. The last task of plan/apply.yml starts that round.
 # * A condition around the role has made Ansible skip the planning task. See plan/repeat_skipped.yml.

@@ -109,8 +109,7 @@ argument_specs:
         description:
           - The exact etcd version, such as V(3.6.18). 3.4 to 3.7 are supported.
           - If it is empty, an existing proxy keeps its version, and a new proxy uses the newest release that this
-            collection knows. If the sources lack that release, the run warns, and uses the default of an earlier
-            version of the collection.
+            collection knows.
         type: str
         default: ""
       proxy_install:

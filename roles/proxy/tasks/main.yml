@@ -15,19 +15,6 @@
     - not proxy_version
     - proxy_state == 'started'
 
-- name: Choose the release of a new proxy
-  quorum.etcd.find_releases:
-    release_dir: "{{ proxy_release_dir }}"
-    sources: "{{ proxy_release_sources | quorum.etcd.typed('list') }}"
-    checksums: "{{ proxy_release_checksums | quorum.etcd.typed('dict') }}"
-    cache: "{{ proxy_release_cache | default(omit, true) }}"
-  check_mode: true
-  register: __proxy_found
-  when:
-    - proxy_state == 'started'
-    - proxy_install == 'release'
-    - not (proxy_version or __proxy_kept)
-
 - name: Unpack the release
   quorum.etcd.release:
     version: "{{ __proxy_version }}"

@@ -2,7 +2,9 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-__proxy_version: "{{ proxy_version or __proxy_kept or __proxy_found.version | default('') }}"
+__proxy_version: "{{ proxy_version or __proxy_kept or __proxy_default_version }}"
+# The newest recommended release in etcd_releases.yml, which test_role_proxy.py compares with this value.
+__proxy_default_version: 3.7.5
 __proxy_kept: >-
   {{ __proxy_unit.content | default('') | b64decode
   | regex_findall('(?m)^ExecStart=(?:"[^"]*|\S*)/(3[.][0-9]+[.][0-9]+)/etcd') | first | default('') }}

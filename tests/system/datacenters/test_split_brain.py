@@ -14,17 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import (
-    APT,
-    LAB,
-    VERSION,
-    Cluster,
-    Host,
-    Run,
-    eventually,
-    lab,
-    mirror_checksums,
-)
+from ansible_collections.quorum.etcd.tests.system.harness import APT, LAB, VERSION, Cluster, Host, Run, eventually, lab
 from ansible_collections.quorum.etcd.tests.system.steps import FAILOVER, podman
 from ansible_collections.quorum.etcd.tests.unit.support import peer_pki
 
@@ -374,7 +364,7 @@ def test_dns_that_hangs_does_not_delay_a_start(make_sides: MakeSides) -> None:
 
 def test_a_switchover_is_refused_before_etcd_3_6_4(make_sides: MakeSides) -> None:
     subprocess.run([LAB / "build-release", "3.6.3"], check=True)
-    cluster = make_sides(etcd_version="3.6.3", etcd_release_checksums=mirror_checksums("3.6.3"))
+    cluster = make_sides(etcd_version="3.6.3")
     assert "3.6.4" in cluster.site().output, "the warning names the release that is needed"
     refused = cluster.play("quorum.etcd.switchover", etcd_switchover_to="ams", fails=True)
     assert "[datacenter-not-ready]" in refused.messages

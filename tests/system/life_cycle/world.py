@@ -17,7 +17,7 @@ from pathlib import Path
 
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_5, ETCD_3_7
 
-from ..harness import VERSION, Cluster, Host, LabNetwork, Run, eventually, mirror_checksums
+from ..harness import VERSION, Cluster, Host, LabNetwork, Run, eventually
 from .client import PREFIX, Client, until_available
 from .machines import ANSIBLE_SETTINGS
 from .oracle import Oracle
@@ -98,7 +98,6 @@ class World:
             {
                 **self.provisioner.cluster_variables(),
                 "etcd_version": self.next_version(),
-                "etcd_release_checksums": mirror_checksums(EARLIER_ETCD_3_6),
                 "etcd_backup_every": "24h",
                 "etcd_backup_restic": self.repository.variables,
             },

@@ -20,7 +20,6 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     MakeCluster,
     Run,
     Writer,
-    mirror_checksums,
     restarted,
 )
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ETCD_3_6, ETCD_3_6
@@ -32,7 +31,7 @@ PROXY = "http://192.0.2.1:3128"  # nothing answers there
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
     """Return a cluster on machines whose environment sets an HTTP proxy."""
-    made = make_cluster(rolled_out=False, etcd_version=OLD, etcd_release_checksums=mirror_checksums(OLD, NEW))
+    made = make_cluster(rolled_out=False, etcd_version=OLD)
     for host in made.hosts.values():
         default = " ".join(f"{name}={PROXY}" for name in ("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"))
         host.write("/etc/systemd/system.conf.d/proxy.conf", f"[Manager]\nDefaultEnvironment={default}\n")

@@ -24,12 +24,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit as unit_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import (
-    APPLY,
-    FIND_RELEASES,
-    INSTALL_CLIENT,
-    READ_USERS,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import APPLY, INSTALL_CLIENT, READ_USERS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.proxy_variables import derive_proxy_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import _TASKS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
@@ -532,7 +527,7 @@ def test_files_are_included_by_paths_that_need_no_results() -> None:
 
 
 def test_each_file_that_a_plan_names_exists() -> None:
-    continuations = {APPLY, INSTALL_CLIENT, FIND_RELEASES, READ_USERS, "repeat_skipped"}
+    continuations = {APPLY, INSTALL_CLIENT, READ_USERS, "repeat_skipped"}
     assert {path.stem for path in (ROLE / "tasks" / "plan").iterdir()} == continuations
     planned = {*_TASKS, "turn_together", "bootstrap", "prove_peer_urls"}
     assert {path.stem for path in (ROLE / "tasks" / "apply").iterdir()} == planned

@@ -16,9 +16,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.roles import rendered, v
 def release_path(unit: str | None, **given: t.Any) -> t.Any:
     """Return the release directory of a proxy on a host with this unit."""
     found = {"msg": "file not found"} if unit is None else {"content": base64.b64encode(unit.encode()).decode()}
-    return value_of(
-        "proxy", "proxy_release_path", __proxy_unit=found, __proxy_found={"version": DEFAULT_VERSION}, **given
-    )
+    return value_of("proxy", "proxy_release_path", __proxy_unit=found, **given)
 
 
 @pytest.mark.parametrize(

@@ -871,8 +871,8 @@ releases:
           is a mapping.
         - etcd role - the unit that watches a member with fencing now returns after
           ``SIGTERM``. The next run replaces that unit without restarting the member.
-        - etcd role, backup_schedule - a full disk no longer ends the scheduled snapshots
-          for good. A member makes room by deleting its oldest snapshots that have
+        - etcd role, backup_schedule - if a scheduled snapshot lacks disk space, a
+          member makes room by deleting its oldest snapshots that have
           expired, or that the restic repository holds. The WAL archive is kept for
           all of ``etcd_backup_keep``.
         - etcd role, backup_schedule - scheduled backups leave etcd the free space
@@ -1087,14 +1087,7 @@ releases:
         \ before a database is full or the backups run out of space, and reports members\n\
         that keep crashing or have different data. Backups no longer fill a member's\
         \ disk, and they flush and delete large\nfiles in small steps, so that the\
-        \ member's writes do not stall.\n\nThe release also fixes these four faults\
-        \ of 1.5.0:\n\n* With etcd older than 3.6, two members that had never started\
-        \ could block each other until the run failed, for\n  example after an interrupted\
-        \ bootstrap.\n* A run that started a listed member for the first time, or\
-        \ resumed a bootstrap, failed with discovery, and required\n  unnecessary\
-        \ SRV records with DNS.\n* The observation of a host could fail with ``release\
-        \ unlocked lock``.\n* ``history_info`` and ``quorum.etcd.history`` reported\
-        \ changes as not known although the restic repository had them.\n"
+        \ member's writes do not stall.\n"
       security_fixes:
         - cluster_info, defragment, leader, member, snapshot, etcd role - if a task
           uses HTTPS, its password and token are no longer sent in clear text to HTTP

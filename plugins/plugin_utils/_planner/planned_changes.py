@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-# Scripts rely on these codes, so a released code cannot be renamed. After a change, run
+# Scripts rely on these codes, so renaming a released code is a breaking change. After a change, run
 # tests/tools/change_codes_table.py, which writes the table in docs/reference/changes.md.
 CODES = {
     # Servers and members

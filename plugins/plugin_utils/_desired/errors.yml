@@ -519,5 +519,5 @@ tls-min-version:
 upgrade:
   problem: "The snapshot before the upgrade to {version} could not be verified: {problem}."
   remedy: >-
-    Remove the cause, such as a full disk, and run again. An upgrade by one minor version needs no snapshot, so you can
-    also set etcd_version to each minor version in turn.
+    Remove the cause, such as a full disk, and run again. An upgrade by one minor version also accepts an unverified
+    snapshot, so you can instead set etcd_version to each minor version in turn.

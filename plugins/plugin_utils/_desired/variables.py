@@ -187,6 +187,7 @@ class MemberSpec:
     allow_downtime: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION, Option.SERVER] = False
     skip_start_checks: t.Annotated[tuple[str, ...], Scope.EQUAL, Option.SERVER] = ()
     allow_downgrade: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
+    skip_version_snapshot: t.Annotated[bool, Scope.EQUAL] = False
     remove: t.Annotated[
         tuple[str, ...],
         Scope.EQUAL,

@@ -186,6 +186,7 @@ class PlanOptions:
     allow_downtime: bool = False
     skip_start_checks: tuple[str, ...] = ()
     allow_downgrade: bool = False
+    skip_version_snapshot: bool = False
     remove: tuple[str, ...] = ()
     targets: RemovalTargets = RemovalTargets()
     replace: tuple[str, ...] = ()

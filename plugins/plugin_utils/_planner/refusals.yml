@@ -146,8 +146,8 @@ Backups and restores:
 
   backup-directory-unresponsive:
     page: |
-      A backup or an upgrade needs a snapshot, but the file system of `etcd_backup_dir` hangs or is not mounted on every
-      healthy voter.
+      A backup or a change of the minor version needs a snapshot, but the file system of `etcd_backup_dir` hangs or is
+      not mounted on every healthy voter.
     reason: the file system of etcd_backup_dir hangs or is not mounted on {hosts}, so no snapshot can be written
     remedy: Repair the file server or the disk and mount it, or set etcd_backup_dir to another directory.
 
@@ -1186,6 +1186,21 @@ Versions:
       etcd can downgrade only while all members are running.
     reason: "{subject} is down, and must run {old} before it can be downgraded to {new}"
     remedy: Start {service} on that host, or set its etcd_version to a release of {old} first.
+
+  version-change-needs-snapshot:
+    page: |
+      A [change of the minor version](../guides/upgrades.md#the-snapshot-before-the-change) begins with a snapshot, which
+      needs a quorum and a member that the collection manages.
+    no-quorum:
+      reason: the minor version changes, but the cluster has no quorum for the snapshot that comes first
+      remedy: >-
+        Start the cluster first: run with etcd_version set to its current version. To change the version without a
+        snapshot, add -e etcd_skip_version_snapshot=true.
+    unmanaged:
+      reason: the minor version changes, but an unmanaged server cannot take the snapshot that comes first
+      remedy: >-
+        Adopt the cluster first: run with etcd_version set to its current version. To change the version without a
+        snapshot, add -e etcd_skip_version_snapshot=true.
 
   snapshot-needs-quorum:
     page: |

@@ -138,6 +138,7 @@ etcd_replace_members: []
 etcd_allow_downtime: false
 etcd_skip_start_checks: []
 etcd_allow_downgrade: false
+etcd_skip_version_snapshot: false
 etcd_allow_data_loss: false
 
 # Rotation of the password and of the CAs

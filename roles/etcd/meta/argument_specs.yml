@@ -592,6 +592,13 @@ argument_specs:
           - Reverting an unfinished upgrade does not require this variable.
         type: bool
         default: false
+      etcd_skip_version_snapshot:
+        description:
+          - Whether a change of etcd's minor version begins without a snapshot. Otherwise, the run first writes a
+            snapshot to O(etcd_backup_dir).
+        type: bool
+        default: false
+        version_added: 2.0.0
       etcd_allow_data_loss:
         description:
           - Whether a restore may replace the data of a running cluster or data that may be newer than the backup,

@@ -51,6 +51,7 @@ OMISSIONS: dict[str, tuple[str, ...]] = {
         "etcd_inventory_file",
         "etcd_reboot*",
         "etcd_skip_start_checks",
+        "etcd_skip_version_snapshot",
         "etcd_remove_members",
         "etcd_replace_members",
         "etcd_restore*",

@@ -322,6 +322,7 @@ _WITHOUT_EFFECT = (
         etcd_image_registries={"registry.example.test": {"insecure": True}},
         etcd_image_timeout=30,
         etcd_skip_start_checks=["unit-cannot-start"],
+        etcd_skip_version_snapshot=True,
         etcd_release_checksums={ETCD_3_7: {"amd64": "0" * 64}},
         etcd_start_timeout=60,
         etcd_upgrade_through=[ETCD_3_5],

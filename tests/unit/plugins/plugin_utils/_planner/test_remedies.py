@@ -280,6 +280,14 @@ class Steps(Scene):
         return plan_upgrade_steps(steps, observed, self.absent, t.cast("t.Any", options), with_name)
 
 
+class OneStep(Scene):
+    """A scene that plans a change of the minor version with its snapshot."""
+
+    def plan(self, **options: t.Any) -> Plan:
+        allowed = dataclasses.replace(OPTIONS, **options)
+        return plan_upgrade_steps([list(self.desired)], self.observed, self.absent, allowed, with_name)
+
+
 class Machines(machines.Inventory):
     """An inventory that plans a reboot of all machines."""
 
@@ -1331,6 +1339,20 @@ CASES: dict[str, Case] = {
     "member-not-upgraded": Case(
         lambda: Steps(4, version="3.4.45").leave_out(4),
         {"bring it back": sets(absent=[]), "`-e etcd_remove_members=etcd4`": again},
+    ),
+    "version-change-needs-snapshot/no-quorum": Case(
+        lambda: OneStep().down(1, 2, 3).set_desired(0, version="3.7.3"),
+        {
+            "`etcd_version`": desired(0, version="3.6.16"),
+            "`etcd_skip_version_snapshot=true`": lambda _scene: {"skip_version_snapshot": True},
+        },
+    ),
+    "version-change-needs-snapshot/unmanaged": Case(
+        lambda: OneStep().change_all("files", environment=None).set_desired(0, version="3.7.3"),
+        {
+            "`etcd_version`": desired(0, version="3.6.16"),
+            "`etcd_skip_version_snapshot=true`": lambda _scene: {"skip_version_snapshot": True},
+        },
     ),
     "release-too-old": Case(
         lambda: Scene(version="3.5.18").set_desired(0, version="3.6.16"),

@@ -5,7 +5,8 @@
 """Plan upgrades over several minor versions: choose the release of each step, and make a plan for each step.
 
 A run takes one step, observes all members again, and plans the rest. The plans of later steps are forecasts: they show
-what is going to happen, and allow the run to refuse it before the first step.
+what is going to happen, and allow the run to refuse it before the first step. Each step that changes the minor version
+begins with a snapshot, and so does an upgrade or a downgrade with only one step.
 """
 
 from __future__ import annotations
@@ -25,14 +26,15 @@ from ...module_utils._core.model import (
     Versions,
 )
 from ...module_utils._core.version import Version
-from .._desired.releases.etcd_releases import RECOMMENDED_RELEASES
+from .._desired.releases.etcd_releases import RECOMMENDED_RELEASES, describe_serious_bugs, list_serious_bugs
 from .hosts.matching import read_roster
 from .hosts.removal_targets import with_removal_targets
 from .member_options import format_remove_option
-from .plan import BACKUP, AbsentHost, Plan, PlanOptions, RemovalTargets, Turn
+from .plan import BACKUP, CONVERGE, AbsentHost, Plan, PlanOptions, RemovalTargets, Turn, classify_host
 from .planner import plan
 from .refusals import PlanRefused, make_refusal, refusal_headline
 from .step_options import BackupDestination, BackupOptions
+from .upgrades.version_checks import begins_minor_change
 from .upgrades.versions import VERSION_FLOORS
 from .view import ClusterView
 
@@ -77,8 +79,11 @@ def plan_upgrade_steps(
     """
     if len(steps) == 1:
         only = plan(steps[0], observed, absent, options, rename)
-        last = _prepend_backup(only, steps[0], observed, options) if options.again else only
-        return last if last is only else _with_title(last, f"the last step: {_highest_version(steps[0])}")
+        last = _prepend_backup(only, steps[0], observed, absent, options)
+        if not options.again:
+            return _with_known_bugs(last, steps, observed)
+        is_last_step = _begins_minor_change(only, steps[0], observed, options)
+        return _with_title(last, f"the last step: {_highest_version(steps[0])}") if is_last_step else last
     listed = listed_members(observed.values())
     view = ClusterView(tuple(steps[0]), observed, tuple(absent), options, members=listed, targets=options.targets)
     view = with_removal_targets(view)
@@ -95,7 +100,7 @@ def plan_upgrade_steps(
             proxies = proxies or step_plan.proxies
             if number + 1 < len(steps):
                 step_plan = dataclasses.replace(step_plan, turns=tuple(filter(_changes_servers, step_plan.turns)))
-            plans.append(_prepend_backup(step_plan, members, now, allowed))
+            plans.append(_prepend_backup(step_plan, members, now, present, allowed))
         except PlanRefused as refused:
             refusals.update(dict.fromkeys(refused.refusals))
         now = _forecast_observations([desired for desired in staying if desired.host not in proxies], now)
@@ -105,7 +110,28 @@ def plan_upgrade_steps(
     if options.again:
         return _with_title(plans[0], f"the next step: {', then '.join(versions)}")
     title = f"in {_NUMBER_WORDS.get(len(steps), len(steps))} steps: {', '.join(versions)}"
-    return dataclasses.replace(_with_title(plans[0], title), later=tuple(plans[1:]))
+    first = dataclasses.replace(_with_title(plans[0], title), later=tuple(plans[1:]))
+    return _with_known_bugs(first, steps, observed)
+
+
+def _with_known_bugs(
+    first: Plan, steps: t.Sequence[t.Sequence[Desired]], observed: t.Mapping[str, ObservedHost]
+) -> Plan:
+    """Return the plan with a warning for each new release that has known bugs. Findings cover the present releases."""
+    started_hosts = _list_started_hosts(first, *first.later)
+    new = {Version.parse(desired.version) for step in steps for desired in step if desired.host in started_hosts}
+    present = {host.version for host in observed.values() if host.data.initialised}
+    warnings = [_describe_all_bugs(version) for version in sorted(new - present) if list_serious_bugs(version)]
+    return dataclasses.replace(first, warnings=(*first.warnings, *warnings)) if warnings else first
+
+
+def _describe_all_bugs(version: Version) -> str:
+    further = "; ".join(bug.summary for bug in list_serious_bugs(version)[1:])
+    return describe_serious_bugs(version) + (f". Its other bugs: {further}" if further else "") + " [release-has-bugs]"
+
+
+def _list_started_hosts(*plans: Plan) -> set[str]:
+    return {step.host for part in plans for turn in part.turns for step in turn.steps if step.starts}
 
 
 def _highest_version(desired_hosts: t.Iterable[Desired]) -> str:
@@ -145,21 +171,39 @@ def _changes_servers(turn: Turn) -> bool:
     return any(step.action != BACKUP for step in turn.steps)
 
 
-def _prepend_backup(
+def _begins_minor_change(
     step_plan: Plan, desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost], options: PlanOptions
-) -> Plan:
-    """Return the plan with a backup as its new first turn, if a server gets a newer version and there is a quorum.
+) -> bool:
+    """Return whether a plan gives the first members another minor version. A restore moves the data aside instead."""
+    view = ClusterView(tuple(desired_hosts), observed, (), options, targets=options.targets)
+    return options.operation == CONVERGE and begins_minor_change(view, _list_started_hosts(step_plan))
 
-    :raises PlanRefused: the backup is refused, for example because no voter can write a snapshot.
+
+def _prepend_backup(
+    step_plan: Plan,
+    desired_hosts: t.Sequence[Desired],
+    observed: t.Mapping[str, ObservedHost],
+    absent: t.Sequence[AbsentHost],
+    options: PlanOptions,
+) -> Plan:
+    """Return the plan with a backup as its new first turn, if the plan begins a change of the minor version.
+
+    :raises PlanRefused: no voter can take a snapshot.
     """
-    versions = [(observed[desired.host].version, Version.parse(desired.version)) for desired in desired_hosts]
-    is_upgrade = any(before is not None and before < after for before, after in versions)
-    if not is_upgrade or not listed_members(observed.values(), with_quorum=True):
+    if options.skip_version_snapshot or not _begins_minor_change(step_plan, desired_hosts, observed, options):
         return step_plan
+    headline = refusal_headline(options.cluster, again=options.again)
+    if not listed_members(observed.values(), with_quorum=True):
+        if absent:  # these hosts have either begun the change, or keep it revertible
+            return step_plan
+        raise PlanRefused(headline, (make_refusal("version-change-needs-snapshot/no-quorum", options.cluster),))
     taken = plan(desired_hosts, observed, (), dataclasses.replace(options, operation=BACKUP)).turns[0].steps[0]
+    if classify_host(observed[taken.host]) == "unmanaged":
+        raise PlanRefused(headline, (make_refusal("version-change-needs-snapshot/unmanaged", options.cluster),))
     config_dir = next(desired.config_dir for desired in desired_hosts if desired.host == taken.host)
     backup = BackupOptions(BackupDestination(options.backup_dirs.get(taken.host, ""), config_dir, options.cluster))
-    turn = Turn((dataclasses.replace(taken, options=backup),), "a verified snapshot comes before the upgrade")
+    reason = "the minor version changes; etcd_skip_version_snapshot skips this turn"
+    turn = Turn((dataclasses.replace(taken, options=backup),), reason)
     return dataclasses.replace(step_plan, turns=(turn, *step_plan.turns))
 
 

@@ -97,6 +97,21 @@ def check_version_changes(
     return paths, messages
 
 
+def begins_minor_change(view: ClusterView, started_hosts: t.Container[str]) -> bool:
+    """Return whether starting these hosts changes the minor version, and neither resumes nor reverts such a change."""
+    minors = {
+        desired.host: (before[:2], Version.parse(desired.version)[:2])
+        for desired in view.desired
+        if view.observed[desired.host].data.initialised and (before := view.observed[desired.host].version)
+    }
+    changes = {(before, after) for host, (before, after) in minors.items() if host in started_hosts and before != after}
+    present = {before for before, _after in minors.values()}
+    agreed = find_agreed_versions(view)
+    if agreed.cluster is not None:  # all members of an unfinished upgrade may already run the new version
+        present.add(agreed.cluster[:2])
+    return agreed.target is None and any(after not in present for _before, after in changes)
+
+
 def _note_cluster_version(before: Version, after: Version, path: VersionPath) -> t.Iterator[PlanNote]:
     """Yield what a member's change of its minor version means for the whole cluster."""
     if path.downgrade:

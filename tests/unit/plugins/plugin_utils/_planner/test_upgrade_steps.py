@@ -14,7 +14,10 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedBackup
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import MINOR_VERSIONS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import (
+    MINOR_VERSIONS,
+    list_serious_bugs,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
@@ -30,6 +33,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     OPTIONS,
     Scene,
     actions,
+    mixed,
     steps_of,
 )
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, refusals_by_code, run
@@ -112,9 +116,56 @@ def test_later_rounds_of_a_run_show_what_is_left() -> None:
     assert [list(turn.values()) for turn in actions(last)] == [["backup"], ["restart"], ["restart"], ["restart"]]
 
 
-def test_one_step_has_no_snapshot_of_its_own() -> None:
-    assert "backup" not in str(actions(planned(Scene(version="3.6.16"), "3.7.3")))
+@pytest.mark.parametrize(
+    ("versions", "desired", "cluster", "target", "has_snapshot"),
+    [
+        pytest.param(["3.6.16"] * 3, "3.7.3", "3.6.0", "", True, id="upgrade"),
+        pytest.param(["3.6.16"], "3.7.3", "3.6.0", "", True, id="one member"),
+        pytest.param(["3.7.3"] * 3, "3.6.16", "3.7.0", "", True, id="downgrade"),
+        pytest.param(["3.6.16"] * 3, "3.6.18", "3.6.0", "", False, id="patch release"),
+        pytest.param(["3.7.3", "3.6.16", "3.6.16"], "3.7.3", "3.6.0", "", False, id="resumed upgrade"),
+        pytest.param(["3.7.3", "3.6.16", "3.6.16"], "3.6.16", "3.6.0", "", False, id="revert"),
+        pytest.param(["3.7.3"] * 3, "3.6.16", "3.6.0", "", False, id="revert before the cluster version rises"),
+        pytest.param(["3.7.3"] * 3, "3.6.16", "3.7.0", "3.6.0", False, id="resumed downgrade"),
+    ],
+)
+@pytest.mark.parametrize("skips", [False, True])
+def test_a_new_change_of_the_minor_version_begins_with_a_snapshot(
+    versions: list[str], desired: str, cluster: str, target: str, has_snapshot: bool, skips: bool
+) -> None:
+    scene = mixed(*versions, desired=desired, cluster=cluster, target=target)
+    made = planned(scene, desired, allow_downgrade=True, skip_version_snapshot=skips)
+    done = [step.action for step in steps_of(made)]
+    assert "restart" in done
+    assert (done[0] == "backup") == ("backup" in done) == (has_snapshot and not skips)
+
+
+def test_a_later_round_without_changes_takes_no_snapshot() -> None:
     assert planned(Scene(version="3.7.3"), "3.7.3", again=True).kind == "nothing"
+
+
+def test_a_stopped_member_changes_its_version_without_a_snapshot_if_other_hosts_are_unknown() -> None:
+    scene = Scene().down(1).leave_out(2).leave_out(3)
+    assert "backup" not in str(actions(planned(scene, "3.7.3")))
+
+
+@pytest.mark.parametrize(
+    ("scene", "versions", "named"),
+    [
+        pytest.param(lambda: Scene(version="3.6.18"), ["3.7.3"], ["3.7.3"], id="upgrade"),
+        pytest.param(lambda: Scene(formed=False), ["3.5.16"], ["3.5.16"], id="new cluster"),
+        pytest.param(lambda: Scene(version="3.5.35"), ["3.6.16", ETCD_3_7], ["3.6.16"], id="intermediate release"),
+        pytest.param(lambda: Scene(version="3.6.16"), [ETCD_3_7], [], id="no known bug"),
+        pytest.param(lambda: Scene(version="3.7.3").more(4), ["3.7.3"], [], id="left to the finding"),
+    ],
+)
+def test_the_plan_names_the_known_bugs_of_new_releases(
+    scene: t.Callable[[], Scene], versions: list[str], named: list[str]
+) -> None:
+    warnings = [text for text in planned(scene(), *versions).warnings if text.endswith("[release-has-bugs]")]
+    assert [text.split()[1] for text in warnings] == named
+    for text, version in zip(warnings, named):
+        assert all(bug.summary in text for bug in list_serious_bugs(Version.parse(version)))
 
 
 def test_a_scheduled_backup_ends_the_last_step_only() -> None:

@@ -21,7 +21,7 @@ import typing as t
 
 from ..._data_directory.bolt import Database
 from ..._data_directory.revisions import KeyRevision, revisions
-from .requests import REVOKE, Outcome, Request, Write, determine_outcome
+from .requests import REVOKE, KeyRequest, Outcome, Request, Write, decode_key_request, determine_outcome
 
 _MAX_COMPARED_CHANGES = 1000  # how many changes of one write are compared with a request
 MAX_SHOWN_CHANGES = 100  # how many changes of one write are shown
@@ -98,7 +98,7 @@ def match_writes(
     steps: list[_Step] = []
     ends = {0}  # how many writes the requests so far can have made
 
-    def outcome_after(made: int, request: Request) -> Outcome:
+    def outcome_after(made: int, request: Request, decoded: KeyRequest) -> Outcome:
         """Return what a request can have done if the requests before it have made ``made`` writes."""
         of_keys: t.Mapping[bytes, int] = leases
         if request.field == REVOKE:
@@ -106,7 +106,7 @@ def match_writes(
             of_keys = collections.ChainMap(
                 {change.key: change.lease for write in before for change in write.changes}, leases
             )
-        found = determine_outcome(request, ahead[made], of_keys, read, accepted=accepted)
+        found = determine_outcome(decoded, ahead[made], of_keys, read, accepted=accepted)
         return found if ahead[made] is not _NONE else _NOTHING
 
     def made_before(end: int, possible: t.Collection[int]) -> t.Iterator[Made]:
@@ -122,7 +122,8 @@ def match_writes(
             yield write, tuple(makers.get(number, ()))
 
     for request in requests:
-        outcomes = {made: outcome_after(made, request) for made in ends}
+        decoded = decode_key_request(request)
+        outcomes = {made: outcome_after(made, request, decoded) for made in ends}
         possible = {made + has for made, found in outcomes.items() for has in (0, 1) if found[1 - has]}
         if not possible or set(outcomes.values()) == {_NOTHING}:
             continue  # etcd rejected the request, or it certainly changed nothing

@@ -46,6 +46,7 @@ _BRANCHES = (2, 3)  # the fields of a transaction for success and failure
 PUBLISHED = 1301  # the request with which a member publishes its name
 _V2_PUBLISH_PATH = re.compile(rb"/0/members/([0-9a-f]+)/attributes\Z")  # the same as a v2 request, up to etcd 3.5
 _OP_PUT, _OP_DELETE, _OP_TXN = 2, 3, 4  # the fields of an operation in a branch
+_IGNORE_VALUE, _IGNORE_LEASE = 5, 6  # fields of a put
 
 
 class Request(t.NamedTuple):
@@ -142,8 +143,88 @@ class Outcome(t.NamedTuple):
     silent: bool
 
 
+class _Put(t.NamedTuple):
+    """A put. ``value`` or ``lease`` is ``None`` if the key keeps its current value or lease."""
+
+    key: bytes
+    value: bytes | None
+    lease: int | None
+
+
+class _Transaction(t.NamedTuple):
+    """The operations of a transaction's two branches, without those that only read."""
+
+    branches: tuple[tuple[Operation, ...], ...]
+
+
+class _Revocation(t.NamedTuple):
+    """The revocation or the expiry of a lease."""
+
+    lease: int
+
+
+Operation = t.Union[_Put, KeyRange, _Transaction, _Revocation]  # a key range stands for its deletion
+
+
+class KeyRequest(t.NamedTuple):
+    """What a request does with keys, or ``None`` in ``operation`` for a request that writes no keys.
+
+    ``is_always_accepted`` is true if etcd can only reject the request for a reason that the database shows too.
+    """
+
+    operation: Operation | None
+    is_always_accepted: bool
+
+
+def decode_key_request(request: Request) -> KeyRequest:
+    """Decode the body of a request, so that it can be compared with several writes."""
+    decode = _REQUEST_DECODERS.get(request.field)
+    operation = decode(request.body) if decode else None
+    needs_key = isinstance(operation, _Put) and (operation.value is None or operation.lease is None)
+    return KeyRequest(operation, request.user in ("", "root") and not needs_key)
+
+
+def _decode_put(body: bytes) -> _Put:
+    """Decode a ``PutRequest``."""
+    put = decode_fields(body)
+    value = None if put.get(_IGNORE_VALUE) else bytes_field(put, 2)
+    return _Put(bytes_field(put, 1), value, None if put.get(_IGNORE_LEASE) else as_integer(put.get(3)))
+
+
+def _decode_delete(body: bytes) -> KeyRange:
+    """Decode the key range of a ``DeleteRangeRequest``."""
+    asked = decode_fields(body)
+    return KeyRange(bytes_field(asked, 1), bytes_field(asked, 2))
+
+
+def _decode_transaction(body: bytes) -> _Transaction:
+    """Decode the branches of a ``TxnRequest``, but not its conditions."""
+    branches: dict[int, list[Operation]] = {branch: [] for branch in _BRANCHES}
+    for field, value in iter_fields(body):
+        if field in branches and isinstance(value, bytes):
+            kind, inner = next(iter_fields(value), (0, b""))
+            if kind in _OPERATION_DECODERS and isinstance(inner, bytes):
+                branches[field].append(_OPERATION_DECODERS[kind](inner))
+    return _Transaction(tuple(map(tuple, branches.values())))
+
+
+def _decode_revocation(body: bytes) -> _Revocation:
+    """Decode a ``LeaseRevokeRequest``."""
+    return _Revocation(as_integer(decode_fields(body).get(1)))
+
+
+_Decoders = t.Mapping[int, t.Callable[[bytes], Operation]]
+_REQUEST_DECODERS: _Decoders = {
+    _PUT: _decode_put,
+    _DELETE: _decode_delete,
+    _TXN: _decode_transaction,
+    REVOKE: _decode_revocation,
+}
+_OPERATION_DECODERS: _Decoders = {_OP_PUT: _decode_put, _OP_DELETE: _decode_delete, _OP_TXN: _decode_transaction}
+
+
 def determine_outcome(
-    request: Request,
+    request: KeyRequest,
     write: Write,
     leases: t.Mapping[bytes, int],
     read: t.Callable[[int, int], bytes],
@@ -156,79 +237,44 @@ def determine_outcome(
     :param read: a function that reads bytes from the database file by offset and size.
     :param accepted: whether it is certain that etcd did not reject the request.
     """
-    if request.field == REVOKE:
-        lease = as_integer(decode_fields(request.body).get(1))
-        made = all(change.deleted and leases.get(change.key) == lease for change in write.changes)
+    operation = request.operation
+    if isinstance(operation, _Revocation):
+        made = all(change.deleted and leases.get(change.key) == operation.lease for change in write.changes)
         return Outcome(made, not made)
-    if request.field == _PUT:
-        ends = _after_put(request.body, write, {0}, read)
-    elif request.field == _DELETE:
-        ends = _after_delete(request.body, write, {0})
-    elif request.field == _TXN:
-        ends = _after_transaction(request.body, write, {0}, read)
-    else:
-        ends = {0}
-    return Outcome(len(write.changes) in ends, 0 in ends or not (accepted or _is_always_accepted(request)))
+    ends = _find_ends(operation, write.changes, 0, read)
+    return Outcome(len(write.changes) in ends, 0 in ends or not (accepted or request.is_always_accepted))
 
 
-def _is_always_accepted(request: Request) -> bool:
-    """Return whether etcd can only reject a request for a reason that the database shows too."""
-    needs_key = request.field == _PUT and not {5, 6}.isdisjoint(decode_fields(request.body))
-    return request.user in ("", "root") and not needs_key
+def _find_ends(
+    operation: Operation | None, changes: t.Sequence[KeyRevision], begin: int, read: t.Callable[[int, int], bytes]
+) -> set[int]:
+    """Return the possible numbers of a write's changes that are explained after an operation.
 
-
-Ends = t.Set[int]  # the possible numbers of a write's changes that the operations so far explain
-
-
-def _after_put(body: bytes, write: Write, begins: Ends, read: t.Callable[[int, int], bytes]) -> Ends:
-    """Advance each position in ``begins`` at which the write's next change matches this put. Drop the others.
-
-    The positions are indexes into ``write.changes``.
+    :param begin: the number of changes that earlier operations explain.
     """
-    put = decode_fields(body)
-    key, value, lease = bytes_field(put, 1), bytes_field(put, 2), as_integer(put.get(3))
-    return {
-        begin + 1
-        for begin in begins
-        for change in write.changes[begin : begin + 1]
-        if change.key == key and not change.deleted and (put.get(6) or change.lease == lease)
-        if put.get(5) or (change.size == len(value) and read(change.position, change.size) == value)
-    }
-
-
-def _after_delete(body: bytes, write: Write, begins: Ends) -> Ends:
-    """Advance each position in ``begins`` past the write's consecutive deletions in this delete's key range."""
-    asked = decode_fields(body)
-    keys = KeyRange(bytes_field(asked, 1), bytes_field(asked, 2))
-    ends = set()
-    for begin in begins:
+    if isinstance(operation, _Put):
+        return {begin + 1} if begin < len(changes) and _matches_put(operation, changes[begin], read) else set()
+    if isinstance(operation, KeyRange):
         end = begin
-        while end < len(write.changes) and write.changes[end].deleted and keys.covers(write.changes[end].key):
+        while end < len(changes) and changes[end].deleted and operation.covers(changes[end].key):
             end += 1
-        ends.add(end)
-    return ends
-
-
-def _after_transaction(body: bytes, write: Write, begins: Ends, read: t.Callable[[int, int], bytes]) -> Ends:
-    """Return the positions in the write's changes that either branch of a transaction can reach from ``begins``.
-
-    The positions are indexes into ``write.changes``. The transaction's conditions are not evaluated.
-    """
-    operations = list(iter_fields(body))
+        return {end}
+    if not isinstance(operation, _Transaction):
+        return {begin}
     ends = set()
-    for branch in _BRANCHES:
-        reached = begins
-        for operation in (value for field, value in operations if field == branch and isinstance(value, bytes)):
-            ((kind, inner),) = list(iter_fields(operation))[:1] or ((0, b""),)
-            inner = inner if isinstance(inner, bytes) else b""
-            if kind == _OP_PUT:
-                reached = _after_put(inner, write, reached, read)
-            elif kind == _OP_DELETE:
-                reached = _after_delete(inner, write, reached)
-            elif kind == _OP_TXN:
-                reached = _after_transaction(inner, write, reached, read)
+    for branch in operation.branches:
+        reached = {begin}
+        for inner in branch:
+            reached = {end for position in reached for end in _find_ends(inner, changes, position, read)}
         ends |= reached
     return ends
+
+
+def _matches_put(put: _Put, change: KeyRevision, read: t.Callable[[int, int], bytes]) -> bool:
+    """Return whether a put can have made a change."""
+    if change.key != put.key or change.deleted or put.lease not in (None, change.lease):
+        return False
+    return put.value is None or (change.size == len(put.value) and read(change.position, change.size) == put.value)
 
 
 # --- Changes that concern no keys ---

@@ -15,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.join i
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.history.requests import (
     Outcome,
     Request,
+    decode_key_request,
     describe_request,
     determine_outcome,
 )
@@ -37,7 +38,7 @@ def outcome(asked: Request, *, deleted: bool = False, accepted: bool = True) -> 
     if deleted:
         stored.delete(b"/a")
     *_earlier, write = group_into_writes(revisions(stored), (b"",))
-    return determine_outcome(asked, write, {b"/a": 7}, stored.read, accepted=accepted)
+    return determine_outcome(decode_key_request(asked), write, {b"/a": 7}, stored.read, accepted=accepted)
 
 
 @pytest.mark.parametrize(

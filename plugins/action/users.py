@@ -32,6 +32,7 @@ class ActionModule(Action):
         if arguments["enabled"] is not None:
             options["state"] = "enabled" if arguments["enabled"] else "disabled"
         options["users"] = [user for user in list_users(arguments["users"]) if user["name"] in planned]
+        options["internal"] = {"ends_watches": True}
         result = self.call("auth", options, variables)
         if result.get("changed") and result.get("enabled"):
             observed = read_observations(plan["members"], variables["hostvars"])

@@ -14,6 +14,7 @@ description:
   - Enables or disables authentication (RBAC) in a cluster, and manages any number of users in the same task.
   - To enable authentication, the module creates the role V(root) and the user V(root) with O(password), and then logs
     in as that user.
+  - The module warns if clients lose read access, because open watches continue until the members restart.
   - If the module is interrupted, run it again.
 extends_documentation_fragment:
   - quorum.etcd._python
@@ -94,6 +95,13 @@ options:
           - present
           - absent
         default: present
+  internal:
+    description:
+      - Details of a plan, from the role P(quorum.etcd.etcd#role). Do not set this option, because its content can
+        change in any release.
+    type: dict
+    default: {}
+    version_added: 2.0.0
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
@@ -176,7 +184,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
             check_certificate(endpoint, connection, transport=params["transport"])
 
     with open_accounts(params, connection, dry=module.check_mode) as accounts:
-        return converge_authentication(accounts, build_request(params), check)
+        ends_watches = bool(params["internal"].get("ends_watches"))
+        return converge_authentication(accounts, build_request(params), check, caller_ends_watches=ends_watches)
 
 
 def main() -> None:
@@ -192,6 +201,7 @@ def main() -> None:
         "state": {"type": "str", "choices": ["enabled", "disabled"]},
         "new_password": {"type": "str", "no_log": True},
         "users": {"type": "list", "elements": "dict", "default": [], "options": user},
+        "internal": {"type": "dict", "default": {}},
     }
     run_module(act, ArgumentSpec(own, connection_spec()))
 

@@ -13,6 +13,7 @@ version_added: 0.1.0
 description:
   - Creates, changes or removes a role for etcd's role-based access control (RBAC), and manages its permissions.
   - Use M(quorum.etcd.user) to grant the role to users.
+  - The module warns if the role loses read access, because open watches continue until the members restart.
 extends_documentation_fragment:
   - quorum.etcd._python
   - quorum.etcd._attributes
@@ -133,8 +134,10 @@ def converge(accounts: Accounts, params: t.Mapping[str, t.Any]) -> dict[str, t.A
     desired = None
     if params["state"] == "present":
         desired = desired_permissions(observed, wanted, append=params["append"] or permissions is None)
+    warnings = accounts.warn_of_open_watches(grants or (), (desired or {}).items())
     accounts.change_role(name, grants, desired)
     return {
+        "warnings": warnings,
         "changed": accounts.changed,
         "permissions": group_permissions_by_access(desired),
         "diff": {

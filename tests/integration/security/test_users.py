@@ -20,12 +20,14 @@ import typing as t
 from pathlib import Path
 
 import pytest
+from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import KeyRange
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.accounts import Accounts
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.authentication import converge_authentication
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.read_access import OPEN_WATCHES_WARNING
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import PermissionDenied, Unauthenticated
 from ansible_collections.quorum.etcd.plugins.modules import auth, auth_info, role, user
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
@@ -328,3 +330,26 @@ def test_auth_info_adds_no_request_that_alerts_count_as_failed(
 def test_a_password_that_is_too_long_has_a_remedy(clusters: Clusters, call: Call) -> None:
     (endpoint,) = clusters(ETCD_3_6).bootstrap(1).endpoints
     assert "72" in call(user, endpoint, name="u", password="p" * 80)["remedy"]
+
+
+def test_the_modules_warn_of_open_watches_only_if_read_access_is_reduced(
+    clusters: Clusters, call: Call, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    (endpoint,) = clusters(ETCD_3_6).bootstrap(1).endpoints
+
+    def warns(module: types.ModuleType, **options: t.Any) -> bool:
+        warnings: list[str] = []
+        monkeypatch.setattr(AnsibleModule, "warn", lambda _module, warning: warnings.append(warning))
+        answer = call(module, endpoint, login_user="root", login_password="secret", **options)
+        assert answer["changed"], answer
+        return OPEN_WATCHES_WARNING in warnings
+
+    assert not warns(role, name="all", permissions={"read": ["*"]})
+    assert not warns(role, name="all", permissions={"read": ["/*"]}), "authentication is off"
+    assert warns(auth, state="enabled", users=[APP])
+    assert not warns(user, name="web", no_password=True, roles=["all", "app"])
+    assert not warns(user, name="web", roles=["all"]), "the remaining role may read the same keys"
+    assert not warns(role, name="all", permissions={"read": ["*"]})
+    assert warns(role, name="all", permissions={"read": ["/web/*"]})
+    assert warns(user, name="web", state="absent")
+    assert warns(auth, users=[{"name": "app", "state": "absent"}])

@@ -22,6 +22,7 @@ from ..._client.keys import open_clients
 from ..._client.transport import Connection, common_name
 from ..._core.errors import ClientError, InvalidInput, NotFound, Refused, Rejected
 from .changes import ROOT, Call, Grants, Permissions, User, role_calls, user_calls
+from .read_access import ALL_KEYS, OPEN_WATCHES_WARNING, loses_read_access
 
 # Newer versions of etcd report this spelling of "all keys" for the role root, whatever the role was granted.
 _BUILT_IN_ROOT_GRANTS = [(KeyRange(b"", b"\0"), "readwrite")]
@@ -71,6 +72,14 @@ class Accounts:
         if role == ROOT and grants == _BUILT_IN_ROOT_GRANTS:
             return [(KeyRange.of_prefix(b""), "readwrite")]
         return grants
+
+    def grants_of_roles(self, roles: t.Collection[str]) -> Grants:
+        """Return the entries of all these roles together. The role root allows everything, whatever it was granted."""
+        return ALL_KEYS if ROOT in roles else [grant for role in roles for grant in self.grants_of(role) or ()]
+
+    def warn_of_open_watches(self, before: Grants, after: Grants) -> list[str]:
+        """Return a warning if a change from the grants ``before`` to ``after`` takes enforced read access away."""
+        return [OPEN_WATCHES_WARNING] if loses_read_access(before, after) and self.enabled() else []
 
     def change_role(self, role: str, observed: Grants | None, desired: Permissions | None) -> None:
         """Create, update or delete a role so that it has the desired permissions. ``None`` means no such role."""

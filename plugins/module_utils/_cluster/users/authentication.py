@@ -21,15 +21,19 @@ from .comparison import (
     decode_permissions,
     encode_grants,
 )
+from .read_access import OPEN_WATCHES_WARNING, reduces_read_access
 
 
-def converge_authentication(accounts: Accounts, request: AuthRequest, check: t.Callable[[], None]) -> dict[str, t.Any]:
+def converge_authentication(
+    accounts: Accounts, request: AuthRequest, check: t.Callable[[], None], *, caller_ends_watches: bool = False
+) -> dict[str, t.Any]:
     """Bring the users and authentication to the desired state.
 
     Users that are not listed are left unchanged.
 
     :param check: called before any change if authentication is to be enabled. It raises an error if the module could
         not log in afterwards.
+    :param caller_ends_watches: whether the caller restarts the members, so that open watches need no warning.
     """
     validate_users(request.users, request.user)
     difference = compare_accounts(request, read_accounts(accounts, request))
@@ -53,7 +57,9 @@ def converge_authentication(accounts: Accounts, request: AuthRequest, check: t.C
         _change_password(accounts, difference.own_user, request.new_password)
     if difference.disables:
         accounts.disable()
+    leaves_watches_open = reduces_read_access(difference) and not caller_ends_watches
     return {
+        **({"warnings": [OPEN_WATCHES_WARNING]} if leaves_watches_open else {}),
         "changed": accounts.changed,
         "enabled": difference.enabled,
         "was_enabled": difference.was_enabled,

@@ -42,8 +42,9 @@ def converge_user(accounts: Accounts, request: UserRequest) -> dict[str, t.Any]:
     observed = accounts.roles_of(name)
     before = {} if observed is None else {name: {"roles": sorted(observed)}}
     if request.state == "absent":
+        warnings = _warn_of_lost_roles(accounts, observed or (), ())
         accounts.remove_user(name, observed)
-        return {"changed": accounts.changed, "roles": [], "diff": {"before": before, "after": {}}}
+        return {"changed": accounts.changed, "roles": [], "diff": {"before": before, "after": {}}, "warnings": warnings}
     user = User(
         name,
         password,
@@ -53,7 +54,16 @@ def converge_user(accounts: Accounts, request: UserRequest) -> dict[str, t.Any]:
     )
     if observed is not None and request.update_password == "on_create":
         user = dataclasses.replace(user, password=None)
-    renewed = accounts.change_user(user, observed, set_unseen=True)
     roles = sorted({*user.roles, *((observed or ()) if user.append else ())})
+    warnings = _warn_of_lost_roles(accounts, observed or (), roles)
+    renewed = accounts.change_user(user, observed, set_unseen=True)
     after = {"roles": roles, **({"password": "none" if user.certificate else "changed"} if renewed else {})}
-    return {"changed": accounts.changed, "roles": roles, "diff": {"before": before, "after": {name: after}}}
+    diff = {"before": before, "after": {name: after}}
+    return {"changed": accounts.changed, "roles": roles, "diff": diff, "warnings": warnings}
+
+
+def _warn_of_lost_roles(accounts: Accounts, before: t.Collection[str], after: t.Collection[str]) -> list[str]:
+    """Return the warning about open watches if the roles ``after`` allow a user to read less than ``before``."""
+    if set(before) <= set(after):
+        return []
+    return accounts.warn_of_open_watches(accounts.grants_of_roles(before), accounts.grants_of_roles(after))

@@ -42,3 +42,15 @@ class ObservedAccounts:
     enabled: bool = False
     users: t.Tuple[ObservedUser, ...] = ()
     problem: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
+class ObservedAccessMarker:
+    """What a member's host knows about the last reduction of access. ``AccessMarker`` explains the other fields.
+
+    :ivar is_newer_than_process: whether the running server may still serve watches from before the reduction.
+    """
+
+    is_newer_than_process: bool = False
+    users_changed_at: float = 0.0
+    member_ids: t.Tuple[str, ...] = ()

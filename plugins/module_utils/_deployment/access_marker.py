@@ -17,13 +17,14 @@ import os
 import time
 import typing as t
 
+from .._core.accounts import ObservedAccessMarker
 from .._core.errors import DataError
-from .._core.model import decode, encode
+from .._core.model import ObservedProcess, decode, encode
 from .._machine.files import read_text, reporting_os_errors, write_atomically
 from .._machine.process import stat
 from .._machine.reboot import boot_id
 
-ACCESS_MARKER = "access-reduced.json"
+ACCESS_MARKER = "access.json"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,6 +51,13 @@ def read_marker(config_dir: str) -> AccessMarker:
     with contextlib.suppress(TypeError, ValueError):
         return decode(AccessMarker, json.loads(read_text(os.path.join(config_dir, ACCESS_MARKER))))
     return AccessMarker()
+
+
+def observe_marker(config_dir: str, process: ObservedProcess | None) -> ObservedAccessMarker:
+    """Return what the instance's marker says about its server, and about the other members."""
+    marker = read_marker(config_dir)
+    is_newer = process is not None and marker.is_newer_than_process(process.pid)
+    return ObservedAccessMarker(is_newer, marker.users_changed_at, marker.member_ids)
 
 
 def leave_marker(config_dir: str, users_changed_at: float = 0.0, member_ids: t.Sequence[str] = ()) -> None:

@@ -16,6 +16,7 @@ Files are written atomically: a temporary file is synced and then renamed. The d
     release           a symbolic link to the release directory
     container.env     replaces that link for a container: the image, image ID and user, read by the unit
     changes.log       the most recent changes, 0644
+    access.json       when access was last reduced, see ``access_marker``, 0644
     previous/         the files that an update has replaced, until the server is healthy, 0700
     adopted/          how the server ran before it was adopted, 0700
 
@@ -63,6 +64,7 @@ from .._machine.locks import directory_lock
 from .._machine.pinned_paths import open_pinned
 from .._machine.service_user import make_public_directory
 from .._machine.trust import is_changeable_by_others
+from .access_marker import ACCESS_MARKER
 from .host_tool.launcher import COMMAND as AWAY
 from .host_tool.launcher import DrainCommand
 from .package_guard import HOOK_SCRIPT_NAME, RPM_SCRIPTS_DIRECTORY, PackageGuard
@@ -613,6 +615,7 @@ class Files:
     def remove_temporary_files(self) -> None:
         """Remove the temporary files that a killed run has left in the configuration directory."""
         names = (
+            ACCESS_MARKER,
             CHANGE_LOG,
             AWAY,
             HOOK_SCRIPT_NAME,
@@ -629,11 +632,12 @@ class Files:
         self._remove(self.path(name) for name in list_directory(self.config_dir) if name.startswith(ours))
 
     def _remove_main_files(self) -> bool:
-        """Remove the environment, release, change log, etcdctl wrapper, package guard and launcher.
+        """Remove the environment, release, marker, change log, etcdctl wrapper, package guard and launcher.
 
         Nothing is removed if another tool has written ``etcd.env``.
         """
-        paths = [self.path(name) for name in (CHANGE_LOG, COMMAND, ETCDCTL, RELEASE, CONTAINER, ENVIRONMENT)]
+        names = (ACCESS_MARKER, CHANGE_LOG, COMMAND, ETCDCTL, RELEASE, CONTAINER, ENVIRONMENT)
+        paths = list(map(self.path, names))
         if self.command is not None:
             links = ((self.command.link, COMMAND), (self.command.etcdutl_link, _ETCDUTL))
             paths = [*(link for link, name in links if _is_link_to(link, self.path(name))), *paths]

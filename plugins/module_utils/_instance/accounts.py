@@ -41,3 +41,12 @@ def observe_accounts(
             return read_accounts(Accounts(clients, dry=True), request)
     except QuorumError as error:
         return ObservedAccounts(problem=error.message)
+
+
+def list_user_names(observed: ObservedHost, connect: t.Callable[[str], Client]) -> tuple[str, ...]:
+    """Return the names of all users of the cluster, or no names if the instance's server cannot tell."""
+    local = observed.local
+    if local is not None and local.healthy and local.members is not None:
+        with contextlib.suppress(QuorumError), contextlib.closing(connect(local.endpoint)) as client:
+            return tuple(Accounts([client], dry=True).user_names())
+    return ()

@@ -33,6 +33,7 @@ from .._core.version import Version
 from .._data_directory.other_files import find_occupying_files
 from .._data_directory.restore_note import read_restore_note
 from .._deployment import files as _instance
+from .._deployment.access_marker import read_marker
 from .._deployment.host_tool.start_permit import PermitIssuer
 from .._instance.peers.listener import stop_listeners
 from .._instance.start_check.obstacles import NextStart
@@ -199,11 +200,18 @@ class ServerUpdate:
                 pending_keys = {change.key for change in pending}
                 every = _environment.diff_environments(process.environment, first, ignore=())
                 pending += [change for change in every if change.key not in pending_keys]
+        if process is not None and not pending and self._must_end_watches(process):
+            pending.append(Change("process", "older than the last reduction of access", "new"))
         host = _HostState(service, unit, files, data, process, tuple(pending))
         self._result.changes = host.pending
         self._result.member_id = data.member_id or request.member_id
         self._record_diff(host)
         return host
+
+    def _must_end_watches(self, process: ObservedProcess) -> bool:
+        """Return whether the access marker needs a restart. No other action restarts for the marker alone."""
+        marker = read_marker(self._context.files.config_dir)
+        return self._request.action == "restart" and marker.is_newer_than_process(process.pid)
 
     def _record_diff(self, host: _HostState) -> None:
         """Add changes of the environment, release, unit and bootstrap to the result's ``before`` and ``after``.

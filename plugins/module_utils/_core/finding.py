@@ -60,6 +60,10 @@ KINDS = {
         "anyone on the network can read and write all keys",
         "Require client certificates with etcd_tls, beginning with the value optional, or set etcd_auth to true.",
     ),
+    "watches-open": Kind(
+        "clients that have lost access may still receive new values",
+        "Run quorum.etcd.site, which restarts the member. If the quorum needs it, add -e etcd_allow_downtime=true.",
+    ),
     "host-unreachable": Kind("Ansible cannot reach the host", "Start or repair the machine, or replace it."),
     "dns-host-down": Kind(
         "the DNS host does not respond",

@@ -26,6 +26,8 @@ action_groups:
 plugin_routing:
   # These modules have no action plugin of their own. The shared action plugin filters their results.
   modules:
+    access_marker:
+      action_plugin: quorum.etcd.run_module
     auth:
       action_plugin: quorum.etcd.run_module
     auth_info:

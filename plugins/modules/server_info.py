@@ -1945,6 +1945,11 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     if params["performance"]:
         internal = dataclasses.replace(observed.internal, runs_dnsmasq=is_program_running("dnsmasq"))
         observed = dataclasses.replace(observed, internal=internal)
+    if params["performance"] and params["user"]:
+        from ..module_utils._instance.accounts import list_user_names  # imported late: only the status needs it
+
+        internal = dataclasses.replace(observed.internal, user_names=list_user_names(observed, connect))
+        observed = dataclasses.replace(observed, internal=internal)
     if params["users"] is not None:
         observed = dataclasses.replace(observed, accounts=read_users(module, instance, observed))
     warnings = []

@@ -17,7 +17,7 @@ import posixpath
 import types
 import typing as t
 
-from .accounts import ObservedAccounts
+from .accounts import ObservedAccessMarker, ObservedAccounts
 from .backup_schedule import BackupUsage, ObservedSchedule, RepositoryProof
 from .clients import ObservedClients
 from .comparison import Comparison
@@ -679,6 +679,8 @@ class InternalObservations:
     servers_at_left_behind_addresses: t.Tuple[ServerAtLeftBehindAddress, ...] = ()
     stored_members: t.Tuple[StoredMember, ...] = ()  # only observed for a restore
     recent_crashes: t.Optional[int] = 0  # None if the journal does not show when systemd has restarted the server
+    access_marker: ObservedAccessMarker = dataclasses.field(default_factory=ObservedAccessMarker)
+    user_names: t.Tuple[str, ...] = ()  # only observed for the status, and with a login
     backup_login_rejection: str = ""  # etcd's reason for rejecting the login of scheduled backups
     history: t.Optional[ObservedHistory] = None  # only observed for a nearly full database
     data_difference: t.Optional[Comparison] = None  # what a backup on this host has found

@@ -71,6 +71,7 @@ from .._data_directory.disks import observe_disks
 from .._data_directory.fence_record import read_record, read_record_without_fencing
 from .._data_directory.other_files import find_occupying_files
 from .._deployment import containers as _containers
+from .._deployment.access_marker import observe_marker
 from .._deployment.data_locations import find_manual_move, original_directories_during_adoption
 from .._deployment.files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release_name
 from .._deployment.service import Service
@@ -300,6 +301,7 @@ def observe(
         proxy=_observe_proxy(instance, run) if files.proxy else None,
         internal=InternalObservations(
             nameservers=nameservers,
+            access_marker=observe_marker(instance.config_dir, process),
             backup_disk=backups.disk,
             backup_usage=backups.usage,
             record_without_fencing=None if fence else record,

@@ -41,6 +41,11 @@ def list_user_changes(cluster: Cluster, cluster_plan: Plan, hosts: t.Sequence[Ho
     return ()
 
 
+def may_reduce_read_access(cluster: Cluster, cluster_plan: Plan) -> bool:
+    """Return whether applying the variables for authentication and users may take read access from a client."""
+    return _plan_cluster_users(cluster, cluster_plan).may_reduce_read_access
+
+
 def note_unread_users(cluster: Cluster, cluster_plan: Plan) -> list[str]:
     """Return a note with the reason if a host has tried to read the users, and has failed."""
     accounts = find_accounts(cluster, cluster_plan)

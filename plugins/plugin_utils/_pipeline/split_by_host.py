@@ -66,7 +66,7 @@ _TASKS = {
     "install_restic": ("restic",),
     "turn": (),
     "run_proxy": ("proxy",),
-    "manage_users": ("users",),
+    "manage_users": ("users", "access_marker"),
     "schedule_backups": ("schedule",),
 }
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
@@ -421,7 +421,7 @@ def without_users_and_schedule(plan: HostPlan) -> HostPlan:
 def is_idle(plan: HostPlan) -> bool:
     """Return whether the cluster's plan has no turn, no further round follows, and the host has no other task."""
     has_tasks = plan.releases or plan.closed_ports or plan.proxy or plan.users or plan.schedule or plan.again
-    return not (plan.length or plan.restic or plan.prepares_bridge or has_tasks)
+    return not (plan.length or plan.restic or plan.prepares_bridge or plan.ends_watches or has_tasks)
 
 
 def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:

@@ -19,6 +19,7 @@ from ...module_utils._cluster.users.comparison import (
     compare_accounts,
     decode_permissions,
 )
+from ...module_utils._cluster.users.read_access import reduces_read_access
 from ...module_utils._core.accounts import ObservedAccounts, ObservedUser
 from ...module_utils._core.text import key_text
 from .planned_changes import PlannedChange
@@ -36,6 +37,7 @@ class UsersPlan(t.NamedTuple):
 
     changes: tuple[PlannedChange, ...] = ()
     names: tuple[str, ...] = ()
+    may_reduce_read_access: bool = False
 
 
 def plan_users(request: AuthRequest, observed: ObservedAccounts | None) -> UsersPlan:
@@ -46,7 +48,8 @@ def plan_users(request: AuthRequest, observed: ObservedAccounts | None) -> Users
     if observed is not None and not observed.problem:
         with contextlib.suppress(KeyError, ValueError):  # an incomplete or invalid answer of the host
             return _plan_difference(compare_accounts(request, observed))
-    return UsersPlan(tuple(_describe_request(request)), tuple(user.name for user in request.users))
+    may_reduce = request.state == "enabled" or (request.state is None and bool(request.users))
+    return UsersPlan(tuple(_describe_request(request)), tuple(user.name for user in request.users), may_reduce)
 
 
 def empty_accounts(request: AuthRequest) -> ObservedAccounts:
@@ -69,7 +72,7 @@ def _plan_difference(difference: AccountsDifference) -> UsersPlan:
     if difference.disables:
         warning = f"Authentication is turned off. {_WITHOUT_AUTHENTICATION}"
         changes.append(PlannedChange("auth-disable", _AUTHENTICATION, (), "will be turned off", warning=warning))
-    return UsersPlan(tuple(changes), tuple(user.listed.name for user in users))
+    return UsersPlan(tuple(changes), tuple(user.listed.name for user in users), reduces_read_access(difference))
 
 
 def _describe_request(request: AuthRequest) -> t.Iterator[PlannedChange]:

@@ -12,6 +12,7 @@ from ..._controller_state.tls.trust_changes import DesiredCas
 from ..._planner.plan import HostPlan, Plan
 from ..._planner.planned_changes import PlannedChange, merge_hosts
 from ..._planner.protection import list_protection_changes
+from ..end_watches import list_marker_changes
 from ..plan_users import list_user_changes
 from ..split_by_host import Cluster
 from .backup_changes import list_backup_changes, list_restic_installations
@@ -45,6 +46,7 @@ def list_changes(planned: PlannedCluster) -> tuple[PlannedChange, ...]:
             *(change for host in planned.hosts for change in list_proxy_removals(host)),
             *planned.proxy_changes,
             *list_user_changes(planned.cluster, planned.plan, planned.hosts),
+            *list_marker_changes(planned.cluster, planned.hosts),
             *list_backup_changes(planned.cluster, planned.hosts),
             *_list_further_changes(planned),
         ]

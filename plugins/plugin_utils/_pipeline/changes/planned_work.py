@@ -16,7 +16,7 @@ from ..._planner.titles import step_phrase
 
 # The stages of a plan, in order. The turns are the stages from 0 on.
 FIREWALL, PREPARATION, RESTIC = -3, -2, -1
-PROXY, USERS, SCHEDULE = 1_000_000, 1_000_001, 1_000_002
+PROXY, MARKER, USERS, SECOND_MARKER, SCHEDULE = range(1_000_000, 1_000_005)
 # What is known about a member.
 HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN, REMOVED = "healthy", "not healthy", "stopped", "unknown", "removed"
 
@@ -49,6 +49,7 @@ class PlanRecord:
     :ivar earlier: the work of the run's earlier plans, all of which is done.
     :ivar nonces: the nonces of the observations for the latest plan.
     :ivar continues: whether the cluster is to be planned again.
+    :ivar ends_watches: whether all stages of this plan are done before the next plan, which restarts members.
     :ivar source: a description of the source of a restore.
     :ivar members: the lines of the table of members, for the end of a successful run.
     :ivar ca_files_advice: what to do with the CA files that the run has changed.
@@ -67,6 +68,7 @@ class PlanRecord:
     earlier: tuple[Work, ...] = ()
     nonces: tuple[str, ...] = ()
     continues: bool = False
+    ends_watches: bool = False
     source: str = ""
     members: tuple[str, ...] = ()
     ca_files_advice: str = ""
@@ -80,8 +82,8 @@ class PlanRecord:
 
     @property
     def work_before_next_plan(self) -> tuple[Work, ...]:
-        """The work that is done once the cluster is observed again. Stages after the turns wait for the last plan."""
-        return (*self.earlier, *(work for work in self.work if work.stage < PROXY))
+        """The work that is done once the cluster is observed again. Stages after the turns usually wait."""
+        return (*self.earlier, *(work for work in self.work if work.stage < PROXY or self.ends_watches))
 
 
 def list_work(plans: t.Sequence[HostPlan]) -> tuple[Work, ...]:
@@ -118,6 +120,8 @@ def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:
             yield Work(step_phrase(step), host, number, _find_effect(step), step.removed_label, step.remove, gives_vote)
     if plan.proxy:
         yield Work("run a proxy on {}", host, PROXY)
+    if plan.access_marker:
+        yield Work("mark {} for a restart", host, MARKER)
     if plan.users:
         yield Work("update authentication and users", host, USERS)
     if plan.schedule:

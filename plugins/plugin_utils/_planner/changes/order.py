@@ -21,7 +21,7 @@ from .forecast import Forecast, JoinCheck
 from .member_changes import make_start_steps_for_unhealthy
 from .membership_checks import max_learners
 from .pending_changes import PendingChanges
-from .restarts import add_healthy_member_restarts, add_unhealthy_member_restarts
+from .restarts import add_healthy_member_restarts, add_restarts_for_watches, add_unhealthy_member_restarts
 
 _STRICT_CHECK = "strict-reconfig-check"
 
@@ -95,7 +95,7 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
     forecast = add_healthy_member_restarts(view, forecast, other_restarts, leaving_ids)
     for step in changes.late_removals:
         forecast = forecast.with_turn([step], "one member at a time").after_removal(step.remove)
-    return forecast
+    return add_restarts_for_watches(view, forecast, listed)
 
 
 def _find_late_record_updates(view: ClusterView, changes: PendingChanges) -> list[Step]:

@@ -12,12 +12,13 @@ from ....module_utils._cluster.quorum import evaluate_quorum_gate, tolerates_res
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ..broken_links import find_broken_links, list_cut_off_peers
+from ..clients.open_watches import ENDS_WATCHES, has_old_watches
 from ..draft import make_step
 from ..hosts.adoption import list_adoption_changes
 from ..hosts.matching import read_roster
 from ..hosts.roster import IS_UNREACHABLE
 from ..messages import Message, PlanWarning
-from ..plan import Step, classify_host
+from ..plan import Step, classify_host, find_restart_changes
 from ..refusals import make_refusal
 from ..upgrades.versions import restart_reason
 from ..view import ClusterView
@@ -30,7 +31,7 @@ def add_unhealthy_member_restarts(
     """Add a turn for each unhealthy member among the restarts. The quorum does not depend on these members."""
     for desired, member in restarts:
         if not view.is_healthy(desired.host):
-            reason = f"{restart_reason(desired, view.observed[desired.host])}, and because it is unhealthy"
+            reason = f"{_describe_purpose(desired, view.observed[desired.host])}, and because it is unhealthy"
             step = _make_restart_step(view, desired, member, reason)
             forecast = _add_restart(forecast, desired, step, "an unhealthy member restarts").after_start(member.id)
     return forecast
@@ -71,6 +72,43 @@ def add_healthy_member_restarts(
     return forecast
 
 
+def add_restarts_for_watches(view: ClusterView, forecast: Forecast, listed: t.Mapping[str, Member]) -> Forecast:
+    """Add a restart for each remaining member that has old watches, unless the quorum needs the member.
+
+    Such a member is no reason for a refusal, because the access has already been reduced. A finding reports it.
+    """
+    restarted = {step.host for turn in forecast.turns for step in turn.steps if step.action == "restart"}
+    restarts = [
+        (desired, forecast.members[listed[desired.host].id])
+        for desired in view.desired
+        if has_old_watches(view.observed[desired.host])
+        and desired.host not in restarted
+        and desired.host in listed
+        and _can_be_spared(view, forecast, listed[desired.host].id)
+    ]
+    forecast = add_unhealthy_member_restarts(view, forecast, restarts)
+    return add_healthy_member_restarts(view, forecast, restarts)
+
+
+def _can_be_spared(view: ClusterView, forecast: Forecast, member_id: str) -> bool:
+    """Return whether a member stays in the cluster, and its restart is known to keep the quorum or has consent."""
+    members = tuple(forecast.members.values())
+    surely_up = _list_surely_up(view, forecast) - (view.silent_member_ids() - _list_started_ids(forecast))
+    verdict = evaluate_quorum_gate(members, surely_up, member_id, self_healthy=True)
+    keeps_quorum = verdict.passes and not verdict.downtime
+    return member_id in forecast.members and (keeps_quorum or view.options.allow_downtime)
+
+
+def _list_started_ids(forecast: Forecast) -> set[str]:
+    return {step.member_id for turn in forecast.turns for step in turn.steps if step.starts}
+
+
+def _list_surely_up(view: ClusterView, forecast: Forecast) -> set[str]:
+    """Return the IDs of the healthy members, without the members whose hosts are unreachable."""
+    unreachable = [missing.name for missing in view.absent if missing.why == IS_UNREACHABLE]
+    return {member.id for member in forecast.members.values() if member.name not in unreachable} & forecast.up
+
+
 def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, step: Step) -> Forecast:
     """Add the restart of a healthy member, or a refusal if the cluster would lose its quorum."""
     members = tuple(forecast.members.values())
@@ -106,9 +144,12 @@ def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_i
     """Warn if the quorum during the restart of a member depends on members whose hosts are unreachable."""
     members = tuple(forecast.members.values())
     unreachable = [missing.name for missing in view.absent if missing.why == IS_UNREACHABLE]
-    surely_up = {member.id for member in members if member.id in forecast.up and member.name not in unreachable}
     if not evaluate_quorum_gate(
-        members, surely_up, member_id, self_healthy=True, allow_downtime=view.options.allow_downtime
+        members,
+        _list_surely_up(view, forecast),
+        member_id,
+        self_healthy=True,
+        allow_downtime=view.options.allow_downtime,
     ).passes:
         yield PlanWarning(
             f"if {', '.join(unreachable)} is down, too, a restart would lose the quorum, and the run stops "
@@ -123,11 +164,16 @@ def _add_restart(forecast: Forecast, desired: Desired, step: Step, turn_reason: 
 
 
 def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
-    """Return why a healthy member restarts: its adoption, or else the phrase from ``restart_reason``."""
+    """Return why a healthy member restarts: its adoption, or else the purpose of the restart."""
     is_adopted = classify_host(observed) == "unmanaged"
     if observed.process is not None and observed.process.keeper is not None:
         return f"will be {'adopted from' if is_adopted else 'adopted again from'} {observed.process.keeper}"
-    return "will be adopted" if is_adopted else restart_reason(desired, observed)
+    return "will be adopted" if is_adopted else _describe_purpose(desired, observed)
+
+
+def _describe_purpose(desired: Desired, observed: ObservedHost) -> str:
+    is_only_for_watches = has_old_watches(observed) and not find_restart_changes(desired, observed)
+    return ENDS_WATCHES if is_only_for_watches else restart_reason(desired, observed)
 
 
 def _make_restart_step(

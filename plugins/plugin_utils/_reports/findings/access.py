@@ -18,7 +18,10 @@ from ....module_utils._core.settings.certificate_names import is_ca_file
 from ....module_utils._core.settings.exposure import list_open_client_urls
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ..._desired.tls_settings import list_ineffective_settings
+from ..._planner.clients.open_watches import find_missed_marker, has_old_watches
 from .diagnosis import NotChecked, Results
+
+OPEN_WATCHES = "watches-open"
 
 _PUBLISHED_PORT = re.compile(r"--publish=\[?([^\s\]]+)\]?:\d+:(\d+)")
 _SUBJECT = "who can write to the cluster"
@@ -34,7 +37,18 @@ def diagnose_access(
 ) -> Results:
     """Yield the findings for the hosts of a cluster, each of which is given with the name of its member."""
     yield from _diagnose_open_urls(cluster, hosts, is_discovery_service=is_discovery_service)
+    yield from diagnose_open_watches(hosts)
     yield from _diagnose_tls_settings(hosts)
+
+
+def diagnose_open_watches(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
+    """Yield a finding for each server that may still serve watches from before a reduction of access."""
+    cluster = [host for _name, host in hosts]
+    for name, host in hosts:
+        if has_old_watches(host):
+            yield finding(OPEN_WATCHES, name, "the server has not restarted since access was reduced")
+        elif host.process is not None and find_missed_marker(host, cluster):
+            yield finding(OPEN_WATCHES, name, "the run that reduced access did not reach its host")
 
 
 def _diagnose_open_urls(

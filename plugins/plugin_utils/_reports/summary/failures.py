@@ -17,11 +17,13 @@ from ..._ansible.hosts import OBSERVED
 from ..._pipeline.changes.planned_work import (
     FIREWALL,
     HEALTHY,
+    MARKER,
     NOT_HEALTHY,
     PREPARATION,
     PROXY,
     RESTIC,
     SCHEDULE,
+    SECOND_MARKER,
     UNKNOWN,
     USERS,
 )
@@ -40,7 +42,9 @@ _TOKEN_REMOVAL = "__etcd_removed_token"  # also runs after a failed start
 _STAGES = {
     "__etcd_opened_ports": FIREWALL,
     "__proxy_": PROXY,
+    "__etcd_first_marker": MARKER,
     "__etcd_managed_users": USERS,
+    "__etcd_second_marker": SECOND_MARKER,
     "__etcd_scheduled": SCHEDULE,
 }
 

@@ -2,6 +2,18 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+# If the run is interrupted, the next run still restarts the marked members.
+- name: Mark the members before read access is reduced
+  quorum.etcd.access_marker:
+    config_dir: "{{ __etcd_plan.desired.config_dir }}"
+    users_changed_at: "{{ __etcd_plan.access_marker.users_changed_at }}"
+    member_ids: "{{ __etcd_plan.access_marker.member_ids }}"
+  register: __etcd_first_marker
+  when:
+    - __etcd_plan.access_marker | length > 0
+    - __etcd_plan.users_through in ansible_play_hosts
+    - not __etcd_plans_again
+
 # Runs on one host of a cluster, if the plan changes authentication or users.
 - name: Manage authentication and users
   quorum.etcd.users:
@@ -19,3 +31,15 @@
     - >-
       not ansible_check_mode
       or (__etcd_plan.kind in ['converge', 'nothing'] and __etcd_observed.server.data.state == 'initialised')
+
+# A server that has started since the first marker may also have accepted a watch with the previous access.
+- name: Mark the members after read access is reduced
+  quorum.etcd.access_marker:
+    config_dir: "{{ __etcd_plan.desired.config_dir }}"
+    users_changed_at: "{{ __etcd_plan.access_marker.users_changed_at }}"
+    member_ids: "{{ __etcd_plan.access_marker.member_ids }}"
+  register: __etcd_second_marker
+  when:
+    - __etcd_plan.access_marker | length > 0
+    - __etcd_plan.users_through in ansible_play_hosts
+    - not __etcd_plans_again

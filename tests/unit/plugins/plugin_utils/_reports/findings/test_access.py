@@ -10,8 +10,10 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import ObservedAccessMarker
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    InternalObservations,
     ObservedEndpoint,
     ObservedFiles,
     ObservedHost,
@@ -78,6 +80,19 @@ def test_remedy_for_an_open_cluster() -> None:
         lambda: check(listening(SECURE, unit="", auth=False, **CA)),
         lambda: check(listening(PLAIN, auth=True)),
         mentions=["etcd_tls", "etcd_auth"],
+    )
+
+
+def test_remedy_for_open_watches() -> None:
+    def with_marker(*, is_newer: bool) -> ObservedHost:
+        internal = InternalObservations(access_marker=ObservedAccessMarker(is_newer_than_process=is_newer))
+        return dataclasses.replace(listening(PLAIN, auth=True), internal=internal)
+
+    assert codes(with_marker(is_newer=True)) == ["watches-open"]
+    tried(
+        lambda: check(with_marker(is_newer=True)),
+        lambda: check(with_marker(is_newer=False)),
+        mentions=["quorum.etcd.site", "etcd_allow_downtime"],
     )
 
 

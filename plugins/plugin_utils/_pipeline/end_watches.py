@@ -1,0 +1,94 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Plan the markers that surround a reduction of read access. This module does no I/O.
+
+Users change after the turns of a plan. If the change reduces read access, the cluster is therefore planned once more,
+and that plan restarts the marked members. After an interruption, the next run does the same.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._cluster.quorum import listed_members, tolerates_restart
+from ...module_utils._core.model import decode
+from .._desired.spec_fields import cluster_values
+from .._planner.clients.open_watches import ENDS_WATCHES, find_missed_marker
+from .._planner.plan import CONVERGE, HostPlan, Plan
+from .._planner.planned_changes import PlannedChange
+from .changes.planned_work import MARKER, PlanRecord
+from .plan_users import may_reduce_read_access, with_planned_users
+from .split_by_host import Cluster, is_install_only
+from .turn.reports import PLANS
+
+_NEW_CLUSTER_KINDS = ("bootstrap", "resume")
+_NEEDS_DOWNTIME = (
+    "a restart would interrupt writes, so open watches continue unless you add -e etcd_allow_downtime=true"
+)
+
+
+def with_users_and_markers(
+    hosts: t.Sequence[HostPlan], cluster: Cluster, cluster_plan: Plan, variables: t.Mapping[str, t.Any], now: float
+) -> list[HostPlan]:
+    """Return the hosts' plans with only the users that change, and with the markers that the members need.
+
+    :param variables: the task's variables, which have the run's earlier plans.
+    :param now: the controller's Unix time.
+    """
+    earlier = _read_earlier_record(cluster, variables)
+    if any(work.stage == MARKER for work in earlier.work_before_next_plan):  # the run has changed the users already
+        return [dataclasses.replace(host, users=False, user_names=()) for host in hosts]
+    hosts = with_planned_users(hosts, cluster, cluster_plan)
+    is_new = (earlier.kind or cluster_plan.kind) in _NEW_CLUSTER_KINDS
+    if is_new or cluster.operation != CONVERGE or is_install_only(variables):
+        return list(hosts)
+    reduces = any(host.users for host in hosts) and may_reduce_read_access(cluster, cluster_plan)
+    staying = [spec.host for spec in cluster.specs if not spec.is_leaving and spec.host not in cluster_plan.proxies]
+    markers = dict.fromkeys(staying, _make_marker(cluster, now)) if reduces else _find_missed_markers(cluster, staying)
+    if not markers:
+        return list(hosts)
+    return [
+        dataclasses.replace(host, access_marker=markers.get(host.desired.host, {}), ends_watches=True) for host in hosts
+    ]
+
+
+def _read_earlier_record(cluster: Cluster, variables: t.Mapping[str, t.Any]) -> PlanRecord:
+    records = variables.get(PLANS, {}).get("records", {}) if cluster.round else {}
+    return decode(PlanRecord, records.get(cluster.name, {}))
+
+
+def _make_marker(cluster: Cluster, now: float) -> dict[str, t.Any]:
+    """Return a marker that is later than all observed markers, even if the controller's clock is behind."""
+    latest = max(observed.internal.access_marker.users_changed_at for observed in cluster.observed.values())
+    member_ids = [member.id for member in listed_members(cluster.observed.values())]
+    return {"users_changed_at": max(now, latest + 1), "member_ids": member_ids}
+
+
+def _find_missed_markers(cluster: Cluster, hosts: t.Iterable[str]) -> dict[str, dict[str, t.Any]]:
+    """Return the marker for each host that was absent, or had failed, when an earlier run reduced access."""
+    missed = {host: find_missed_marker(cluster.observed[host], cluster.observed.values()) for host in hosts}
+    return {
+        host: {"users_changed_at": marker.users_changed_at, "member_ids": list(marker.member_ids)}
+        for host, marker in missed.items()
+        if marker is not None
+    }
+
+
+def list_marker_changes(cluster: Cluster, hosts: t.Iterable[HostPlan]) -> t.Iterator[PlannedChange]:
+    """Yield the markers, and the restarts that the next plan of this run will have."""
+    members = listed_members(cluster.observed.values())
+    allows_downtime = cluster_values(cluster.specs).allow_downtime
+    purpose = "records that read access is reduced"
+    if cluster.absent:
+        absent = ", ".join(host.host for host in cluster.absent)
+        purpose += f"; open watches continue on {absent} until a run includes all members"
+    for host in (plan.desired.host for plan in hosts if plan.access_marker):
+        if allows_downtime or tolerates_restart(members, cluster.observed[host].member_id):
+            yield PlannedChange("server-files", "marker", (host,), purpose)
+            description = f"afterwards, one at a time and if the quorum allows it, {ENDS_WATCHES}"
+            yield PlannedChange("server-restart", "etcd", (host,), description, certain=False, verb="restart")
+        else:
+            yield PlannedChange("server-files", "marker", (host,), f"{purpose}; {_NEEDS_DOWNTIME}")

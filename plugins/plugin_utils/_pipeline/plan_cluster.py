@@ -72,6 +72,7 @@ from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .dns.changes import DNS_PLAN, decode_changes, read_previous_addresses
 from .dns.notes import may_change_nameservers, note_kept_nameservers
+from .end_watches import with_users_and_markers
 from .gather_clusters import (
     Evaluate,
     gather_cluster,
@@ -86,7 +87,7 @@ from .inputs.plan_options import plan_options
 from .open_access import note_unenforced_permissions, refuse_open_access
 from .peer_proof import with_tests_for_check_mode
 from .plan_data import encode_host_plan
-from .plan_users import note_restored_password, note_unread_users, with_planned_users
+from .plan_users import note_restored_password, note_unread_users
 from .prepare_tls import (
     CaAdvice,
     OpenDirectory,
@@ -356,7 +357,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         hosts = list(map(without_turns, hosts))
     elif run.operation != CONVERGE and not cluster.round:
         hosts = list(map(without_users_and_schedule, hosts))  # left to the later rounds
-    hosts = with_planned_users(hosts, cluster, cluster_plan)
+    hosts = with_users_and_markers(hosts, cluster, cluster_plan, run.variables, now.timestamp())
     hosts, proxy_changes = plan_proxies(hosts, cluster.observed, run.render_proxy_unit)
     cas = DesiredCas(secured.trusts, now if run.check_mode else None)
     changes = list_changes(PlannedCluster(cluster, cluster_plan, hosts, cas, proxy_changes))
@@ -510,7 +511,8 @@ def _make_cluster_plan(
         kind=hosts[0].kind,
         work=list_work(hosts),
         nonces=tuple(observed.nonce for observed in cluster.observed.values()),
-        continues=bool(hosts[0].again),
+        continues=bool(hosts[0].again) or hosts[0].ends_watches,
+        ends_watches=hosts[0].ends_watches and not hosts[0].again,
         source=_describe_source(cluster.source),
         members=tuple(table),
         ca_files_advice=ca_advice.files,

@@ -33,6 +33,7 @@ _MEMBER_REMEDIES = {
     "peer-tls-failed": ("certificates",),
     "proxy-down": ("proxy-start", "proxy-remove"),
     "unit-disabled": ("server-files", *_START_CODES, *_LEAVING_CODES),
+    "watches-open": ("server-restart", *_LEAVING_CODES),
 }
 # The plan has its own notes if the new directory is no better.
 _REMEDIED_BY_A_MOVE = ("data-in-memory", "data-in-volume", "disk-space-low")

@@ -27,9 +27,10 @@ import typing as t
 from ..._core.address import without_credentials
 from ..._core.backup_schedule import mask_variables, repository_location
 from ..._core.url_passwords import has_ambiguous_password, mask_password_in
+from ..._machine.executables import find_executable
 from ..._machine.progress import run_until_stalled
 from ..._machine.waiting import Waiting
-from .binaries import failure_reason, find_executable
+from .binaries import failure_reason
 from .files import RepositoryLocked, RepositoryMissing, SnapshotError
 from .unprivileged import set_user_and_parent_death_signal
 

@@ -15,6 +15,9 @@ import unicodedata
 
 from ..errors import InvalidInput
 
+# The files in an instance's configuration directory with its settings, and with those for its first start.
+SETTINGS_FILE, BOOTSTRAP_FILE = "etcd.env", "bootstrap.env"
+
 # The kernel's limit for `KEY=value` with its terminating zero byte: 32 pages.
 MAX_VARIABLE_BYTES = 128 * 1024
 

@@ -20,7 +20,6 @@ from ..plugin_utils._pipeline.changes.proxy_unit import render_proxy_unit
 from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run
 from ..plugin_utils._pipeline.plan_run import APPLY, evaluate_spec_again, fail_all_hosts, plan_run
-from ..plugin_utils._pipeline.releases.choose_releases import collect_release_answers
 from ..plugin_utils._planner.member_options import with_advice_on_combining
 from ..plugin_utils._planner.plan import CONVERGE
 from ..plugin_utils._reports.findings.planned_remedies import PlannedMember, PlannedRemedies
@@ -63,8 +62,7 @@ class ActionModule(Action):
         """
         require_linear_strategy(self._task)
         previous = last if arguments["again"] else None
-        answers = collect_release_answers(last, variables["hostvars"])
-        run = self._build_run(arguments, variables)._replace(release_answers=answers)
+        run = self._build_run(arguments, variables)
         run = run._replace(clusters_with_new_client=tuple(last.get("clusters_with_new_client", ())))
         # Planning may write new CAs, so the findings come first.
         reports = _assess_protection(run) if run.operation == CONVERGE and previous is None else []
@@ -74,7 +72,7 @@ class ActionModule(Action):
         if result.get("msg"):
             result = {**result, "msg": with_advice_on_combining(result["msg"])}
             show(result["msg"])
-        return {**result, "release_answers": answers} if answers else result
+        return result
 
     def _build_run(self, arguments: Result, variables: Result) -> Run:
         """Build the ``Run`` that holds the hosts, variables and options for planning."""

@@ -30,7 +30,6 @@ from .._desired.member import (
     with_newer_data,
 )
 from .._desired.parse import parse_member_spec
-from .._desired.releases.etcd_releases import DEFAULT_RELEASE
 from .._desired.settings.former_settings import translate_settings
 from .._desired.spec_fields import cluster_values
 from .._desired.validation.validate_cluster import check_conflicts_between_clusters
@@ -53,7 +52,6 @@ def gather_cluster(
     *,
     operation: str = CONVERGE,
     rounds: int = 0,
-    fallbacks: t.Sequence[Version] = (),
 ) -> Cluster:
     """Return the ``Cluster`` with this name: its observed and absent hosts, their specs, and the errors in the specs.
 
@@ -61,7 +59,6 @@ def gather_cluster(
     :param errors: conflicts between this cluster and other clusters.
     :param evaluate: evaluates a host's variables for an etcd version and a default address.
     :param rounds: how many plans this run has made for the cluster before.
-    :param fallbacks: releases to use instead of the recommended release of their minor version.
     :raises Refused: a host of the cluster has failed, except in the observation for a backup.
     """
     members = [host for host in hosts if host.known.cluster == name]
@@ -75,7 +72,7 @@ def gather_cluster(
         raise make_fatal_error("etcd_hosts/unobserved", Refused, headline=headline, failed=", ".join(unobserved))
     observed = {host.known.host: host.observed for host in members if host.observed is not None}
     present = [host for host in members if host.known.host in observed]
-    steps, found = build_specs(present, observed, evaluate, in_steps=operation == CONVERGE, fallbacks=fallbacks)
+    steps, found = build_specs(present, observed, evaluate, in_steps=operation == CONVERGE)
     steps = [list(with_default_compaction(specs, observed, restores=operation == RESTORE)) for specs in steps]
     changes = operation in (RESTORE, SWITCHOVER)
     first, *later = (with_standby_roles(with_shared_directories(specs), observed, changes=changes) for specs in steps)
@@ -99,7 +96,6 @@ def build_specs(
     evaluate: Evaluate,
     *,
     in_steps: bool,
-    fallbacks: t.Sequence[Version] = (),
 ) -> tuple[list[list[MemberSpec]], tuple[ValidationError, ...]]:
     """Return the specs of a cluster's observed hosts for each step of an upgrade, and the errors in these specs.
 
@@ -122,12 +118,11 @@ def build_specs(
         errors.update(dict.fromkeys(wrong))
         return spec
 
-    default = str(next((release for release in fallbacks if release.line == DEFAULT_RELEASE.line), DEFAULT_RELEASE))
     specs: list[tuple[PlayHost, MemberSpec]] = []
     for host in members:
         spec = spec_of(host, str((host.spec or {}).get("version")))
         if spec is not None and host.follows:
-            spec = spec_of(host, default_member_version(spec, observed[spec.host], observed.values(), default))
+            spec = spec_of(host, default_member_version(spec, observed[spec.host], observed.values()))
         if spec is not None:
             specs.append((host, spec))
     steps = [
@@ -137,16 +132,14 @@ def build_specs(
             for former in [spec_of(host, version_at_step(version, spec.version, host.version))]
             if former is not None
         ]
-        for version in (plan_upgrade_versions(specs, fallbacks) if in_steps else ())
+        for version in (plan_upgrade_versions(specs) if in_steps else ())
     ]
     desired = [with_newer_data(spec, observed[spec.host]) for _host, spec in specs]
     stages = [[with_hosts_entries(spec, stage, observed[spec.host]) for spec in stage] for stage in (*steps, desired)]
     return [[with_apparmor(spec, observed[spec.host]) for spec in stage] for stage in stages], tuple(errors)
 
 
-def plan_upgrade_versions(
-    members: t.Sequence[tuple[PlayHost, MemberSpec]], fallbacks: t.Sequence[Version] = ()
-) -> tuple[str, ...]:
+def plan_upgrade_versions(members: t.Sequence[tuple[PlayHost, MemberSpec]]) -> tuple[str, ...]:
     """Return the intermediate versions of an upgrade from the lowest current version to the highest desired version.
 
     If the cluster has no quorum or has an unmanaged server, a result that is not empty begins with the lowest current
@@ -158,7 +151,7 @@ def plan_upgrade_versions(
         return ()
     common = cluster_values([spec for _host, spec in members])
     through = filter(None, map(Version.parse_or_none, common.upgrade_through))
-    versions = list_intermediate_versions(min(present), max(desired), (*through, *fallbacks))
+    versions = list_intermediate_versions(min(present), max(desired), through)
     running = [host.observed for host, _spec in members if host.version and host.observed is not None]
     serves = any(observed.local is not None and observed.local.members for observed in running)
     is_managed = all(observed.files.environment is not None for observed in running)

@@ -24,6 +24,7 @@ from ..plugin_utils._planner.member_options import with_advice_on_combining
 from ..plugin_utils._planner.plan import CONVERGE
 from ..plugin_utils._reports.findings.planned_remedies import PlannedMember, PlannedRemedies
 from ..plugin_utils._reports.protection import Protection, assess_clusters, encode_protection, format_protection
+from ..plugin_utils._reports.remaining_watches import assess_remaining_watches
 from ..plugin_utils._reports.status.collect import CaAccess
 
 
@@ -67,6 +68,8 @@ class ActionModule(Action):
         # Planning may write new CAs, so the findings come first.
         reports = _assess_protection(run) if run.operation == CONVERGE and previous is None else []
         result = plan_run(run, previous, arguments["completed_preparations"])
+        if previous is not None:
+            reports = assess_remaining_watches(run.hosts, result)
         if reports and result["next"] == APPLY:
             result = _with_findings(result, reports, run)
         if result.get("msg"):

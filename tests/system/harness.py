@@ -699,8 +699,10 @@ class Cluster:
             raise AssertionError(f"not all of {expected} are healthy voters: {list(found.values())}") from None
 
     def reset(self) -> None:
-        """Remove everything that belongs to etcd from the hosts."""
+        """Remove everything that belongs to etcd from the hosts, and the controller's records of their clusters."""
         subprocess.run([LAB / "reset", *(host.address for host in self.hosts.values())], check=True)
+        for record in list(self.directory.rglob("cluster.json")):
+            record.unlink()
         self.is_rolled_out = False
 
 

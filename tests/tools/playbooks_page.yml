@@ -22,6 +22,7 @@ site:
     - etcd_allow_downgrade
     - etcd_skip_version_snapshot
     - etcd_allow_data_loss
+    - etcd_start_empty
     - etcd_tls_new_authority
     - etcd_auth_new_password
   never:
@@ -30,7 +31,8 @@ site:
     - >-
       Restarts a healthy voter that the quorum needs, unless you set `etcd_allow_downtime` or the cluster has only one
       member.
-    - Restores a backup. On empty machines, it creates an empty cluster.
+    - Restores a backup.
+    - Replaces a lost cluster that the controller has recorded with an empty cluster, unless you set `etcd_start_empty`.
 
 status:
   guides: [inspection, schedule, slow]

@@ -179,6 +179,7 @@ class MemberSpec:
     restore_keys_expired: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = False
     restore_keys_delete: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = False
     allow_data_loss: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
+    start_empty: t.Annotated[tuple[str, ...], Scope.EQUAL, Items("clusters")] = ()
     destroy: t.Annotated[tuple[str, ...], Scope.EQUAL, Consent.DESTROY, Items("clusters")] = ()
     destroy_data: t.Annotated[bool, Scope.EQUAL, Consent.DESTROY] = False
     gate_timeout: t.Annotated[int, Option.SERVER] = 60
@@ -216,6 +217,7 @@ class MemberSpec:
     had_learners: t.Annotated[bool, Parsed.NEVER] = False
     # The settings for compaction that apply without a retention in etcd_settings. None means off, for lack of proof.
     compaction: t.Annotated[t.Mapping[str, str] | None, Parsed.NEVER] = dataclasses.field(default_factory=dict)
+    record_dir: t.Annotated[str, Parsed.NEVER] = ""  # has the cluster's record, unless that is next to its CAs
     hosts_entries: t.Annotated[str, Parsed.NEVER] = ""  # the value of QUORUM_HOSTS_ENTRIES
     confines_crun: t.Annotated[bool, Parsed.NEVER] = False  # the host's AppArmor has a profile for Podman's runtime
 

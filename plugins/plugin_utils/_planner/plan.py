@@ -177,6 +177,8 @@ class PlanOptions:
     :ivar datacenter: the data center of the first host.
     :ivar fencing: whether the members use fencing. With ``None``, they do if they have a data center.
     :ivar backup_dirs: the directory for snapshots, by host.
+    :ivar lost_cluster: a clause that says how the controller knows that the cluster has had data; otherwise empty.
+    :ivar start_empty: the names of the lost clusters that an empty cluster may replace.
     :ivar destroy: the names of the clusters to destroy.
     :ivar delete_data: whether destroying a cluster deletes its data instead of moving it aside.
     """
@@ -209,6 +211,8 @@ class PlanOptions:
     datacenter: str = ""
     fencing: bool | None = None
     backup_dirs: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    lost_cluster: str = ""
+    start_empty: tuple[str, ...] = ()
     destroy: tuple[str, ...] = ()
     delete_data: bool = False
     check_mode: bool = False

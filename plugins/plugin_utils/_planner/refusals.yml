@@ -368,6 +368,7 @@ Hosts:
       remedy: >-
         Make the host available, and run again without --limit and without a serial smaller than the cluster. Remove
         the host from the inventory only if it has never had a member, because blank hosts alone create a new cluster.
+        If your own play also has hosts that are not meant for etcd, list the members in etcd_hosts.
     quorum:
       reason: "{subject} {why}"
       remedy: Make the missing hosts available, and run again without --limit or serial.
@@ -746,6 +747,17 @@ Data:
       `wal-dir`.
     reason: "the WAL of {subject} cannot move from {path} to {target}: {problem}"
     remedy: Fix that problem, or set wal-dir in the etcd_settings of {subject} back to its previous value.
+
+  cluster-lost:
+    page: |
+      No host has data, but [the controller's record](../explanations/cluster-identity.md#the-record-of-a-lost-cluster)
+      says that the cluster has existed, and was not destroyed. Applications would take a new, empty cluster for
+      their own cluster.
+    reason: "no host has the data of the cluster {subject}, but the cluster has existed: {record}"
+    remedy: >-
+      If a disk is not mounted or an address is wrong, correct that. If the data is lost, restore a backup with
+      quorum.etcd.restore -e etcd_restore=latest, or with -e etcd_restore=restic from the restic repository. To create
+      an empty cluster instead, add {option}.
 
   first-start-differs:
     page: |

@@ -140,6 +140,7 @@ etcd_skip_start_checks: []
 etcd_allow_downgrade: false
 etcd_skip_version_snapshot: false
 etcd_allow_data_loss: false
+etcd_start_empty: []
 
 # Rotation of the password and of the CAs
 etcd_auth_new_password: ""

@@ -16,7 +16,8 @@ argument_specs:
           - All inventory hosts that may be members, of any number of clusters. Hosts with the same O(etcd_cluster_name)
             form one cluster. Set it to the whole group, not to the hosts of the play, so that C(--limit) never shrinks
             a cluster.
-          - By default, the hosts of the play.
+          - By default, the hosts of the play. To create or restore a cluster, the hosts that C(--limit) excludes from
+            the play count too.
         type: list
         elements: str
       etcd_cluster_name:
@@ -608,6 +609,15 @@ argument_specs:
             whose left-behind members serve clients.
         type: bool
         default: false
+      etcd_start_empty:
+        description:
+          - The names of lost clusters that a new, empty cluster may replace.
+          - Without this consent, a cluster that the controller has recorded is only created again after
+            C(quorum.etcd.destroy). Clusters in a Procfile and the discovery service need no consent.
+        type: list
+        elements: str
+        default: []
+        version_added: 2.0.0
       etcd_destroy:
         description: The names of the clusters that C(quorum.etcd.destroy) removes permanently.
         type: list

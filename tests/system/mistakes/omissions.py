@@ -49,6 +49,7 @@ OMISSIONS: dict[str, tuple[str, ...]] = {
         "etcd_failover_to",
         "etcd_history_*",
         "etcd_inventory_file",
+        "etcd_start_empty",
         "etcd_reboot*",
         "etcd_skip_start_checks",
         "etcd_skip_version_snapshot",

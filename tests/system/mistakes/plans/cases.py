@@ -273,6 +273,7 @@ _WITHOUT_EFFECT = (
         etcd_backup_fetch_dir="{{ controller_dir }}/fetched",
         etcd_destroy=["etcd"],
         etcd_destroy_data=True,
+        etcd_start_empty=["etcd"],
         etcd_failover_to="second",
         etcd_history_cluster_id="2ae5f1c40c3ad4e5",
         etcd_history_keys=["/app/"],

@@ -158,6 +158,7 @@ class ClusterStatus:
     unidentified: tuple[str, ...] = ()
     parts: tuple[ClusterStatus, ...] = ()
     clients: str = ""
+    unlisted_users: tuple[str, ...] = ()
     not_backed_up: tuple[str, ...] = ()
     repository: Repository | None = None
     accepted_findings: tuple[Problem, ...] = ()

@@ -31,6 +31,7 @@ The second item is the setting's name before 3.6. No release starts if both name
 """
 
 MAX_LEARNERS = 64
+MIN_FENCING_VERSION = Version(3, 5, 0)  # earlier releases cannot prove a quorum at their peer ports
 """The value of ``max-learners`` with two data centers.
 
 All members need the same limit, because members with different limits would have different member lists.
@@ -233,7 +234,12 @@ class MemberSpec:
 
     @property
     def has_fencing(self) -> bool:
-        """Whether the member's unit has fencing. A Procfile has no unit."""
+        """Whether the member's unit has fencing."""
+        return self.has_strict_fencing
+
+    @property
+    def has_strict_fencing(self) -> bool:
+        """Whether the member's fencing also acts on doubt, and not only on proof. A Procfile has no unit."""
         is_wanted = bool(self.datacenter) if self.fencing is None else self.fencing
         return is_wanted and self.deployment != "procfile"
 

@@ -176,6 +176,7 @@ class PlanOptions:
     :ivar failover_to: the surviving data center in a failover.
     :ivar datacenter: the data center of the first host.
     :ivar fencing: whether the members use fencing. With ``None``, they do if they have a data center.
+    :ivar fences_on_proof: whether fencing is not strict, and so restricts no change.
     :ivar backup_dirs: the directory for snapshots, by host.
     :ivar lost_cluster: a clause that says how the controller knows that the cluster has had data; otherwise empty.
     :ivar start_empty: the names of the lost clusters that an empty cluster may replace.
@@ -210,6 +211,7 @@ class PlanOptions:
     failover_to: str = ""
     datacenter: str = ""
     fencing: bool | None = None
+    fences_on_proof: bool = False
     backup_dirs: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     lost_cluster: str = ""
     start_empty: tuple[str, ...] = ()

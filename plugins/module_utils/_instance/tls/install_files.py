@@ -11,7 +11,7 @@ import dataclasses
 import os
 import typing as t
 
-from ..._backup.schedule import update_certificate_metrics
+from ..._core import backup_config
 from ..._core.errors import InvalidInput
 from ..._core.model import RunCommand
 from ..._machine.service_user import Owner
@@ -155,6 +155,10 @@ def _create_owner(owner: Owner, home: str, run: RunCommand, *, check_mode: bool)
 
 def _write_metrics(config_dir: str, owner: Owner) -> None:
     """Write the metrics of the certificates if that is safe and possible."""
+    if not os.path.exists(os.path.join(config_dir, backup_config.FILE_NAME)):
+        return
+    from ..._backup.schedule import update_certificate_metrics  # imported late: a new member has no backups yet
+
     with contextlib.suppress(OSError):  # the backup timer writes the metrics again
         # If an application owned this directory, it could otherwise choose where root writes the metrics.
         if owner.unprivileged or find_untrusted(config_dir) is None:

@@ -32,12 +32,12 @@ import tempfile
 import time
 import typing as t
 
-from ..._backup.snapshot.binaries import find_executable
 from ..._core.errors import Refused, ServiceError
 from ..._core.formats.pem import are_different_keys
 from ..._core.model import RunCommand
 from ..._core.settings.certificate_names import is_ca_file, managed_files, switch_directory
-from ..._deployment.files import BOOTSTRAP, ENVIRONMENT
+from ..._core.settings.envfile import BOOTSTRAP_FILE, SETTINGS_FILE
+from ..._machine.executables import find_executable
 from ..._machine.files import (
     list_directory,
     modification_time,
@@ -135,7 +135,9 @@ class KeyDirectory:
         present = os.listdir(self._path) if os.path.isdir(self._path) else []
         others = any(is_ca_file(name) and name not in authorities for name in present)
         instance = os.path.dirname(self._path)
-        started = first and any(os.path.exists(os.path.join(instance, name)) for name in (BOOTSTRAP, ENVIRONMENT))
+        started = first and any(
+            os.path.exists(os.path.join(instance, name)) for name in (BOOTSTRAP_FILE, SETTINGS_FILE)
+        )
         if others or started:
             raise Refused(
                 f"Another run has set up {instance} since this run made its plan.",

@@ -110,6 +110,7 @@ notes:
   - With O(cas) or O(force=false), the module fails if the response to a write is lost, because it could not tell its
     own write from the write of another client. The key may have been written in that case.
   - Check mode does not detect a missing write permission, or a value that is too large for the server.
+  - A key with its value may have at most 32 MiB, whatever the server accepts.
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:

@@ -24,7 +24,15 @@ from .._core.errors import (
 )
 from .._core.model import Alarm, Member, Space, Status, Versions
 from .auto import AutoTransport, grpc_transport
-from .gateway import AUTHENTICATION_OFF, NO_USER, WRONG_PASSWORD, GatewayTransport, not_etcd_error, parse_json_object
+from .gateway import (
+    AUTHENTICATION_OFF,
+    NO_USER,
+    REPLY_TOO_LARGE,
+    WRONG_PASSWORD,
+    GatewayTransport,
+    not_etcd_error,
+    parse_json_object,
+)
 from .gateway_failures import GATEWAY_OFF
 from .key_range import KeyRange
 from .login_security import may_send_login
@@ -383,7 +391,8 @@ class Client:
     ) -> KeyPage:
         """Read the first ``limit`` keys of a range (0: all keys) in one request, at ``revision`` (0: the latest).
 
-        With ``serializable``, the server reads its local copy, which may be stale.
+        The page has fewer keys if the reply would be too large. With ``serializable``, the server reads its local copy,
+        which may be stale.
         """
         request = {
             **keys.request,
@@ -392,9 +401,19 @@ class Client:
             "revision": str(revision),
             "serializable": serializable,
         }
-        answer = self._read("KV/Range", request, timeout)
+        answer = self._read_range(request, timeout)
         entries = tuple(_parse_key_value(entry) for entry in answer.get("kvs", ()))
         return KeyPage(entries, int(answer.get("count", 0)), revision or _revision(answer))
+
+    def _read_range(self, request: t.Mapping[str, t.Any], timeout: float | None) -> dict[str, t.Any]:
+        """Send a range request, and repeat it with a lower ``limit`` while the reply is too large."""
+        try:
+            return self._read("KV/Range", request, timeout)
+        except Rejected as error:
+            limit = int(request["limit"])
+            if limit <= 1 or error.details.get("reason") != REPLY_TOO_LARGE:
+                raise
+        return self._read_range({**request, "limit": str(max(1, limit // 8))}, timeout)
 
     def get_prefix(self, prefix: bytes, *, limit: int = 0) -> KeyPage:
         """Return the keys that begin with ``prefix``, or the first ``limit`` of them (0: all).

@@ -33,6 +33,7 @@ from .._core.errors import (
     Unavailable,
     Unreachable,
 )
+from .._core.limits import MAX_REPLY_BYTES
 from .name_lookup import Lookup, look_up
 from .transport import Connection
 
@@ -55,6 +56,9 @@ _SERVER_TIMEOUT_FRACTION = 0.9
 
 # If tokens are valid for only a second, a token can expire before a busy server has handled the request.
 _MAX_LOGIN_RETRIES = 4
+
+_READ_BLOCK_BYTES = 1 << 16
+REPLY_TOO_LARGE = "reply larger than max"  # the ``reason`` of ``reply_too_large_error``
 
 _TRIAL_READ = {"key": base64.b64encode(b"health").decode(), "serializable": True, "keys_only": True}
 _INVALID_TOKEN = "invalid"
@@ -228,6 +232,16 @@ def not_etcd_error(endpoint: str, what: str, **details: str) -> NotFound:
     )
 
 
+def reply_too_large_error(endpoint: str) -> Rejected:
+    """Build the exception for a response above ``MAX_REPLY_BYTES``."""
+    return Rejected(
+        f"The reply of {endpoint} is larger than the limit of {MAX_REPLY_BYTES >> 20} MiB.",
+        endpoint=endpoint,
+        remedy="Check that this is a client URL of an etcd server. Read a value of that size with etcdctl.",
+        reason=REPLY_TOO_LARGE,
+    )
+
+
 def _code_and_reason(body: str) -> tuple[int, str]:
     """Return the gRPC code (0 if unknown) and the message in the body of an error response."""
     answer = parse_json_object(body)
@@ -245,7 +259,7 @@ def parse_json_object(body: str) -> dict[str, t.Any] | None:
     """Parse ``body`` as a JSON object. Return ``None`` if it is not valid JSON or not an object."""
     try:
         answer = json.loads(body)
-    except ValueError:
+    except (RecursionError, ValueError):
         return None
     return answer if isinstance(answer, dict) else None
 
@@ -397,10 +411,25 @@ class GatewayTransport:
             with _enforce_deadline(self._http.sock, limit):
                 self._http.request(method, path, body=body, headers=headers)
                 response = self._http.getresponse()
-                return response.status, response.read().decode("utf-8", "replace")
+                return response.status, self._read_body(response).decode("utf-8", "replace")
         except (OSError, http.client.HTTPException) as error:
             self._http.close()
             raise _connection_error(self.endpoint, error, limit.seconds, identified=identified) from error
+
+    def _read_body(self, response: http.client.HTTPResponse) -> bytes | bytearray:
+        """Read the body of a response, unless it exceeds ``MAX_REPLY_BYTES``."""
+        if response.length is None:
+            body = bytearray()
+            while len(body) <= MAX_REPLY_BYTES:
+                block = response.read(_READ_BLOCK_BYTES)
+                if not block:
+                    return body
+                body += block
+        elif response.length <= MAX_REPLY_BYTES:
+            return response.read()  # unlike a read in blocks, this detects a truncated body
+        response.close()
+        self._http.close()
+        raise reply_too_large_error(self.endpoint)
 
     def _connect(self, limit: Deadline) -> None:
         """Connect unless the existing connection is still open, and set the socket's timeout to the remaining time.

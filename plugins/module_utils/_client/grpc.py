@@ -22,8 +22,9 @@ import typing as t
 
 from .._core.address import bracketed, parse_url
 from .._core.errors import ClientError, InvalidInput, NotFound, Unreachable
+from .._core.limits import MAX_REPLY_BYTES
 from .._machine.files import read_bytes, read_text
-from .gateway import DEFAULT_PORT, Deadline, GatewayTransport, response_error, tls_error
+from .gateway import DEFAULT_PORT, Deadline, GatewayTransport, reply_too_large_error, response_error, tls_error
 from .grpc_proto import Messages
 from .transport import Connection, LibraryMissing
 
@@ -33,7 +34,7 @@ _CANCELLED, _UNKNOWN, _DEADLINE_EXCEEDED, _INTERNAL, _UNAVAILABLE = 1, 2, 4, 13,
 _OPTIONS = (
     ("grpc.enable_http_proxy", 0),  # ignore proxies, as the gateway transport does
     ("grpc.service_config_disable_resolution", 1),
-    ("grpc.max_receive_message_length", -1),
+    ("grpc.max_receive_message_length", MAX_REPLY_BYTES),
     # Otherwise a new channel inherits the backoff of previous channels to the same address.
     ("grpc.use_local_subchannel_pool", 1),
     # Do not add grpc.min_reconnect_backoff_ms: gRPC uses that option as the connection timeout (20 s by default).
@@ -133,6 +134,8 @@ def grpc_error(endpoint: str, rpc: str, code: int, details: str, seconds: float)
     from_etcd = details.startswith(("etcdserver: ", "mvcc: ", "auth: ", "context ", "raft: "))
     if code == _DEADLINE_EXCEEDED and not from_etcd:
         return Unreachable(f"{endpoint} did not answer within {seconds:g} s.", endpoint=endpoint)
+    if "Received message larger than max" in details:  # etcd's own message about a request is in lower case
+        return reply_too_large_error(endpoint)
     words = details.upper()
     if "HTTP1" in words or "HTTP2 HEADER WITH STATUS" in words:
         return NotFound(

@@ -12,6 +12,7 @@ import json
 import typing as t
 
 from .._core.errors import InvalidInput
+from .._core.limits import parse_json
 
 _OPEN = b"\0"
 _PRINTED_OPEN_END = ", <open ended>"
@@ -146,8 +147,8 @@ def is_stored_as(stored: bytes, value: t.Any) -> bool:
     if isinstance(value, str):
         return stored == to_bytes(value)
     try:
-        meaning = _LEGACY_BOOLEANS[stored] if stored in _LEGACY_BOOLEANS else json.loads(stored.decode())
-    except (RecursionError, ValueError):
+        meaning = _LEGACY_BOOLEANS[stored] if stored in _LEGACY_BOOLEANS else parse_json(stored.decode())
+    except ValueError:
         return False
     # Compare the JSON, because 1 == True in Python.
     return json.dumps(meaning, sort_keys=True) == json.dumps(value, sort_keys=True)

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import base64
 import contextlib
-import json
 import typing as t
 
 from .._core.errors import DataError
+from .._core.limits import NestedTooDeeply, parse_json
 from .client import Client, KeyValue, connect
 from .cluster import request_from_any, require_endpoints
 from .key_range import KeyRange
@@ -73,8 +73,10 @@ def decode_value(entry: KeyValue, form: str) -> t.Any:
     name = entry.key.decode("utf-8", "replace")
     try:
         text = entry.value.decode()
-        return json.loads(text) if form == "json" else text
+        return parse_json(text) if form == "json" else text
     except UnicodeDecodeError as error:
         raise DataError(f"The value of {name} is not valid {form}.", remedy="Use the format base64.") from error
+    except NestedTooDeeply as error:
+        raise DataError(f"The value of {name} is {error}.", remedy="Use the format text.") from error
     except ValueError as error:
         raise DataError(f"The value of {name} is not valid json.", remedy="Use the format text.") from error

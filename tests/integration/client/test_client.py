@@ -15,6 +15,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import client as _client
+from ansible_collections.quorum.etcd.plugins.module_utils._client import gateway, grpc
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client, KeyPage, Write, connect
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import check_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.key_range import KeyRange
@@ -279,6 +280,20 @@ def test_many_keys_are_read_at_one_revision(server: Server, to: Connect, monkeyp
     page = client.get_prefix(b"k")
     assert [entry.key for entry in page.entries] == [b"k%d" % number for number in range(7)]
     assert page.entries[-1].mod_revision == page.revision == compacted, "read again, and not what came later"
+
+
+def test_keys_are_read_in_replies_below_the_limit(server: Server, to: Connect, monkeypatch: pytest.MonkeyPatch) -> None:
+    limit = 100_000
+    monkeypatch.setattr(gateway, "MAX_REPLY_BYTES", limit)
+    monkeypatch.setattr(grpc, "_OPTIONS", (("grpc.enable_http_proxy", 0), ("grpc.max_receive_message_length", limit)))
+    client = to(server)
+    for number in range(30):
+        client.put(b"k%d" % number, bytes(10_000))
+    assert len(client.get_prefix(b"k").entries) == 30
+    client.put(b"large", bytes(2 * limit))
+    with pytest.raises(Rejected) as refused:
+        client.get(b"large")
+    assert reason_of(refused.value) == gateway.REPLY_TOO_LARGE
 
 
 @pytest.mark.parametrize("size", [2 << 20, 10 << 20])

@@ -36,6 +36,7 @@ PATHS = {
     "Lease/LeaseGrant": "/v3/lease/grant",
     "Lease/LeaseLeases": "/v3/lease/leases",
     "Lease/LeaseRevoke": "/v3/lease/revoke",
+    "Lease/LeaseTimeToLive": "/v3/lease/timetolive",
     "Maintenance/Alarm": "/v3/maintenance/alarm",
     "Maintenance/Defragment": "/v3/maintenance/defragment",
     "Maintenance/Downgrade": "/v3/maintenance/downgrade",

@@ -14,6 +14,7 @@ from ..._client.client import Client, KeyPage
 from ..._client.cluster import request_from_any
 from ..._client.key_range import KeyRange, from_base64, to_bytes
 from ..._core.errors import InvalidInput
+from ..._core.limits import check_key_value
 from .converge import DesiredKey, KeyChange, KeyWriter
 
 DELETE_BATCH_SIZE = 10_000  # the most keys that one request deletes, and that the result lists
@@ -78,6 +79,7 @@ def _parse_desired_key(request: KeyRequest, key: str, value: t.Any) -> DesiredKe
         raise InvalidInput("A key in data is empty.")
     if not key:
         raise InvalidInput("The key is empty.", remedy="Set key.")
+    check_key_value(key, value)
     if request.state == "absent":
         return DesiredKey(key.encode(), None, required_revision=request.cas)
     try:

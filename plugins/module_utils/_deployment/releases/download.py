@@ -94,7 +94,7 @@ class UrlFetcher:
                 # timeout.
                 for data in iter(lambda: answer.read1(_CHUNK_BYTES), b""):
                     got += len(data)
-                    if got > limit:
+                    if max(got, length or 0) > limit:
                         raise ReleaseError(f"is larger than the limit of {limit >> 20 or 1} MiB")
                     write(data)
         except _FETCH_ERRORS as error:

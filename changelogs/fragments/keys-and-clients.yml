@@ -19,6 +19,16 @@ breaking_changes:
   - modules with ``endpoints``, kv lookup, members inventory - a task without ``login_user`` fails if ``ETCDCTL_USER``
     contains a colon and ``ETCDCTL_PASSWORD`` has another password. To keep a name with a colon, pass it in
     ``login_user``.
+  - etcd role - ``etcd_tls_names`` may have 32 KiB of names in total, or about 1,000 names. Replace longer lists with
+    wildcard names.
+  - kv, kv_info, kv lookup - ``kv`` refuses a key with a value above 32 MiB. JSON values may be nested 100 levels deep;
+    read and write deeper values as text.
+bugfixes:
+  - etcd role - a member's certificate above 32 KiB is no longer reported as missing, and replaced in every run.
+  - etcd role - a variable that is given as a string with thousands of nested brackets causes an error instead of a
+    traceback.
+  - modules with ``endpoints``, kv lookup, members inventory - a reply above 128 MiB, or with deeply nested JSON, causes
+    an error that names the endpoint, instead of exhausting the memory or asking for a bug report.
 security_fixes:
   - kv - ``value`` and ``data`` no longer appear in the host's journal, or in the output with ``-vvv``. Change the
     secrets that tasks without ``no_log`` have written, if others can read these logs.

@@ -48,7 +48,7 @@ from .._core.model import ObservedFiles, PastChange, Supervisor, decode, encode
 from .._core.settings import environment as _environment
 from .._core.settings import etcdctl_wrapper as _etcdctl_wrapper
 from .._core.settings.certificate_names import TLS, is_ca_file, managed_files
-from .._core.settings.envfile import parse, render_quoted
+from .._core.settings.envfile import BOOTSTRAP_FILE, SETTINGS_FILE, parse, render_quoted
 from .._core.settings.unit import DIGEST, in_container
 from .._core.text import escape_unprintable
 from .._machine.files import (
@@ -121,7 +121,8 @@ def _parse_change_log(lines: t.Iterable[str]) -> t.Iterator[PastChange]:
 
 # --- The configuration directory ---
 
-ENVIRONMENT, BOOTSTRAP, ETCDCTL, RELEASE, PREVIOUS = "etcd.env", "bootstrap.env", "etcdctl.env", "release", "previous"
+ENVIRONMENT, BOOTSTRAP = SETTINGS_FILE, BOOTSTRAP_FILE
+ETCDCTL, RELEASE, PREVIOUS = "etcdctl.env", "release", "previous"
 CONTAINER = "container.env"
 ADOPTED = "adopted"
 COMMAND = "etcdctl"

@@ -44,8 +44,6 @@ plugin_routing:
       action_plugin: quorum.etcd.run_module
     dnsmasq:
       action_plugin: quorum.etcd.run_module
-    kv:
-      action_plugin: quorum.etcd.run_module
     kv_info:
       action_plugin: quorum.etcd.run_module
     leader:

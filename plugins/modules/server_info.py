@@ -1372,7 +1372,9 @@ server:
           type: str
           sample: /etc/etcd/tls/server.crt
         text:
-          description: The certificates in PEM format. Empty if the file cannot be read, or is longer than 32 KiB.
+          description:
+            - The certificates in PEM format. Empty if the file cannot be read, or is longer than 1 MiB. For CA files
+              that the collection does not manage, the limit is 32 KiB.
           type: str
           sample: "-----BEGIN CERTIFICATE-----…"
         settings:

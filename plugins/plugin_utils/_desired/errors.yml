@@ -495,6 +495,10 @@ successor:
   problem: cannot be combined with {successor}.
   remedy: Keep {successor} only.
 
+too-many-names:
+  problem: has names of {length:,} characters in total, and the limit for a certificate is {limit:,}.
+  remedy: Replace the names of one domain with a wildcard, such as *.example.com.
+
 timeout:
   problem: "{seconds} s is not a valid timeout."
   remedy: Set {least} or more.

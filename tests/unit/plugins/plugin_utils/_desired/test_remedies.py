@@ -883,6 +883,11 @@ CASES: dict[str, Case] = {
         {"connections": Connections(files=True), "tls_names": ("https://größe.example.com:2379/",)},
         {"without scheme, port and path, and xn--": {"tls_names": ("xn--gre-6ka8i.example.com",)}},
     ),
+    "too-many-names": Case(
+        host,
+        {"connections": Connections(files=True), "tls_names": tuple(f"h{n}.example.com" for n in range(4000))},
+        {"a wildcard": {"tls_names": ("*.example.com",)}},
+    ),
     "etcd_upgrade_through": Case(
         host,
         {"upgrade_through": ("3.5",)},

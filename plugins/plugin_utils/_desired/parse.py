@@ -14,6 +14,7 @@ import yaml
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils._core.choices import CONTAINER_ENGINES
+from ...module_utils._core.limits import parse_nested
 from ...module_utils._core.model import ValidationError
 from .field_marks import Items, Parsed, Variable
 from .quantities import advise_on_number, unit_of_variable
@@ -23,23 +24,28 @@ from .variables import MemberSpec, normalize_host_name
 # --- Conversion of values, which may come from YAML, an INI file, ``-e`` or a vault ---
 
 
-def to_list(value: t.Any) -> list[t.Any]:
+def to_list(value: t.Any, separator: str = ",") -> list[t.Any]:
     """Convert a variable's value to a list.
 
-    A string is parsed as YAML if it starts like a YAML list, and is otherwise split at commas.
+    A string is parsed as YAML if it starts like a YAML list, and is otherwise split at ``separator``.
 
     :raises ValueError: the value cannot be converted.
     """
     if isinstance(value, str):
         text = value.strip()
         if not text.startswith(("[", "- ")):
-            return [item.strip() for item in text.split(",") if item.strip()]
+            return [item.strip() for item in text.split(separator) if item.strip()]
         value = _parse_yaml(text)
     if value is None or value is False:
         return []
     if not isinstance(value, (list, tuple)):
         raise ValueError("not a list")
     return list(value)
+
+
+def to_lines(value: t.Any) -> list[t.Any]:
+    """Convert a variable's value to a list whose items may contain commas. A plain string has one item per line."""
+    return to_list(value, "\n")
 
 
 def to_dict(value: t.Any) -> dict[str, t.Any]:
@@ -87,15 +93,15 @@ def is_off(value: t.Any) -> bool:
 def _parse_yaml(text: str) -> t.Any:
     """Parse a string as YAML.
 
-    :raises ValueError: the string is not valid YAML.
+    :raises ValueError: the string is not valid YAML, or is nested too deeply.
     """
     try:
-        return yaml.safe_load(text)
+        return parse_nested(yaml.safe_load, text)
     except yaml.YAMLError as error:
         raise ValueError("not YAML") from error
 
 
-TYPES: dict[str, t.Callable[[t.Any], t.Any]] = {"list": to_list, "dict": to_dict, "text": to_text}
+TYPES: dict[str, t.Callable[[t.Any], t.Any]] = {"list": to_list, "lines": to_lines, "dict": to_dict, "text": to_text}
 
 
 # --- Parsing the variables of a host into a ``MemberSpec`` ---

@@ -11,7 +11,8 @@ This module does no I/O. ``tests/unit/simulations/test_small_histories.py`` chec
 2. With fencing, two clusters that can identify each other never keep serving together. Without fencing, or if the
    left-behind members know no address of a running member, the status reports both clusters. Copies, and members that
    the user has dropped from the record, are exempt.
-3. A majority that was never replaced serves again by itself, except for the waits that the manual names.
+3. A majority that was never replaced serves again by itself, except for the waits that the manual names. Fencing on
+   proof, which is the default, has no such wait.
 4. Repeating a successful ``site`` with the same options changes nothing, including the record.
 5. A restore that has never had a quorum decides nothing later. The status does not advise completing it once a later
    restore has served, and ``etcd_restore=latest`` chooses as if it had not happened (``_planner/restore_state.py``).
@@ -23,8 +24,9 @@ cluster ID, before its member starts and every ten seconds while the member runs
 * ``reason_to_stop``: the member stops, or does not start, if a later restore has a quorum. Only this decision can take
   down a cluster that serves, so it needs an answer with a certificate from the peer CA.
 * ``is_restore_pending``: until a restored cluster has had a quorum, its members only run while a run attends them.
-* ``reason_to_wait``: while its own cluster is down, a voter waits if another restore may be in use. It also waits for a
-  stranger at a listed address, which may be a successor with another CA, unless the voter was only briefly away.
+* ``reason_to_wait``: while its own cluster is down, a voter waits if another restore may be in use. With strict
+  fencing, it also waits for a stranger at a listed address, which may be a successor with another CA, unless the voter
+  was only briefly away.
 
 The record (``FenceRecord``) has the previous members that hosts must ask and that the status must watch. Only these
 events may change its entries:
@@ -116,6 +118,7 @@ class LocalMember:
     :param needs_run: its data is from a restore that only a run may complete.
     :param voter_count: the number of voters in its member list.
     :param last_write: when its server last wrote to the data, in seconds since the epoch.
+    :param is_strict: it also waits for strangers.
     """
 
     cluster_id: str
@@ -125,6 +128,7 @@ class LocalMember:
     needs_run: bool = False
     voter_count: int = 1
     last_write: float = 0.0
+    is_strict: bool = True
 
 
 @dataclasses.dataclass(frozen=True)
@@ -275,7 +279,9 @@ def _reason_to_doubt(member: LocalMember, answers: t.Sequence[Answer]) -> str:
                 return _describe_takeover(answer)
             if answer.has_served and is_successor(member.cluster_id, answer.cluster_id):
                 return f"{answer.peer} is in cluster {answer.cluster_id}, which has replaced this cluster"
-        elif member.has_served:  # during a restore, other members still run with their previous data
+        elif (
+            member.is_strict and member.has_served
+        ):  # during a restore, other members still run with their previous data
             return f"{_describe_stranger(answer)}, so a restored cluster may have taken over"
     return ""
 

@@ -33,7 +33,7 @@ from .._core.errors import DataError
 from .._core.model import ObservedFence
 from .._core.settings.data_directories import DataDirectories
 from .._core.settings.environment import QUOTED, RAW
-from .._core.settings.unit import path_on_host
+from .._core.settings.unit import has_fencing, has_strict_fencing, path_on_host
 from .._core.text import escape_unprintable
 from .._deployment.host_tool.doubt_note import write_wait_reason
 from .._deployment.host_tool.launcher import COMMAND, read_options
@@ -96,8 +96,9 @@ def _wait_for_decision(options: t.Mapping[str, str], *, is_restart: bool) -> str
             inquiry = _prepare_inquiry_from_options(options)
             if inquiry is None:
                 return ""
-            # Without a quorum, asking for it takes the full timeout, which would prolong each restart.
-            answers = inquiry.ask_until_fenced(_START_TIMEOUT_SECONDS, asks_own_quorum=bool(reason) or not is_restart)
+            # Without a quorum, asking for it takes the full timeout. The answer only matters if there is a doubt.
+            expects_doubt = bool(reason) or (inquiry.member.is_strict and not is_restart)
+            answers = inquiry.ask_until_fenced(_START_TIMEOUT_SECONDS, asks_own_quorum=expects_doubt)
             stop = reason_to_stop(inquiry.member, answers)
             if stop:
                 return stop
@@ -123,13 +124,13 @@ def _publish_wait_reason(service: str, reason: str) -> None:
 
 
 def _watch(options: t.Mapping[str, str]) -> int:
-    """Check the running member periodically. Once it is fenced, stop it and return the exit status of ``systemctl``."""
+    """Check the running member until its unit loses fencing, or until the member is fenced and has to be stopped."""
     service = options["service"]
     reported: tuple[str, ...] = ()
     for observed in _check_periodically(options):
         if observed.stop:
             _log(f"Stopping {service}, because {observed.stop}. {REJOIN_REMEDY}.")
-            break
+            return _queue_job("stop", service)
         if observed.doubt and _has_process(service):
             _log(f"Stopping {service}, because {observed.doubt}. {advise_on_wait(observed.doubt, service)}.")
             # The new start waits, and goes ahead if the restored cluster turns out to have served.
@@ -140,7 +141,7 @@ def _watch(options: t.Mapping[str, str]) -> int:
         if reported and not observed.problems:
             _log("Fencing works again.")
         reported = observed.problems
-    return _queue_job("stop", service)
+    return 0
 
 
 def _has_process(service: str) -> bool:
@@ -149,7 +150,7 @@ def _has_process(service: str) -> bool:
 
 
 def _check_periodically(options: t.Mapping[str, str]) -> t.Iterator[ObservedFence]:
-    """Begin a check at each interval, without end, and yield the results as they arrive.
+    """Begin a check at each interval while the unit has fencing, and yield the results as they arrive.
 
     Checks overlap, so that a silent peer does not delay the next question to the other peers. If a run replaces the
     host tool, this process becomes the new tool, which begins a check at once.
@@ -157,6 +158,8 @@ def _check_periodically(options: t.Mapping[str, str]) -> t.Iterator[ObservedFenc
     tool, heartbeat = _read_tool_inode(), _Heartbeat(options["config_dir"])
     pending: list[concurrent.futures.Future[ObservedFence]] = []
     while _read_tool_inode() == tool:
+        if not has_fencing(_read_unit(options["service"]), options["service"]):
+            return
         next_check = time.monotonic() + _WATCH_INTERVAL_SECONDS
         try:
             inquiry = _prepare_inquiry_from_options(options)
@@ -198,7 +201,7 @@ def _check_running(options: t.Mapping[str, str], inquiry: Inquiry | None, heartb
     # A silent peer must not prolong the time in which a pending restore could complete itself.
     seconds = _START_TIMEOUT_SECONDS if is_unattended else _WATCH_TIMEOUT_SECONDS
     answers = inquiry.ask_until_fenced(seconds, asks_own_quorum=False)
-    if any(is_stranger(member, answer) for answer in answers):
+    if member.is_strict and any(is_stranger(member, answer) for answer in answers):
         heartbeat.send_if_due(member.last_write)
     return ObservedFence(
         stop=reason_to_stop(member, answers),
@@ -212,8 +215,13 @@ def _prepare_inquiry_from_options(options: t.Mapping[str, str]) -> Inquiry | Non
     text = read_text(os.path.join(options["config_dir"], "etcd.env"))
     environment = (QUOTED if options["deployment"] == "systemd" else RAW).parse(text)
     places = DataDirectories.from_environment(environment, options["data_dir"])
-    convert = functools.partial(path_on_host, read_text(f"/etc/systemd/system/{options['service']}.service"))
-    return prepare_inquiry(*places, environment, convert)
+    unit = _read_unit(options["service"])
+    is_strict = has_strict_fencing(unit, options["service"])
+    return prepare_inquiry(*places, environment, functools.partial(path_on_host, unit), is_strict=is_strict)
+
+
+def _read_unit(service: str) -> str:
+    return read_text(f"/etc/systemd/system/{service}.service")
 
 
 def _read_tool_inode() -> int:

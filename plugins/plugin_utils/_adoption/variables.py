@@ -19,7 +19,7 @@ from ...module_utils._core.address import bracketed, is_loopback, parse_ip, pars
 from ...module_utils._core.model import Member, ObservedHost, ObservedPath
 from ...module_utils._core.settings.container_mappings import containing_volume
 from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
-from ...module_utils._core.settings.unit import has_fencing
+from ...module_utils._core.settings.unit import FENCING_OFF_COMMENT, has_strict_fencing, parse_managed_unit
 from ...module_utils._core.version import Version
 from .._desired.member import default_member_address
 from .._desired.settings.setting_checks import INTEGER, RESERVED_SETTINGS
@@ -107,7 +107,7 @@ def server_variables(
         "etcd_name": member.name,
         "etcd_address": address,
         "etcd_datacenter": datacenter,
-        **({"etcd_fencing": True} if has_fencing(observed.files.unit, spec.service) and not datacenter else {}),
+        **_fencing_variables(observed.files.unit, spec),
         "etcd_listen_address": spec.listen_address,
         "etcd_client_port": client_port,
         "etcd_peer_port": peer_port,
@@ -240,6 +240,15 @@ def _service_group(directory: ObservedPath) -> str:
     directory.
     """
     return directory.owner if directory.group == "root" or directory.group.isdigit() else directory.group
+
+
+def _fencing_variables(unit: str | None, spec: MemberSpec) -> dict[str, bool]:
+    """Return ``etcd_fencing`` if the collection's unit shows that the variable was set."""
+    if has_strict_fencing(unit, spec.service):
+        return {} if spec.datacenter else {"etcd_fencing": True}
+    # Units up to release 1.6.0 have no comment, but a data center has always had fencing by default.
+    is_off = FENCING_OFF_COMMENT in (unit or "") or bool(spec.datacenter and parse_managed_unit(unit))
+    return {"etcd_fencing": False} if is_off else {}
 
 
 def _usually_unset_variables(observed: ObservedHost) -> Variables:

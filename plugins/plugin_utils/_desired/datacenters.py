@@ -19,10 +19,9 @@ from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.version import Version
 from .errors import make_validation_error
 from .spec_fields import cluster_values
-from .variables import MAX_LEARNERS, MemberSpec, ObservedHosts, Specs
+from .variables import MAX_LEARNERS, MIN_FENCING_VERSION, MemberSpec, ObservedHosts, Specs
 
 _MIN_STANDBY_VERSION = Version(3, 6, 0)  # earlier releases allow a single learner
-_MIN_FENCING_VERSION = Version(3, 5, 0)  # earlier releases cannot prove a quorum at their peer ports
 
 
 def datacenter_names(specs: Specs) -> tuple[str, ...]:
@@ -52,7 +51,7 @@ def check_fencing(specs: Specs, absent_datacenters: t.Iterable[str] = ()) -> t.I
     without_unit = [spec.host for spec in specs if spec.fencing and spec.deployment == "procfile"]
     if without_unit:
         yield make_validation_error("etcd_fencing/procfile", hosts=", ".join(without_unit))
-    old = _list_older_versions([spec for spec in specs if spec.fencing], _MIN_FENCING_VERSION)
+    old = _list_older_versions([spec for spec in specs if spec.fencing], MIN_FENCING_VERSION)
     if old:
         yield make_validation_error("etcd_fencing/version", versions=", ".join(old))
 

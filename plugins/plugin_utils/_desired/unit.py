@@ -17,6 +17,7 @@ from ...module_utils._core.settings.container_mappings import containing_volume
 from ...module_utils._core.settings.data_directories import DataDirectories
 from ...module_utils._core.settings.log_outputs import list_log_files
 from ...module_utils._core.settings.server_settings import ServerSettings
+from ...module_utils._core.settings.unit import FENCING_OFF_COMMENT, ON_PROOF_OPTION
 from .settings import settings
 from .variables import MemberSpec, listen_address, parse_listeners, str_list
 
@@ -208,7 +209,7 @@ def render_unit(spec: MemberSpec) -> str:
         if seconds
         else ""
     )
-    fence = _render_fence(spec) if spec.has_fencing else ""
+    fence = _render_fence(spec)
     needs = required_privileges(spec)
     if spec.runs_in_container:
         return _render_container_unit(spec, needs, fence, shutdown)
@@ -230,8 +231,13 @@ def render_unit(spec: MemberSpec) -> str:
 
 def _render_fence(spec: MemberSpec) -> str:
     """Render the lines for fencing. Another description would restart the members that have a data center."""
+    if not spec.has_fencing:
+        return FENCING_OFF_COMMENT if spec.fencing is False else ""
     description = "Does the other data center serve?" if spec.datacenter else "Has a restore replaced this cluster?"
-    return render_template("fence.conf", config_dir=spec.config_dir, service=spec.service, description=description)
+    mode = "" if spec.has_strict_fencing else f" {ON_PROOF_OPTION}"
+    return render_template(
+        "fence.conf", config_dir=spec.config_dir, service=spec.service, description=description, mode=mode
+    )
 
 
 def _render_log_dir_command(path: str, user: str, group: str) -> str:

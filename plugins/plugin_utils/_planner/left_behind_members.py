@@ -8,7 +8,7 @@
 if its address is in use again: a replacement with the same name does not keep the old machine from returning.
 
 A run cannot change a left-behind member. With fencing, the member only detects the restore if a server at an address
-that it knows has a certificate that it trusts, so a run keeps such an address and certificate.
+that it knows has a certificate that it trusts, so strict fencing keeps such an address and certificate.
 """
 
 from __future__ import annotations

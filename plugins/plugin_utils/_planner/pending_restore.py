@@ -137,6 +137,3 @@ def check_completion(view: ClusterView) -> t.Iterator[Message]:
         if serving:
             refusal = refuse_displacement(view, serving)
             yield PlanWarning(refusal.reason) if view.options.allow_data_loss else refusal
-
-
-find_pending_restores = find_unused_restores

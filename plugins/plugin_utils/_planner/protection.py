@@ -11,7 +11,7 @@ import typing as t
 from ...module_utils._core.address import is_loopback, url_host
 from ...module_utils._core.model import Desired, ObservedHost
 from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, SIDES, ServerSettings, Side
-from ...module_utils._core.settings.unit import has_fencing
+from ...module_utils._core.settings.unit import has_fencing, has_strict_fencing
 from .planned_changes import PlannedChange
 
 # The consequence if connections need no certificate.
@@ -40,7 +40,6 @@ def list_protection_changes(desired: Desired, observed: ObservedHost) -> t.Itera
     for side in SIDES:
         yield from _compare_tls(side, before, desired)
     yield from _compare_settings(before, desired)
-    yield from _compare_fencing(desired, observed)
 
 
 def _compare_tls(side: Side, before: ServerSettings, desired: Desired) -> t.Iterator[PlannedChange]:
@@ -84,13 +83,20 @@ def _compare_settings(before: ServerSettings, desired: Desired) -> t.Iterator[Pl
         yield PlannedChange("protection-off", f"setting {name}", (desired.host,), description, warning=warning)
 
 
-def _compare_fencing(desired: Desired, observed: ObservedHost) -> t.Iterator[PlannedChange]:
-    had_fencing = has_fencing(observed.files.unit, desired.service)
-    if has_fencing(desired.unit, desired.service) == had_fencing:
+def list_fencing_changes(desired: Desired, observed: ObservedHost) -> t.Iterator[PlannedChange]:
+    """Yield the change in fencing when an existing server gets the desired unit, with or without a restart."""
+    if observed.unused or not observed.environment:
         return
-    if had_fencing:
+    units, hosts = (observed.files.unit, desired.unit), (desired.host,)
+    was_on, is_on = (has_fencing(unit, desired.service) for unit in units)
+    was_strict, is_strict = (has_strict_fencing(unit, desired.service) for unit in units)
+    if was_on and not is_on:
         warning = "Fencing goes off: after a restore, members that return can serve clients and cause a split brain."
-        yield PlannedChange("fencing-off", "fencing", (desired.host,), "goes off", warning=warning)
-    else:
+        yield PlannedChange("fencing-off", "fencing", hosts, "goes off", warning=warning)
+    elif is_on and not was_on:
         description = "goes on, and stops the member if a restore has replaced its cluster"
-        yield PlannedChange("fencing-on", "fencing", (desired.host,), description)
+        yield PlannedChange("fencing-on", "fencing", hosts, description)
+    elif is_strict and not was_strict:
+        yield PlannedChange("fencing-on", "strict fencing", hosts, "goes on, so that voters also wait for strangers")
+    elif was_strict and not is_strict:
+        yield PlannedChange("fencing-off", "strict fencing", hosts, "goes off, and fencing on proof stays")

@@ -76,7 +76,7 @@ def ask(url: str, settings: t.Mapping[str, str], seconds: float = TIMEOUT_SECOND
 
 def check_member(server: Server, seconds: float = TIMEOUT_SECONDS) -> ObservedFence:
     places = str(server.data), str(server.data / "member" / "wal")
-    return observe_fencing("test", *places, server.environment, str, is_running=False, seconds=seconds)
+    return observe_fencing("test", *places, server.environment, str, is_strict=True, is_running=False, seconds=seconds)
 
 
 @pytest.mark.parametrize(

@@ -39,7 +39,7 @@ class Design:
     dns_hosts: int = 0
     has_dns_on_members: bool = False
     is_static: bool = False
-    has_fencing: bool = False
+    fencing: bool | None = None
     uses_docker: bool = False
     version: str = VERSION
 
@@ -60,8 +60,8 @@ class Fleet:
 
         names = self._create_hosts("etcd", design.members + design.proxies)
         self.cluster = Cluster(self.hosts, len(names), directory, {"etcd_tls": True, "etcd_version": design.version})
-        if design.has_fencing:
-            self.cluster.variables["etcd_fencing"] = True
+        if design.fencing is not None:
+            self.cluster.variables["etcd_fencing"] = design.fencing
         if design.uses_docker:
             image = f"file://{_IMAGE_DIRECTORY}/{design.version}.tar"
             self.cluster.variables.update(etcd_deployment="docker", etcd_image_sources=[image])

@@ -83,16 +83,18 @@ SURVIVOR, LOST_HOSTS = "etcd2", ("etcd1", "etcd3")
 STATIC = Design(members=3, is_static=True)
 WITH_DNS = Design(members=3, dns_hosts=2, has_dns_on_members=True)
 LOST_MAJORITIES = (
-    LostMajority("dns-fencing", dataclasses.replace(WITH_DNS, has_fencing=True), keeps_running=False),
-    LostMajority("dns-reused-name", WITH_DNS, keeps_running=True, new_hosts=("etcd3",)),
-    LostMajority("static", STATIC, keeps_running=False),
+    LostMajority("dns-fencing", WITH_DNS, keeps_running=False),
+    LostMajority(
+        "dns-reused-name", dataclasses.replace(WITH_DNS, fencing=False), keeps_running=True, new_hosts=("etcd3",)
+    ),
+    LostMajority("static", dataclasses.replace(STATIC, fencing=False), keeps_running=False),
     LostMajority(
         "static-fencing-docker",
-        dataclasses.replace(STATIC, has_fencing=True, uses_docker=True, version=ETCD_3_5),
+        dataclasses.replace(STATIC, uses_docker=True, version=ETCD_3_5),
         keeps_running=True,
     ),
-    LostMajority("discovery", Design(members=3), keeps_running=True),
-    LostMajority("discovery-fencing", Design(members=3, has_fencing=True, version=ETCD_3_7), keeps_running=False),
+    LostMajority("discovery", Design(members=3, fencing=False), keeps_running=True),
+    LostMajority("discovery-fencing", Design(members=3, fencing=True, version=ETCD_3_7), keeps_running=False),
 )
 
 
@@ -167,13 +169,14 @@ def test_a_lost_majority_comes_back_and_joins(loss: LostMajority, shared_fleet: 
             fleet.enter(name, fleet.create_machine())
         summary = read_last_summary(fleet.cluster.play("quorum.etcd.restore", etcd_restore="survivors"))
         assert all(f"{host.address}:2380" in summary for host in lost)
-        assert ("fencing" in summary) == loss.design.has_fencing
+        has_fencing = loss.design.fencing is not False
+        assert ("fencing" in summary) == has_fencing
         acknowledged |= write_key(fleet, "after-the-restore")
         if loss.design.dns_hosts:
             fleet.cluster.site()  # drops the names of the lost members
 
         (machines.reconnect if loss.keeps_running else machines.power_on)(lost)
-        if loss.design.has_fencing:
+        if has_fencing:
             check_servers_are_fenced(fleet, lost, may_have_run=loss.keeps_running)
             names = {host.address: name for name, host in zip(LOST_HOSTS, lost)}
         else:

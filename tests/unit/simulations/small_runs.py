@@ -81,6 +81,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.small_world import (
     STRANGER,
     Backup,
     Data,
+    Fencing,
     Listed,
     Machine,
     Quorum,
@@ -166,6 +167,7 @@ class _Sight(t.NamedTuple):
     answers: tuple[fencing.Answer, ...] | None
     servers: tuple[ServerAtLeftBehindAddress, ...]
     is_for_restore: bool
+    fencing_mode: Fencing
 
 
 def _look(world: World, inventory: t.Iterable[int], *, is_for_restore: bool = False) -> tuple[_Sight, ...]:
@@ -181,7 +183,7 @@ def _look_at(world: World, machine: Machine, *, is_for_restore: bool) -> _Sight:
     machine = machine._replace(backups=frozenset())  # Only ``choose_latest_backup`` looks at the backups.
     data = machine.data or (machine.staged if is_for_restore else NO_DATA)
     if not data:
-        return _Sight(machine._replace(staged=NO_DATA), "", None, (), is_for_restore)
+        return _Sight(machine._replace(staged=NO_DATA), "", None, (), is_for_restore, world.fencing_mode)
     leader_id = next((_choose_leader(world, each) for each in world.quorums if machine.number in each.numbers), "")
     answers = ask_peers(world, machine) if world.has_fencing and machine.has_unit else None
     asked = _choose_addresses(data, is_healthy=bool(leader_id), is_for_restore=is_for_restore)
@@ -190,7 +192,7 @@ def _look_at(world: World, machine: Machine, *, is_for_restore: bool) -> _Sight:
         for answer in (ask_peer(world, machine, peer) for peer in asked)
         if answer.cluster_id or answer.rejection
     )
-    return _Sight(machine._replace(doubts=()), leader_id, answers, servers, is_for_restore)
+    return _Sight(machine._replace(doubts=()), leader_id, answers, servers, is_for_restore, world.fencing_mode)
 
 
 def _choose_leader(world: World, serving: Quorum) -> str:
@@ -231,7 +233,7 @@ def _observe(layout: Layout, sight: _Sight) -> ObservedHost:
     fence = None
     if sight.answers is not None:
         next_start = None if is_running else fencing.Start(NOW)
-        fence = judge_answers(describe_member(data), record, sight.answers, next_start)
+        fence = judge_answers(describe_member(data, sight.fencing_mode), record, sight.answers, next_start)
         fence = dataclasses.replace(fence, watcher=fencing.RUNNING if is_running else "")
     files = ObservedFiles(desired.environment, None, UNIT, desired.release) if machine.has_unit else ObservedFiles()
     return ObservedHost(
@@ -359,7 +361,7 @@ class _Round(t.NamedTuple):
     """
 
     command: Command
-    has_fencing: bool
+    fencing_mode: Fencing
     restore_count: int = 0
     recorded_ids: tuple[str, ...] = ()
     is_first: bool = True
@@ -414,7 +416,8 @@ def _plan_from_sights(layout: Layout, sights: tuple[_Sight, ...], this_round: _R
         allow_data_loss=command.allow_data_loss,
         failover_to=failover_to,
         datacenter=layout.datacenter(numbers[0]),
-        fencing=this_round.has_fencing,
+        fencing=this_round.fencing_mode is not Fencing.OFF,
+        fences_on_proof=this_round.fencing_mode is Fencing.ON_PROOF,
         again=not this_round.is_first,
         targets=this_round.targets,
     )
@@ -446,7 +449,7 @@ def _clock(this_round: _Round) -> float:
 
 
 def _next_round(this_round: _Round, made: Plan) -> _Round:
-    return _Round(this_round.command, this_round.has_fencing, is_first=False, targets=made.targets)
+    return _Round(this_round.command, this_round.fencing_mode, is_first=False, targets=made.targets)
 
 
 # --- Runs ---
@@ -454,7 +457,7 @@ def _next_round(this_round: _Round, made: Plan) -> _Round:
 
 def run(layout: Layout, world: World, command: Command, *, may_be_interrupted: bool = False) -> list[Outcome]:
     """Return the ways in which a run can end. A refused run has no outcome."""
-    first = _Round(command, world.has_fencing)
+    first = _Round(command, world.fencing_mode)
     if first.restores:
         first = first._replace(restore_count=world.restore_count, recorded_ids=world.recorded_ids)
     planned = _plan(layout, world, first)

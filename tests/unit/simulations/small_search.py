@@ -37,6 +37,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.small_world import (
     WAITING,
     Backup,
     Data,
+    Fencing,
     Listed,
     Machine,
     Quorum,
@@ -57,7 +58,7 @@ class Scenario(t.NamedTuple):
     """The machines, and the commands among which the user chooses at any time."""
 
     layout: Layout
-    has_fencing: bool
+    fencing_mode: Fencing
     commands: tuple[Command, ...]
 
 
@@ -104,7 +105,7 @@ class _Event(t.NamedTuple):
     is_successful: bool = False
 
 
-def restore_scenario(inventory: tuple[int, ...], *, has_fencing: bool, reuses_names: bool = False) -> Scenario:
+def restore_scenario(inventory: tuple[int, ...], fencing_mode: Fencing, *, reuses_names: bool = False) -> Scenario:
     """Return a scenario in which the user plans to restore the cluster on ``inventory``, without machines 2 and 3.
 
     :param reuses_names: whether the new machines get the member names of machines 2 and 3.
@@ -129,7 +130,7 @@ def restore_scenario(inventory: tuple[int, ...], *, has_fencing: bool, reuses_na
     else:
         everything = tuple(sorted({*PREVIOUS, *inventory}))
         commands += [Command(SITE, everything), Command(SITE, everything, replace=lost_names)]
-    return Scenario(layout, has_fencing, tuple(dict.fromkeys(commands)))
+    return Scenario(layout, fencing_mode, tuple(dict.fromkeys(commands)))
 
 
 def failover_scenario(standby_numbers: tuple[int, ...]) -> Scenario:
@@ -145,7 +146,7 @@ def failover_scenario(standby_numbers: tuple[int, ...]) -> Scenario:
         Command(SITE, everything, allow_data_loss=True),
         Command(SITE, standby_numbers, remove=primary_names),
     )
-    return Scenario(layout, True, commands)
+    return Scenario(layout, Fencing.STRICT, commands)
 
 
 def search(scenario: Scenario, bounds: Bounds, *, stop_at_rule: int | None = None) -> SearchResult:
@@ -180,7 +181,7 @@ def _make_first_world(scenario: Scenario) -> World:
     ]
     machines = [machine._replace(backups=frozenset({Backup(_FIRST_CLUSTER_ID)})) for machine in machines]
     machines += [Machine(number) for number in range(len(members) + 1, len(layout.names) + 1)]
-    return World(tuple(machines), scenario.has_fencing, (_FIRST_CLUSTER_ID,))
+    return World(tuple(machines), scenario.fencing_mode, (_FIRST_CLUSTER_ID,))
 
 
 # --- Events ---
@@ -360,7 +361,7 @@ def _check_latest_cluster(world: World, *, is_cut_off: bool) -> t.Iterator[Viola
     listed = [world.machine(member.number) for machine in started for member in machine.data.members]
     has_stranger = any(machine.state == STRANGER and machine.is_cut_off == is_cut_off for machine in listed)
     serving = [machine for machine in started if world.serves(machine.number)]
-    if not serving and not has_stranger:
+    if not serving and not (has_stranger and world.fencing_mode is Fencing.STRICT):
         yield Violation(MAJORITY_RETURNS, "a majority that was never replaced does not serve")
     # The only voter of a cluster has no second clock that confirms a short absence.
     for machine in serving if has_stranger and len(serving) > 1 else ():

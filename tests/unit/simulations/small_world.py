@@ -11,6 +11,7 @@ check their peers. ``fencing_world`` has the real TLS handshakes, and ``simulati
 
 from __future__ import annotations
 
+import enum
 import functools
 import json
 import typing as t
@@ -26,6 +27,12 @@ SHORT_ABSENCE_SECONDS, LONG_ABSENCE_SECONDS = 60.0, 86_400.0
 
 # The states of a machine. With all but the first two states, the machine is on.
 OFF, STRANGER, STOPPED, FENCED, WAITING, RUNNING = "off", "stranger", "stopped", "fenced", "waiting", "running"
+
+
+class Fencing(enum.Enum):
+    """The mode of fencing of all machines."""
+
+    OFF, ON_PROOF, STRICT = "off", "on proof", "strict"
 
 
 class Listed(t.NamedTuple):
@@ -120,11 +127,15 @@ class World(t.NamedTuple):
     """
 
     machines: tuple[Machine, ...]
-    has_fencing: bool
+    fencing_mode: Fencing
     served_ids: tuple[str, ...]
     restore_count: int = 0
     recorded_ids: tuple[str, ...] = ()
     dropped: frozenset[int] = frozenset()
+
+    @property
+    def has_fencing(self) -> bool:
+        return self.fencing_mode is not Fencing.OFF
 
     def machine(self, number: int) -> Machine:
         return self.machines[number - 1]
@@ -216,7 +227,7 @@ def replicate(world: World, serving: Quorum, members: t.Sequence[Listed] | None 
 
 
 @functools.lru_cache(maxsize=None)
-def describe_member(data: Data, absence_seconds: float = LONG_ABSENCE_SECONDS) -> fencing.LocalMember:
+def describe_member(data: Data, mode: Fencing, absence_seconds: float = LONG_ABSENCE_SECONDS) -> fencing.LocalMember:
     """Return what fencing reads about the member in this data."""
     return fencing.LocalMember(
         data.cluster_id,
@@ -226,6 +237,7 @@ def describe_member(data: Data, absence_seconds: float = LONG_ABSENCE_SECONDS) -
         needs_run=bool(data.note.time),
         voter_count=len(data.voter_ids),
         last_write=NOW - absence_seconds,
+        is_strict=mode is Fencing.STRICT,
     )
 
 
@@ -262,7 +274,7 @@ def start(
         return world.stop(number)
     if not world.has_fencing:
         return world.stop(number, RUNNING)
-    member, answers = describe_member(machine.data, absence_seconds), ask_peers(world, machine)
+    member, answers = describe_member(machine.data, world.fencing_mode, absence_seconds), ask_peers(world, machine)
     if fencing.reason_to_stop(member, answers):
         return world.stop(number, FENCED)
     # The doubts are dated back, because more than a minute passes between two events.
@@ -274,7 +286,7 @@ def start(
 
 def _watch(world: World, machine: Machine, *, has_permit: bool) -> World:
     """Check a running member once, as its watcher does."""
-    member, answers = describe_member(machine.data), ask_peers(world, machine)
+    member, answers = describe_member(machine.data, world.fencing_mode), ask_peers(world, machine)
     if fencing.reason_to_stop(member, answers):
         return world.stop(machine.number, FENCED)
     if not has_permit and fencing.is_restore_pending(member, answers):

@@ -36,21 +36,26 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.small_search import 
     restore_scenario,
     search,
 )
+from ansible_collections.quorum.etcd.tests.unit.simulations.small_world import Fencing
 
 pytestmark = pytest.mark.long
 
-FENCED, UNFENCED = restore_scenario((1, 4), has_fencing=True), restore_scenario((1, 4), has_fencing=False)
-NAMESAKES = restore_scenario((1, 4, 5), has_fencing=False, reuses_names=True)
+STRICT, UNFENCED = restore_scenario((1, 4), Fencing.STRICT), restore_scenario((1, 4), Fencing.OFF)
+ON_PROOF = restore_scenario((1, 4), Fencing.ON_PROOF)
+NAMESAKES = restore_scenario((1, 4, 5), Fencing.OFF, reuses_names=True)
 
 # Each scenario has its bounds for each change, and its bounds for the soak test.
 SEARCHES: dict[str, tuple[Scenario, list[Bounds], list[Bounds]]] = {
-    "one new machine, fencing": (FENCED, [Bounds(2, 2)], [Bounds(2, 3), Bounds(3, 2)]),
+    "one new machine, strict": (STRICT, [Bounds(2, 2)], [Bounds(2, 3), Bounds(3, 2)]),
+    "one new machine, on proof": (ON_PROOF, [Bounds(2, 2)], [Bounds(2, 3), Bounds(3, 2)]),
     "one new machine": (UNFENCED, [Bounds(2, 2)], [Bounds(2, 3), Bounds(3, 2)]),
-    "two new machines, fencing": (restore_scenario((1, 4, 5), has_fencing=True), [Bounds(2, 1)], [Bounds(2, 2)]),
+    "two new machines, strict": (restore_scenario((1, 4, 5), Fencing.STRICT), [Bounds(2, 1)], [Bounds(2, 2)]),
     "two new machines with the previous names": (NAMESAKES, [Bounds(2, 1), Bounds(1, 4)], [Bounds(2, 2)]),
-    "only the survivor, fencing": (restore_scenario((1,), has_fencing=True), [Bounds(2, 2)], [Bounds(2, 4)]),
-    "absent hosts, fencing": (restore_scenario(PREVIOUS, has_fencing=True), [Bounds(1, 3)], [Bounds(2, 3)]),
-    "absent hosts": (restore_scenario(PREVIOUS, has_fencing=False), [Bounds(1, 3)], [Bounds(2, 3)]),
+    "only the survivor, strict": (restore_scenario((1,), Fencing.STRICT), [Bounds(2, 2)], [Bounds(2, 4)]),
+    "only the survivor, on proof": (restore_scenario((1,), Fencing.ON_PROOF), [Bounds(2, 2)], [Bounds(2, 4)]),
+    "absent hosts, strict": (restore_scenario(PREVIOUS, Fencing.STRICT), [Bounds(1, 3)], [Bounds(2, 3)]),
+    "absent hosts, on proof": (restore_scenario(PREVIOUS, Fencing.ON_PROOF), [Bounds(1, 3)], [Bounds(2, 3)]),
+    "absent hosts": (restore_scenario(PREVIOUS, Fencing.OFF), [Bounds(1, 3)], [Bounds(2, 3)]),
     "one standby member": (failover_scenario((4,)), [Bounds(2, 1), Bounds(1, 3)], [Bounds(2, 2)]),
     "two standby members": (failover_scenario((4, 5)), [Bounds(1, 2)], [Bounds(2, 1), Bounds(1, 3)]),
 }
@@ -85,12 +90,12 @@ def find_shortest_history(scenario: Scenario, bounds: Bounds, rule: int) -> tupl
 
 def test_the_search_finds_a_boot_that_completes_a_restore(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fencing_rules, "is_restore_pending", lambda *_arguments: False)
-    assert len(find_shortest_history(FENCED, Bounds(2, 1), ONLY_A_RUN_DECIDES)) == 3
+    assert len(find_shortest_history(STRICT, Bounds(2, 1), ONLY_A_RUN_DECIDES)) == 3
 
 
 def test_the_search_finds_a_site_that_completes_a_restore_without_consent(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(planner, "check_completion", lambda _view: ())
-    assert len(find_shortest_history(FENCED, Bounds(2, 2), ONLY_A_RUN_DECIDES)) == 4
+    assert len(find_shortest_history(STRICT, Bounds(2, 2), ONLY_A_RUN_DECIDES)) == 4
 
 
 def test_the_search_finds_a_restore_that_drops_its_own_record(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -103,12 +108,20 @@ def test_the_search_finds_a_restore_that_drops_its_own_record(monkeypatch: pytes
 
 def test_the_search_finds_a_stranger_that_blocks_a_reboot(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fencing_rules, "_was_briefly_away", lambda *_arguments: False)
-    assert len(find_shortest_history(FENCED, Bounds(1, 0), MAJORITY_RETURNS)) == 1
+    assert len(find_shortest_history(STRICT, Bounds(1, 0), MAJORITY_RETURNS)) == 1
+
+
+def test_the_search_finds_a_stranger_that_blocks_a_cold_start(monkeypatch: pytest.MonkeyPatch) -> None:
+    describe_member = small_world.describe_member
+    monkeypatch.setattr(
+        small_world, "describe_member", lambda data, _mode, *absence: describe_member(data, Fencing.STRICT, *absence)
+    )
+    assert len(find_shortest_history(ON_PROOF, Bounds(2, 0), MAJORITY_RETURNS)) == 3
 
 
 def test_the_search_finds_an_earlier_restore_that_stops_a_later_restore(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(small_runs, "_record_successor_id", lambda world, _restored_id: world)
-    assert find_shortest_history(restore_scenario((1,), has_fencing=True), Bounds(2, 2), MAJORITY_RETURNS)
+    assert find_shortest_history(restore_scenario((1,), Fencing.STRICT), Bounds(2, 2), MAJORITY_RETURNS)
 
 
 def test_the_search_finds_a_repeated_removal_that_drops_a_namesake(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -126,4 +139,4 @@ def test_the_search_finds_advice_to_repeat_a_replaced_restore(monkeypatch: pytes
 
 def test_the_search_finds_the_choice_of_a_pending_restore(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(restore_source, "find_unused_ids", lambda _observed: set())
-    assert len(find_shortest_history(FENCED, Bounds(2, 1), NO_WAY_BACK)) == 2
+    assert len(find_shortest_history(STRICT, Bounds(2, 1), NO_WAY_BACK)) == 2

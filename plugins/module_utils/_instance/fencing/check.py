@@ -69,7 +69,7 @@ class Inquiry:
 
 
 def prepare_inquiry(
-    data_dir: str, wal_dir: str, environment: t.Mapping[str, str], on_host: t.Callable[[str], str]
+    data_dir: str, wal_dir: str, environment: t.Mapping[str, str], on_host: t.Callable[[str], str], *, is_strict: bool
 ) -> Inquiry | None:
     """Read the member's data and TLS files. Return ``None`` if the member has no data, and so nothing to fence.
 
@@ -81,6 +81,7 @@ def prepare_inquiry(
         if not segments(wal_dir):
             return None
         member, peers = _read_membership(data_dir, wal_dir, environment)
+        member = dataclasses.replace(member, is_strict=is_strict)
         return Inquiry(member, peers, build_context(peer_connection(environment, on_host)))
     except (QuorumError, *_READ_ERRORS) as error:
         reason = error.message if isinstance(error, QuorumError) else str(error)
@@ -103,6 +104,7 @@ def observe_fencing(
     *,
     is_running: bool,
     seconds: float,
+    is_strict: bool = True,
 ) -> ObservedFence:
     """Ask the other members once, and return the state of fencing that a run observes, except for the watcher.
 
@@ -113,7 +115,7 @@ def observe_fencing(
     """
     record = read_record(data_dir)
     try:
-        inquiry = prepare_inquiry(data_dir, wal_dir, environment, on_host)
+        inquiry = prepare_inquiry(data_dir, wal_dir, environment, on_host, is_strict=is_strict)
     except DataError as error:
         return ObservedFence(record, problems=(error.message,))
     if inquiry is None:

@@ -2,13 +2,14 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the record of left-behind members for a cluster that has a quorum, and keep these members fenced."""
+"""Plan the record of left-behind members for a cluster that has a quorum, and check that they stay fenced."""
 
 from __future__ import annotations
 
 import dataclasses
 import typing as t
 
+from ....module_utils._core.left_behind_members import LeftBehindMember, without_fencing
 from ....module_utils._core.model import Desired, FenceRecord, Member
 from ..hosts.matching import match_members
 from ..hosts.removal_targets import read_record
@@ -39,6 +40,8 @@ def with_merged_fence_record(view: ClusterView, proxies: t.Sequence[Desired]) ->
     merged, has_fencing = read_record(view, [*view.desired, *proxies]), view.options.has_fencing
     if not has_fencing and not merged.members:
         return view, None
+    if view.options.fences_on_proof and _explain_end_of_fencing(view):
+        merged = without_fencing(merged)
     taken = find_taken_addresses(view.observed.values(), view.cluster_id)
     # A host that does not become a member is decommissioned.
     taken |= list_desired_addresses(view.desired, view.observed) | _list_vacated_addresses(view, proxies)
@@ -71,24 +74,55 @@ def _list_members_after_run(view: ClusterView) -> list[Member | Desired]:
 def check_left_behind_members_stay_fenced(view: ClusterView, record: FenceRecord | None) -> t.Iterator[Message]:
     """Yield warnings and refusals about the members in the fence record that have not rejoined.
 
-    Some member must keep an address that the fenced members know, because they learn at these addresses that they have
-    to stop.
+    The fenced members learn that they have to stop from a member whose address they know and whose certificate they
+    trust. Strict fencing keeps such an address. Fencing on proof restricts no change, and only warns.
     """
-    members, staying = view.known_members, _list_members_after_run(view)
-    left_behind = find_left_behind_in_record(record, [*members, *staying]) if record is not None else []
+    present = [*view.known_members, *_list_members_after_run(view)]
+    left_behind = find_left_behind_in_record(record, present) if record is not None else []
     if left_behind and not view.options.again:
         yield PlanWarning(describe_left_behind_members(left_behind))
+    if view.options.fences_on_proof:
+        yield from _warn_of_end_of_fencing(view, left_behind)
+        return
     labels = [member.label for member in left_behind if member.is_fenced]
     if not labels:
         return
-    known_to_left_behind = merge_records(view.observed.values(), view.cluster_id)
-    witnesses = find_members_at_recorded_addresses(known_to_left_behind, members)
-    if witnesses and not find_members_at_recorded_addresses(known_to_left_behind, staying):
+    witnesses = _find_last_witnesses(view)
+    if witnesses:
         option = format_remove_option(view.options.remove, labels)
         yield make_refusal("lost-members-unfenced", ", ".join(labels), witnesses=", ".join(witnesses), option=option)
-    if any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired):
+    if _changes_any_peer_tls(view):
         yield PlanWarning(
             f"the TLS settings for peers change. If {', '.join(labels)} and this cluster no longer accept each "
             "other's certificates, fencing keeps the left-behind members from starting, but cannot stop them if they "
             "run"
         )
+
+
+def _warn_of_end_of_fencing(view: ClusterView, left_behind: t.Iterable[LeftBehindMember]) -> t.Iterator[Message]:
+    """Warn of the left-behind members that fencing on proof would stop before this run, but not after it."""
+    unfenced = merge_records(view.observed.values(), view.cluster_id).unfenced
+    members = [str(member) for member in left_behind if not member.is_fenced and member.peer_address not in unfenced]
+    reason = _explain_end_of_fencing(view)
+    if members and reason:
+        yield PlanWarning(f"after this run, fencing may no longer stop {', '.join(members)}, because {reason}")
+
+
+def _explain_end_of_fencing(view: ClusterView) -> str:
+    """Return why left-behind members may not recognize the cluster after this run, or an empty string."""
+    witnesses = _find_last_witnesses(view)
+    if witnesses:
+        return f"the cluster gives up the last address that they know, on {', '.join(witnesses)}"
+    return "the TLS settings for peers change" if _changes_any_peer_tls(view) else ""
+
+
+def _find_last_witnesses(view: ClusterView) -> list[str]:
+    """Return the members at addresses that the left-behind members know, if the run gives up all these addresses."""
+    record = merge_records(view.observed.values(), view.cluster_id)
+    if find_members_at_recorded_addresses(record, _list_members_after_run(view)):
+        return []
+    return find_members_at_recorded_addresses(record, view.known_members)
+
+
+def _changes_any_peer_tls(view: ClusterView) -> bool:
+    return any(changes_peer_tls(desired, view.observed[desired.host]) for desired in view.desired)

@@ -65,6 +65,7 @@ class Machine(http.server.ThreadingHTTPServer):
         self.member = LocalMember(OWN)
         self.main_pid = 0
         self.is_readable = True
+        self.unit = "--unit=etcd-fence "
         self.checks = 0
         self.doubt = ""
         self.commands: list[list[str]] = []
@@ -95,6 +96,7 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[Machi
             "run_command": machine.run_command,
             "write_wait_reason": lambda _service, _invocation_id, reason: setattr(machine, "doubt", reason),
             "_prepare_inquiry_from_options": machine.prepare,
+            "_read_unit": lambda _service: machine.unit,
             "_DOUBT_PAUSE_SECONDS": 0.01,
             "_WATCH_INTERVAL_SECONDS": 0.05,
             "_START_TIMEOUT_SECONDS": SILENCE_SECONDS,
@@ -203,6 +205,24 @@ def test_only_an_idle_member_with_a_stranger_sends_a_heartbeat(
         poll_until(lambda: len(machine.commands) >= count, bool, LIMIT_SECONDS, 0.005)
         machine.wait_for_checks()
         assert [command[-2:] for command in machine.commands] == [["heartbeat", "/etc/etcd"]] * count
+
+
+def test_fencing_on_proof_neither_waits_for_a_stranger_nor_sends_a_heartbeat(machine: Machine) -> None:
+    machine.member = LocalMember(OWN, is_strict=False)
+    assert start_in_thread(lambda: fence.main("", [])).result(LIMIT_SECONDS) == 0
+    with watching(machine):
+        assert not machine.commands
+    assert machine.commands == [["systemctl", "stop", "--no-block", "etcd.service"]]
+    assert fence.main("", []) == fence.EXIT_FENCED
+
+
+def test_the_watcher_ends_without_a_stop_when_the_unit_loses_fencing(machine: Machine) -> None:
+    machine.answer = OWN
+    watcher = start_in_thread(lambda: fence.main("", ["--watch"]))
+    machine.wait_for_checks()
+    machine.unit = ""
+    assert watcher.result(LIMIT_SECONDS) == 0
+    assert not machine.commands
 
 
 def test_an_unreadable_file_does_not_keep_a_member_down(machine: Machine) -> None:

@@ -83,6 +83,7 @@ def summary(servers: t.Sequence[ObservedServer]) -> str:
         ({"cluster": "orders: eu"}, {"etcd_cluster_name": "orders: eu"}),
         ({"config_dir": "/etc/orders", "connections": TLS}, {"etcd_config_dir": "/etc/orders"}),
         ({"fencing": True}, {"etcd_fencing": True}),
+        ({"fencing": False}, {"etcd_fencing": False}),
         ({"shutdown_wait": 30}, {"etcd_shutdown_wait": 30}),
         ({"user": "kv", "group": "root"}, {"etcd_user": "kv", "etcd_group": "root"}),
         ({"release": f"/srv/releases/{VERSION}"}, {"etcd_release_dir": "/srv/releases"}),

@@ -12,7 +12,12 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
-from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest, has_fencing
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import (
+    digest,
+    has_fencing,
+    has_strict_fencing,
+    unit_changes,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import (
     check_fencing,
     voting_datacenters,
@@ -143,8 +148,9 @@ def test_invalid_data_center_variables_are_errors(specs: list[MemberSpec], expec
 
 
 @pytest.mark.parametrize("deployment", ["systemd", "docker", "podman"])
-def test_only_members_in_a_data_center_have_a_fence(deployment: str) -> None:
-    without, fenced = (render_unit(spec(deployment=deployment, datacenter=name)).splitlines() for name in ("", "fra"))
+def test_strict_fencing_only_adds_a_condition_and_a_watcher(deployment: str) -> None:
+    without = render_unit(spec(deployment=deployment, version="3.4.37")).splitlines()
+    fenced = render_unit(spec(deployment=deployment, datacenter="fra")).splitlines()
     added = [line for line in fenced if line not in without]
     assert [line for line in fenced if line not in added] == without
     condition, *watch = [line for line in added if not line.startswith("#")]
@@ -154,7 +160,7 @@ def test_only_members_in_a_data_center_have_a_fence(deployment: str) -> None:
 
 
 def test_the_sandbox_of_the_fencing_watcher_restarts_no_member() -> None:
-    fence = render_template("fence.conf", config_dir="/etc/etcd", service="etcd", description="Fencing")
+    fence = render_template("fence.conf", config_dir="/etc/etcd", service="etcd", description="Fencing", mode="")
     released = "".join(line for line in fence.splitlines(keepends=True) if not line.startswith("  --property="))
     assert "ProtectSystem=strict" in fence
     assert digest(fence) == digest(released)
@@ -164,13 +170,28 @@ def test_the_sandbox_of_the_fencing_watcher_restarts_no_member() -> None:
     ("datacenter", "fencing", "expected"),
     [("", None, False), ("", True, True), ("fra", None, True), ("fra", True, True), ("fra", False, False)],
 )
-def test_fencing_follows_the_data_center_unless_it_is_set(
+def test_strict_fencing_follows_the_data_center_unless_it_is_set(
     datacenter: str, fencing: bool | None, expected: bool
 ) -> None:
     member = desired_member(spec(datacenter=datacenter, fencing=fencing))
-    assert has_fencing(member.unit, "etcd") == expected
+    assert has_strict_fencing(member.unit, "etcd") == expected
+    assert has_fencing(member.unit, "etcd") == (fencing is not False)
     assert ("ETCD_MAX_LEARNERS" in member.environment) == bool(datacenter)
     assert datacenter or "data center" not in member.unit
+
+
+@pytest.mark.parametrize("variables", [{"deployment": "procfile"}, {"version": "3.4.37"}], ids=["Procfile", "etcd 3.4"])
+def test_the_default_yields_where_fencing_cannot_work(variables: dict[str, str]) -> None:
+    assert not has_fencing(desired_member(spec(**variables)).unit, "etcd")
+    assert not list(check_fencing([spec(**variables)]))
+
+
+@pytest.mark.parametrize("deployment", ["systemd", "docker", "podman"])
+def test_fencing_on_proof_goes_on_and_off_without_a_restart(deployment: str) -> None:
+    on, off = (render_unit(spec(deployment=deployment, fencing=fencing)) for fencing in (None, False))
+    assert digest(on) == digest(off) == digest(render_unit(spec(deployment=deployment, version="3.4.37")))
+    assert [(change.before, change.after) for change in unit_changes(on, off)] == [("off", "on")]
+    assert [(change.before, change.after) for change in unit_changes(off, on)] == [("on", "off")]
 
 
 def test_the_default_value_of_fencing_restarts_no_member_with_a_data_center() -> None:

@@ -152,10 +152,11 @@ def test_a_restore_on_empty_hosts_has_the_tls_mode_of_its_original(variables: Va
 
 
 @pytest.mark.parametrize(
-    ("fencing", "unfenced", "keeps_ca"), [(True, (), True), (True, ("10.9.0.1:2380",), False), (False, (), False)]
+    ("fencing", "unfenced", "keeps_ca"),
+    [(True, (), True), (True, ("10.9.0.1:2380",), False), (None, (), False), (False, (), False)],
 )
-def test_only_fenced_left_behind_members_hold_up_a_ca_rotation(
-    fencing: bool, unfenced: tuple[str, ...], keeps_ca: bool
+def test_only_strictly_fenced_left_behind_members_hold_up_a_ca_rotation(
+    fencing: bool | None, unfenced: tuple[str, ...], keeps_ca: bool
 ) -> None:
     fence = ObservedFence(FenceRecord({"lost": "https://10.9.0.1:2380"}, unfenced=unfenced))
     observed = {"etcd1": dataclasses.replace(blank_host(), fence=fence)}

@@ -18,7 +18,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_chang
     list_warnings,
     merge_hosts,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.protection import list_protection_changes
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.protection import (
+    list_fencing_changes,
+    list_protection_changes,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_changes import list_step_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.text import plan_text
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import CHANGED, Scene
@@ -165,7 +168,7 @@ def test_a_new_server_loses_no_protection() -> None:
 )
 def test_a_change_of_fencing_is_announced(before: str, after: str, code: str) -> None:
     scene = Scene().change(1, "files", unit=before)
-    (change,) = list_protection_changes(dataclasses.replace(scene.desired[0], unit=after), scene.observed["etcd1"])
+    (change,) = list_fencing_changes(dataclasses.replace(scene.desired[0], unit=after), scene.observed["etcd1"])
     assert (change.code, bool(change.warning)) == (code, code == "fencing-off")
 
 

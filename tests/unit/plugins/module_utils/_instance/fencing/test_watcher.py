@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 TEMPLATE = Path(ROOT, "plugins/plugin_utils/_desired/units/fence.conf").read_text(encoding="utf-8")
 UNIT = (
-    TEMPLATE.format(config_dir="/etc/etcd", service="etcd", description="Does the other data center serve?")
+    TEMPLATE.format(config_dir="/etc/etcd", service="etcd", mode="", description="Does the other data center serve?")
     + "ExecStart=/bin/sh -c 'etcd'\n"
 )
 INACTIVE = "ActiveState=inactive\n"

@@ -130,6 +130,31 @@ def test_the_last_address_that_the_left_behind_members_know_stays() -> None:
     assert after_failover().plan(datacenter="ams", remove=("etcd2",)).turns
 
 
+@pytest.mark.parametrize(
+    ("desired", "remove"),
+    [
+        pytest.param({}, ("etcd1",), id="removal"),
+        pytest.param({"peer_urls": ("http://10.0.7.1:2380",)}, (), id="address"),
+        pytest.param({"settings": {"ETCD_PEER_TRUSTED_CA_FILE": "/new/ca.crt"}}, (), id="CA"),
+    ],
+)
+def test_fencing_on_proof_restricts_no_change_but_says_once_who_becomes_unfenced(
+    desired: dict[str, t.Any], remove: tuple[str, ...]
+) -> None:
+    options = {"fencing": True, "fences_on_proof": True, "remove": remove}
+    made = after_failover().set_desired(1, **desired).plan(**options)
+    assert warnings_with(made, "no longer stop", "fra1")
+    assert made.fence_record is not None
+    assert made.fence_record.unfenced == ("10.9.0.1:2380",)
+    repeated = after_failover(made.fence_record).set_desired(1, **desired).plan(**options)
+    assert (warnings_with(repeated, "no longer stop"), repeated.fence_record) == ([], made.fence_record)
+
+
+def test_other_changes_keep_left_behind_members_fenced_on_proof() -> None:
+    made = after_failover().set_desired(0, settings=CHANGED).plan(fencing=True, fences_on_proof=True, remove=("etcd2",))
+    assert (warnings_with(made, "no longer stop"), made.fence_record) == ([], RECORD)
+
+
 def test_other_tls_files_cause_a_warning() -> None:
     scene = after_failover().set_desired(0, settings={"ETCD_PEER_TRUSTED_CA_FILE": "/new/ca.crt"})
     assert warnings_with(scene.plan(datacenter="ams"), "TLS", "fra1")

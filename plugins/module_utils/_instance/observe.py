@@ -64,7 +64,7 @@ from .._core.settings.exposure import list_open_client_urls
 from .._core.settings.flags import variable_for_flag
 from .._core.settings.named_files import list_needed_directories
 from .._core.settings.server_settings import ServerSettings
-from .._core.settings.unit import has_fencing, is_managed_stateless_unit
+from .._core.settings.unit import has_fencing, has_strict_fencing, is_managed_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
 from .._data_directory.disks import observe_disks
@@ -407,6 +407,7 @@ def _observe_fence(
         data.wal_path,
         files.environment or {},
         host_path_mapper(instance, files.unit or ""),
+        is_strict=has_strict_fencing(files.unit, instance.service),
         is_running=process is not None,
         seconds=_FENCE_TIMEOUT_SECONDS,
     )

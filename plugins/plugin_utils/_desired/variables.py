@@ -234,8 +234,10 @@ class MemberSpec:
 
     @property
     def has_fencing(self) -> bool:
-        """Whether the member's unit has fencing."""
-        return self.has_strict_fencing
+        """Whether the member's unit has fencing. The default yields to a Procfile and to etcd 3.4."""
+        version = Version.parse_or_none(self.version)
+        is_possible = self.deployment != "procfile" and (version is None or version >= MIN_FENCING_VERSION)
+        return self.has_strict_fencing or (self.fencing is None and is_possible)
 
     @property
     def has_strict_fencing(self) -> bool:

@@ -1007,7 +1007,7 @@ Members that join, move or leave:
 
   lost-members-unfenced:
     page: |
-      No member would keep an address that the
+      With strict fencing, no member would keep an address that the
       [left-behind members](../guides/datacenters.md#if-the-lost-data-center-never-returns) know, so they could cause a
       split brain.
     reason: >-

@@ -34,8 +34,11 @@ argument_specs:
       etcd_fencing:
         description:
           - Whether members stop themselves if a restore has replaced their cluster while they were away.
-          - If the variable is not set, fencing is on wherever O(etcd_datacenter) is set. Two data centers need fencing.
-          - Requires etcd 3.5 or newer, and does not work with a Procfile. A change restarts the members one at a time.
+          - If the variable is not set, a member stops on proof of a newer cluster, and fencing is strict wherever
+            O(etcd_datacenter) is set. A Procfile and etcd 3.4 then have no fencing.
+          - V(true) makes fencing strict. Voters then also wait for unidentified servers, and runs keep an address and a
+            CA that left-behind members know. Turning strict fencing on or off restarts the members one at a time.
+          - V(false) turns fencing off, which is not possible with two data centers.
         type: bool
         version_added: 1.5.0
       etcd_switchover_to:

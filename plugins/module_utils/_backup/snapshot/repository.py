@@ -21,8 +21,8 @@ import typing as t
 
 from ..._core.backup_config import BackupConfig
 from ..._core.backup_schedule import RepositoryProof
+from ..._machine.executables import find_executable
 from ..._machine.files import read_text, write_atomically
-from .binaries import find_executable
 from .directory import is_safe, make_directory
 from .files import RepositoryMissing, Snapshot, SnapshotError
 from .metrics import remove_metrics, write_gauges

@@ -23,11 +23,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot impor
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import (
     Binaries,
     failure_reason,
-    find_executable,
     instance_binaries,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import DAMAGED, SnapshotError
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import scheduled_binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig, UnmanagedServer
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
@@ -133,17 +131,6 @@ def test_a_snapshot_may_take_as_long_as_it_needs(tmp_path: Path) -> None:
 )
 def test_the_reason_for_a_failure_is_extracted_from_stderr(output: str, reason: str) -> None:
     assert failure_reason(output, 2) == reason
-
-
-def test_restic_is_found_where_sudo_hides_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Red Hat's secure_path has no /usr/local/bin."""
-    (tmp_path / "restic").write_text('#!/bin/sh\necho \'{"id": "a"}\'\n')
-    (tmp_path / "restic").chmod(0o755)
-    monkeypatch.setenv("PATH", "/nowhere")
-    monkeypatch.setattr(binaries, "_USUAL_PATH", f"{tmp_path}:/usr/bin:/bin")
-    assert find_executable("restic") == str(tmp_path / "restic")
-    assert find_executable("no-such-binary") == ""
-    assert Restic("etcd", {}).identify() == "a"
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root has privileges to protect")

@@ -257,7 +257,8 @@ def measure_all(snapshot: Path, key_count: int) -> list[Measurement]:
     logs = ROOT / ".cache" / "logs" / "bench" / f"large-{size_mib}"
     shutil.rmtree(logs, ignore_errors=True)
     with lab(["etcd1", "etcd2", "etcd3"]) as hosts:
-        cluster = Cluster(hosts, len(hosts), logs, {"etcd_settings": {"quota-backend-bytes": QUOTA_BYTES}})
+        variables = {"etcd_settings": {"quota-backend-bytes": QUOTA_BYTES}, "etcd_backup_every": "off"}
+        cluster = Cluster(hosts, len(hosts), logs, variables)
         benchmark = Benchmark(cluster, key_count, copy_seconds)
         benchmark.restore(snapshot)
         snapshot.unlink()

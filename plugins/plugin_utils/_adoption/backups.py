@@ -72,10 +72,13 @@ def _settings(schedule: ObservedSchedule) -> dict[str, object]:
     """Return the variables for ``backup.json``. If that file is damaged, a schedule with defaults keeps the secrets."""
     if not (schedule.every and schedule.keep):
         return {"etcd_backup_every": _INTERVAL_IF_UNKNOWN}
-    return {
+    intervals = {
         "etcd_backup_every": format_duration(schedule.every),
-        "etcd_backup_keep": format_duration(schedule.keep),
         "etcd_backup_log_every": format_duration(schedule.log_every) if schedule.log_every else 0,
+    }
+    return {
+        **({} if schedule.default else intervals),
+        "etcd_backup_keep": format_duration(schedule.keep),
         "etcd_backup_dir": schedule.directory,
         "etcd_backup_metrics_dir": schedule.metrics_dir,
     }

@@ -24,6 +24,7 @@ VARIABLES: dict[str, t.Any] = {
     "data_dir": "/var/lib/etcd",
     "config_dir": "/etc/etcd",
     "service": "etcd",
+    "backup_every": "",
 }
 
 DISCOVERY: dict[str, t.Any] = {"bootstrap": "discovery"}

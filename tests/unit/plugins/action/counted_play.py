@@ -20,6 +20,7 @@ from ansible.playbook.task import Task
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action import observe
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import ObservedSchedule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import decode, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.compat import raw_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import evaluate_variable
@@ -30,6 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import Wo
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 
 SIZE = 3
+_DEFAULT_SCHEDULE = ObservedSchedule(default=True, differences=())
 SETTINGS = {"etcd_version": "3.6.16", "etcd_tls": False}
 
 
@@ -80,7 +82,10 @@ class Play:
             for host, address in self._addresses.items()
         ]
         assert run(world, list(map(desired_member, specs)), PlanOptions("etcd")) == "bootstrap"
-        self.answers = {host.name: {"server": encode(world.observe(host))} for host in world.hosts}
+        observed = {
+            host.name: dataclasses.replace(world.observe(host), schedule=_DEFAULT_SCHEDULE) for host in world.hosts
+        }
+        self.answers = {name: {"server": encode(each)} for name, each in observed.items()}
         self.hosts = list(self._addresses)
         self._hostvars = HostVars({host: {} for host in self.hosts})
         self._variables = variables

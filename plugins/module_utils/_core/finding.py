@@ -148,6 +148,11 @@ KINDS = {
     "certificate-expiring": Kind(
         "a certificate expires soon", "Run quorum.etcd.site before then, or renew the certificate if it is your own."
     ),
+    "application-certificate-expiring": Kind(
+        "an application needs a new certificate",
+        "Run the application's task quorum.etcd.client_certificate. The record may be stale, if the certificate was "
+        "renewed from another clone or by a job.",
+    ),
     "ca-rotation-unfinished": Kind(
         "a CA rotation is unfinished",
         "Once quorum.etcd.site has succeeded on all members, and all applications have new certificates, remove any "

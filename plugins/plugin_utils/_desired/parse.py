@@ -222,6 +222,17 @@ def _to_string_tuple(value: t.Any) -> tuple[str, ...]:
     return tuple(_to_string(item) for item in to_list(value))
 
 
+def to_strings(value: t.Any) -> tuple[str, ...]:
+    """Convert a value to a tuple, and raise ``ValueError`` for an item that YAML has not left a string.
+
+    YAML reads ``0100`` as 64, and ``12:34`` as 754.
+    """
+    items = to_list(value)
+    if not all(isinstance(item, str) for item in items):
+        raise ValueError("an item is not a quoted string")
+    return tuple(map(str, items))
+
+
 class _Reader(t.NamedTuple):
     """A function that converts a variable's value, and a description of valid values (``kind``) for errors."""
 
@@ -239,6 +250,7 @@ _READERS: dict[object, _Reader] = {
 # The fields that have several spellings.
 _NORMALIZERS: dict[str, t.Callable[[t.Any], t.Any]] = {
     "version": _to_version,
+    "revoked_certificates": to_strings,
     "upgrade_through": lambda value: tuple(map(_to_version, to_list(value))),
     **dict.fromkeys(fields_with(Parsed.AS_DIRECTORY), _to_directory),
 }

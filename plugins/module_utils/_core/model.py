@@ -685,6 +685,7 @@ class InternalObservations:
     history: t.Optional[ObservedHistory] = None  # only observed for a nearly full database
     data_difference: t.Optional[Comparison] = None  # what a backup on this host has found
     backup_disk: t.Optional[ObservedDisk] = None  # only observed with backups, or with a desired schedule
+    schedule_obstacle: str = ""  # why a host without a backup schedule cannot get the default schedule
     backup_usage: BackupUsage = dataclasses.field(default_factory=BackupUsage)
 
 

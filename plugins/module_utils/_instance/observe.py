@@ -304,6 +304,7 @@ def observe(
             access_marker=observe_marker(instance.config_dir, process),
             backup_disk=backups.disk,
             backup_usage=backups.usage,
+            schedule_obstacle="" if schedule else _observe_schedule_obstacle(backup, backups, release_path),
             record_without_fencing=None if fence else record,
             servers_at_left_behind_addresses=servers_at_left_behind_addresses,
             stored_members=stored,
@@ -580,6 +581,15 @@ def _observe_schedule(
     directory = "" if backups.problem else wanted.directory
     desired = DesiredSchedule(wanted.schedule_digests, wanted.keep_seconds, directory, instance.owner)
     return compare_schedule(schedule, desired, data.cluster_id)
+
+
+def _observe_schedule_obstacle(wanted: BackupQuery | None, backups: _Backups, release_path: str) -> str:
+    """Return why the host cannot get the desired schedule, or an empty string."""
+    if wanted is None or not wanted.schedule_digests or backups.problem:
+        return ""
+    from .schedule_obstacle import find_schedule_obstacle
+
+    return find_schedule_obstacle(wanted.directory, release_path)
 
 
 def _observe_backup(

@@ -143,6 +143,13 @@ def test_the_schedule_is_kept() -> None:
     }
 
 
+def test_the_default_schedule_stays_the_default() -> None:
+    daily = dataclasses.replace(SCHEDULE, every=86400, log_every=0, default=True)
+    assert not content(managed(schedule=daily)).get("vars")
+    moved = dataclasses.replace(daily, directory="/srv/backups")
+    assert content(managed(schedule=moved))["vars"] == {"etcd_backup_dir": "/srv/backups"}
+
+
 def test_secrets_become_variables_and_the_summary_says_where_they_are() -> None:
     servers = managed(schedule=dataclasses.replace(SCHEDULE, variables=SECRETS), config_dir="/etc/orders")
     variables = content(servers, user="admin")["vars"]

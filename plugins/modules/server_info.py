@@ -1163,6 +1163,11 @@ server:
           description: The bytes that are allocated for the WAL files in the directory.
           type: int
           sample: 128000000
+        size:
+          description: The size of the file system in bytes. V(null) if the file system has no size.
+          type: int
+          sample: 53687091200
+          version_added: 2.0.0
     auth_enabled:
       description:
         - Whether authentication is enabled.

@@ -453,6 +453,7 @@ class ObservedDisk:
     in_memory: bool = False
     free: t.Optional[int] = None
     wal_size: int = 0
+    size: t.Optional[int] = None
 
 
 @dataclasses.dataclass(frozen=True)

@@ -11,7 +11,7 @@ import typing as t
 from ..._controller_state.tls.trust_changes import DesiredCas
 from ..._planner.plan import HostPlan, Plan
 from ..._planner.planned_changes import PlannedChange, merge_hosts
-from ..._planner.protection import list_protection_changes
+from ..._planner.protection import list_fencing_changes, list_protection_changes
 from ..end_watches import list_marker_changes
 from ..plan_users import list_user_changes
 from ..split_by_host import Cluster
@@ -43,6 +43,7 @@ def list_changes(planned: PlannedCluster) -> tuple[PlannedChange, ...]:
             *_list_installations(planned),
             *list_restic_installations(planned.cluster, planned.hosts),
             *_list_effects_of_starts(planned),
+            *_list_effects_of_units(planned),
             *(change for host in planned.hosts for change in list_proxy_removals(host)),
             *planned.proxy_changes,
             *list_user_changes(planned.cluster, planned.plan, planned.hosts),
@@ -74,6 +75,13 @@ def _list_effects_of_starts(planned: PlannedCluster) -> t.Iterator[PlannedChange
         if any(own is not None and own.step.starts for own in host.steps):
             yield from list_protection_changes(host.desired, observed[host.desired.host])
             yield from planned.cas.list_changes(host.desired, observed)
+
+
+def _list_effects_of_units(planned: PlannedCluster) -> t.Iterator[PlannedChange]:
+    """Yield the changes in fencing, which take effect when a step writes the unit."""
+    for host in planned.hosts:
+        if any(own is not None and (own.step.starts or own.step.action == "sync_files") for own in host.steps):
+            yield from list_fencing_changes(host.desired, planned.cluster.observed[host.desired.host])
 
 
 def _list_further_changes(planned: PlannedCluster) -> t.Iterator[PlannedChange]:

@@ -55,6 +55,7 @@ class PlanRecord:
     :ivar ca_files_advice: what to do with the CA files that the run has changed.
     :ivar ca_rotation_advice: the step of a CA rotation that follows if the run succeeds.
     :ivar ca_failure_advice: how a CA rotation continues if the run fails.
+    :ivar rejected_clients: which clients the members have rejected since they restarted with other CAs.
     :ivar replaces_cluster: whether the run is a restore or a failover that replaces a cluster. The summary adds
         what the hosts have found in the snapshot.
     :ivar restored_peer_urls: the peer URLs of the members that start with restored data.
@@ -74,6 +75,7 @@ class PlanRecord:
     ca_files_advice: str = ""
     ca_rotation_advice: str = ""
     ca_failure_advice: str = ""
+    rejected_clients: str = ""
     replaces_cluster: bool = False
     restored_peer_urls: tuple[str, ...] = ()
     restores_copy: bool = False

@@ -60,6 +60,7 @@ def described(number: int, **changes: t.Any) -> dict[str, t.Any]:
         "version": "3.6.16",
         "release": "/opt/etcd/3.6.16",
         "unit": UNIT,
+        "backup_every": "",
         "data_dir": "/var/lib/etcd",
         "config_dir": "/etc/etcd",
         "service": "etcd",

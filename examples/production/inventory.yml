@@ -18,9 +18,6 @@ etcd:
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true
 
-    # Members that return after a restore stop themselves, if a restored member has an address that they know.
-    etcd_fencing: true
-
     etcd_auth: true
     etcd_auth_password: "{{ vault_root_password }}"
     etcd_users:

@@ -84,7 +84,7 @@ def test_the_loss_and_the_return_of_a_majority(tmp_path: Path) -> None:
 
         for host in lost:
             host.run("systemctl start --no-block etcd")
-        eventually(lambda: all(host.run("etcdctl put greeting lost", check=False) for host in lost), "a split brain")
+        eventually(lambda: all("is not started" in host.run("journalctl --unit=etcd") for host in lost), "fencing")
         walkthrough.follow(common_tasks.REJOIN)
 
         Cluster(hosts, len(hosts), tmp_path, {}).check()

@@ -11,6 +11,7 @@ import dataclasses
 import grp
 import os
 import pwd
+import re
 import stat
 import typing as t
 
@@ -80,12 +81,13 @@ class Owner:
         Older systemd releases do not support a group whose name differs from the user's name, so ``groupadd`` and
         ``useradd`` are the fallback for that case.
 
-        :param home: the user's home directory. It is ignored unless it is an absolute path without whitespace.
+        :param home: the user's home directory. It is ignored unless it is an absolute path without whitespace or a
+            colon, which separates the fields of ``/etc/passwd``.
         :raises DataError: the file cannot be written.
         :raises ServiceError: the user or group still does not exist.
         """
         path = os.path.join(sysusers_dir, f"{self.user}.conf")
-        home = home if home.startswith("/") and not any(character.isspace() for character in home) else "-"
+        home = home if re.fullmatch(r"/[^\s:]*", home) else "-"
         lines = [f'u {self.user} {"-" if self.group == self.user else "-:" + self.group} "etcd" {home}\n']
         if self.group != self.user:
             lines.insert(0, f"g {self.group} -\n")

@@ -131,6 +131,7 @@ def test_only_links_of_root_are_followed(
     [
         (Owner("etcd", "etcd"), "/var/lib/etcd", 'u etcd - "etcd" /var/lib/etcd\n'),
         (Owner("etcd", "db"), "/var/lib/etcd", 'g db -\nu etcd -:db "etcd" /var/lib/etcd\n'),
+        (Owner("etcd", "etcd"), "/with:colon", 'u etcd - "etcd" -\n'),
         (Owner("etcd", "etcd"), "/with blank", 'u etcd - "etcd" -\n'),
     ],
 )

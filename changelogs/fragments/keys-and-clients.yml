@@ -23,7 +23,15 @@ breaking_changes:
     wildcard names.
   - kv, kv_info, kv lookup - ``kv`` refuses a key with a value above 32 MiB. JSON values may be nested 100 levels deep;
     read and write deeper values as text.
+  - dnsmasq role - a string in ``dnsmasq_records`` is split at its line breaks, because records contain commas. To keep
+    several options that commas have separated, write them as a list.
+  - etcd role, backup_schedule - scheduled backups refuse an environment variable such as ``$USER`` in
+    ``etcd_backup_dir`` or ``path``. The schedule took it literally, whereas the playbooks expanded it. Choose a path
+    without the variable, and move the snapshots there.
 bugfixes:
+  - dnsmasq role - ``dnsmasq_config`` may contain spaces, quotes and ``%``. A relative path or an environment variable,
+    with which the service could not start, is refused.
+  - etcd role - a colon in ``etcd_data_dir`` no longer makes the creation of the service user fail.
   - etcd role - a member's certificate above 32 KiB is no longer reported as missing, and replaced in every run.
   - etcd role - a variable that is given as a string with thousands of nested brackets causes an error instead of a
     traceback.

@@ -12,6 +12,7 @@ description:
   - Variables from an INI inventory, from C(-e NAME=VALUE) and from a vault are strings. The roles of this collection
     use this filter to convert such strings to lists and dictionaries.
   - An empty variable becomes an empty list or dictionary, and so does V(false).
+  - O(type=lines) gives a list like O(type=list), but splits a string at its line breaks instead of its commas.
   - With O(type=text), the values V(false), V(no), V(off), V(none) and V(0) become an empty string, whether they are
     booleans or strings. You can use these values to turn a variable off.
 positional: type
@@ -26,6 +27,7 @@ options:
     type: str
     choices:
       - list
+      - lines
       - dict
       - text
     required: true
@@ -51,7 +53,7 @@ import typing as t
 
 
 def typed(value: t.Any, type: str) -> t.Any:  # noqa: A002 - the name of its option
-    """Convert a variable's value to the type ``list``, ``dict`` or ``text``.
+    """Convert a variable's value to the type ``list``, ``lines``, ``dict`` or ``text``.
 
     Error messages do not contain the value, which may be a secret from a vault.
     """
@@ -60,7 +62,7 @@ def typed(value: t.Any, type: str) -> t.Any:  # noqa: A002 - the name of its opt
     from ..plugin_utils._desired.parse import TYPES
 
     if type not in TYPES:
-        raise FilterFailed(f"{type!r} is not a supported type. Use {' or '.join(TYPES)}.")
+        raise FilterFailed(f"{type!r} is not a supported type. Use one of: {', '.join(TYPES)}.")
     try:
         return TYPES[type](value)
     except ValueError as error:

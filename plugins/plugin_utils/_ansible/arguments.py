@@ -15,6 +15,7 @@ from ansible.errors import AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.validation import check_type_int
 
+from .._desired.literal_paths import dnsmasq_errors
 from .._desired.parse import TYPES
 from .._desired.proxy import proxy_errors
 from .._desired.quantities import advise_on_number, unit_of_variable
@@ -30,8 +31,8 @@ from .task_variables import TaskVariables, templates_used_by, variables_used_by
 VERSION = "etcd_version"
 
 _MAX_SHOWN_CHARACTERS = 60
-# Additional checks, by role. The variables of the other roles are checked by the planner and the modules.
-_CHECKS_BY_ROLE = {"proxy": proxy_errors}
+# Additional checks, by role. The variables of the role etcd are checked by the planner.
+_CHECKS_BY_ROLE = {"dnsmasq": dnsmasq_errors, "proxy": proxy_errors}
 # The variables that only the playbooks read.
 _PLAYBOOK_VARIABLES = ("etcd_inventory_group", "etcd_dns_group")
 # Variables whose values are never shown. no_log is not an option, because with it, Ansible before 2.19 rejects

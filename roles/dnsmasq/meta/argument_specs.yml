@@ -91,7 +91,9 @@ argument_specs:
         type: path
         default: /etc/hosts
       dnsmasq_records:
-        description: Additional lines for the dnsmasq configuration, such as V(txt-record=example.com,hello).
+        description:
+          - Additional lines for the dnsmasq configuration, such as V(txt-record=example.com,hello).
+          - A string is split at its line breaks, and not at commas.
         type: list
         elements: str
         default: []

@@ -7,7 +7,7 @@ __dnsmasq_domains: "{{ dnsmasq_etcd_domains | quorum.etcd.typed('list') }}"
 __dnsmasq_nameservers: "{{ dnsmasq_nameservers | quorum.etcd.typed('list') }}"
 __dnsmasq_state: "{{ dnsmasq_state }}"
 # On members, the playbook site replaces this value with the lines that the DNS hosts have.
-__dnsmasq_other_records: "{{ dnsmasq_records | quorum.etcd.typed('list') }}"
+__dnsmasq_other_records: "{{ dnsmasq_records | quorum.etcd.typed('lines') }}"
 
 # The playbook site replaces this value to name its DNS hosts, and to defer removals until the members have changed.
 __dnsmasq_usage: "{{ lookup('quorum.etcd.dns_usage') }}"

@@ -10,6 +10,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.formats.unit_file import list_values, unquote_arguments
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 
 
@@ -38,6 +39,35 @@ def test_an_invalid_domain_is_reported() -> None:
     result = roles.dns_names(dnsmasq_etcd_domains=[{"domain": "example.com"}])
     assert result["failed"]
     assert "servers" in result["msg"]
+
+
+def test_the_path_of_the_configuration_is_one_argument() -> None:
+    path = """/etc/100%n "of" it's\\ a$.conf"""
+    unit = "\n".join(roles.rendered("dnsmasq", "dnsmasq.service.j2", ansible_managed="", dnsmasq_config=path))
+    assert """ "--conf-file=/etc/100%%n \\"of\\" it's\\\\ a$$.conf" """ in unit
+    for directive in ("ExecStartPre", "ExecStart"):
+        assert f"--conf-file={path}" in unquote_arguments(list_values(unit, directive)[0])
+
+
+def test_an_ordinary_path_is_not_quoted() -> None:
+    """A changed unit would restart dnsmasq."""
+    lines = roles.rendered("dnsmasq", "dnsmasq.service.j2", ansible_managed="")
+    assert "ExecStartPre=/usr/sbin/dnsmasq --test --conf-file=/etc/dnsmasq-etcd.conf" in lines
+
+
+@pytest.mark.parametrize("variable", ["dnsmasq_config", "dnsmasq_hosts_file"])
+@pytest.mark.parametrize("path", ["/etc/$USER/a", "/etc/${USER}", "~/a", "a", "/etc/a\nUser=b"])
+def test_a_path_that_the_service_would_read_differently_is_refused(variable: str, path: str) -> None:
+    result = roles.dns_names(dnsmasq_addresses="hosts-file", **{variable: path})
+    assert result["failed"]
+    assert variable in result["msg"]
+
+
+@pytest.mark.parametrize(
+    "lines", [["txt-record=example.com,hello"], ["txt-record=example.com,hello", "cname=a.example.com,b.example.com"]]
+)
+def test_records_in_a_string_keep_their_commas(lines: list[str]) -> None:
+    assert roles.dns_names(dnsmasq_records="\n".join(lines))["records"].splitlines() == lines
 
 
 def test_the_service_never_gives_up() -> None:

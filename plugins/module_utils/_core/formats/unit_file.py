@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Parse unit files and drop-ins as systemd does. This module does no I/O."""
+"""Parse unit files and drop-ins as systemd does, and quote their commands. This module does no I/O."""
 
 from __future__ import annotations
 
 import re
+import shlex
 import typing as t
 
 _COMMENT = re.compile(r"^[ \t]*[#;].*\n?", re.MULTILINE)
@@ -30,6 +31,7 @@ _DEPENDENCIES = (
 )
 # An empty assignment to any directive with one of these prefixes resets all directives with that prefix.
 _FAMILIES = ("Assert", "Condition")
+_PLAIN_ARGUMENT = re.compile(r"[A-Za-z0-9%+,./:=@_$\[\]-]+")
 
 
 class Directive(t.NamedTuple):
@@ -61,6 +63,20 @@ def parse_unit(text: str, path: str = "") -> t.Iterator[Directive]:
 def list_values(text: str, name: str) -> list[str]:
     """Return the effective values of a directive in a single unit file."""
     return [directive.value for directive in effective_directives(parse_unit(text)) if directive.name == name]
+
+
+def quote_argument(text: str) -> str:
+    """Return the word of a command line such as ``ExecStart=`` that passes ``text`` to the program unchanged."""
+    word = text.replace("%", "%%").replace("$", "$$")
+    if _PLAIN_ARGUMENT.fullmatch(word):
+        return word
+    escaped = word.replace("\\", "\\\\").replace('"', '\\"')
+    return f'"{escaped}"'
+
+
+def unquote_arguments(command: str) -> list[str]:
+    """Split a command line whose words are plain or come from ``quote_argument``."""
+    return [word.replace("%%", "%").replace("$$", "$") for word in shlex.split(command)]
 
 
 def list_comments(text: str) -> list[str]:

@@ -8,10 +8,9 @@ from __future__ import annotations
 
 import dataclasses
 import os
-import re
 
 from ..._core.errors import InvalidInput
-from ..._core.formats.unit_file import list_values
+from ..._core.formats.unit_file import list_values, unquote_arguments
 from ..._core.model import RunCommand
 from ..._core.settings.unit import is_managed_stateless_unit
 from ..._deployment.stateless import Outcome, ServiceContext, ensure_running, remove
@@ -86,8 +85,8 @@ class Dedicated:
         """Return the configuration file that the installed unit reads, which may be a previous path."""
         unit = self._world.service.unit() or ""
         commands = list_values(unit, "ExecStart") if is_managed_stateless_unit(unit) else []
-        match = re.search(r" --conf-file=(\S+)", " ".join(commands))
-        return match[1] if match else self._path
+        options = (word.partition("=") for command in commands for word in unquote_arguments(command))
+        return next((path for option, _equals, path in options if option == "--conf-file"), self._path)
 
     def remove(self) -> tuple[str, Outcome]:
         """Remove the configuration and the service. Return the previous configuration and the service's outcome.

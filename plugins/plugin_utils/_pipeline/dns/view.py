@@ -20,7 +20,7 @@ from ..._ansible.hosts import OBSERVED, VariablesOf
 from ..._ansible.injected_facts import read_trusted_hosts, read_trusted_variables
 from ..._desired.dns_records import MISSING_FACTS, build_domain_records
 from ..._desired.host_addresses import dns_name, list_nameservers
-from ..._desired.parse import to_list
+from ..._desired.parse import to_lines, to_list
 from .inventory import Variables, evaluate_variable, read_members
 from .membership import DesiredNames
 from .plan import DnsView, HostReport, Participant
@@ -74,7 +74,7 @@ def read_view(
         nameservers=tuple(list_nameservers(serving, without_absent=True)),
         domains=tuple(domains),
         other_records=tuple(
-            line for host, own in serving if view.clients for line in _read_list(host, own, "dnsmasq_records")
+            line for host, own in serving if view.clients for line in _read_list(host, own, "dnsmasq_records", to_lines)
         ),
         absent_names=tuple(name for names in absent.values() for name in names),
         desired_names={
@@ -121,10 +121,12 @@ def _read_participant(host: str, variables: Variables, hostvars: t.Any, *, is_dn
     )
 
 
-def _read_list(host: str, variables: Variables, name: str) -> tuple[t.Any, ...]:
+def _read_list(
+    host: str, variables: Variables, name: str, convert: t.Callable[[t.Any], list[t.Any]] = to_list
+) -> tuple[t.Any, ...]:
     """Return the items of a list variable, which may be unset."""
     try:
-        return tuple(to_list(variables.get(name)))
+        return tuple(convert(variables.get(name)))
     except ValueError as error:
         raise InvalidInput(f"{host}: {name} is {error}.") from None
 

@@ -20,5 +20,5 @@ def test_a_value_that_may_be_vaulted_is_not_shown(value: t.Any) -> None:
 
 
 def test_an_unknown_type_is_an_error() -> None:
-    with pytest.raises(AnsibleError, match="Use list or dict"):
+    with pytest.raises(AnsibleError, match="list, lines, dict"):
         typed("a", "lists")

@@ -141,6 +141,8 @@ def test_the_served_configuration_is_found_after_a_change_of_its_path(dns: Dns) 
     assert dns.dedicated().find_config_path() == str(dns.config)
     dns.dedicated().serve("port=53\n", f"{UNIT.rstrip()} --conf-file=/etc/previous.conf -k\n", "", 53, timeout=5)
     assert dns.dedicated().find_config_path() == "/etc/previous.conf"
+    dns.dedicated().serve("port=53\n", f'{UNIT.rstrip()} "--conf-file=/etc/100%% a=b.conf"\n', "", 53, timeout=5)
+    assert dns.dedicated().find_config_path() == "/etc/100% a=b.conf"
 
 
 def test_after_a_killed_run_the_configuration_that_served_last_is_restored(dns: Dns) -> None:

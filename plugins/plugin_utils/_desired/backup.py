@@ -18,6 +18,7 @@ from ...module_utils._core.duration import DAY_SECONDS, HOUR_SECONDS, parse_dura
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings.envfile import render_quoted
 from .errors import make_validation_error
+from .literal_paths import check_literal_path
 from .parse import is_off
 from .unit import is_temporary, render_template
 from .variables import MemberSpec
@@ -69,8 +70,9 @@ def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.I
     ``every`` is the interval of snapshots, ``log_every`` the interval of WAL archiving, and ``keep`` the retention,
     each as a duration such as ``12h``. The subjects of the errors are ``every``, ``log_every``, ``keep`` and ``dir``.
     """
-    # Modules expand a leading ~ or $VARIABLE, but the unit of a scheduled backup does not.
-    if directory and not directory.startswith(("/",) if every else ("/", "~", "$")):
+    if directory and every:
+        yield from check_literal_path("dir", directory)
+    elif directory and not directory.startswith(("/", "~", "$")):
         yield ValidationError("dir", f"{directory!r} is not an absolute path.", "Set it to a directory on the hosts.")
     lengths = {"every": every, "keep": keep, "log_every": "" if is_off(log_every) else log_every}
     for name, value in lengths.items():

@@ -292,7 +292,7 @@ def _check_timeouts(spec: MemberSpec) -> t.Iterator[ValidationError]:
     ):
         if seconds < least:
             yield make_validation_error("timeout", variable, seconds=seconds, least=least)
-    if spec.shutdown_wait > 0 and spec.auth_user and not spec.backup_every and spec.deployment != "procfile":
+    if spec.shutdown_wait > 0 and spec.auth_user and spec.backup_every == "" and spec.deployment != "procfile":
         yield make_validation_error("etcd_shutdown_wait")
 
 

@@ -15,3 +15,9 @@
           - --unless-in-use
           - "{{ lookup('env', 'MOLECULE_SCENARIO_NAME') }}"
       changed_when: true
+
+    # Otherwise, the next converge refuses to replace the lost cluster with an empty cluster.
+    - name: Remove the controller's records, CAs and backups of the clusters
+      ansible.builtin.file:
+        path: "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/.etcd"
+        state: absent

@@ -7,13 +7,16 @@
 from __future__ import annotations
 
 import functools
+import typing as t
 import uuid
 
 from ..module_utils._core.errors import QuorumError
 from ..plugin_utils._ansible.action import Action, Result
-from ..plugin_utils._ansible.hosts import play_hosts
+from ..plugin_utils._ansible.excluded_hosts import with_excluded_hosts
+from ..plugin_utils._ansible.hosts import PlayHost, play_hosts
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter, require_linear_strategy
+from ..plugin_utils._controller_state.identification import has_served
 from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
 from ..plugin_utils._pipeline.changes.planned_work import continue_records
 from ..plugin_utils._pipeline.changes.proxy_unit import render_proxy_unit
@@ -21,7 +24,7 @@ from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run
 from ..plugin_utils._pipeline.plan_run import APPLY, evaluate_spec_again, fail_all_hosts, plan_run
 from ..plugin_utils._planner.member_options import with_advice_on_combining
-from ..plugin_utils._planner.plan import CONVERGE
+from ..plugin_utils._planner.plan import CONVERGE, RESTORE
 from ..plugin_utils._reports.findings.planned_remedies import PlannedMember, PlannedRemedies
 from ..plugin_utils._reports.protection import Protection, assess_clusters, encode_protection, format_protection
 from ..plugin_utils._reports.remaining_watches import assess_remaining_watches
@@ -86,6 +89,8 @@ class ActionModule(Action):
             return open_ca_directory(self._loader, self._templar, variables_of(host), path)
 
         hosts = play_hosts(arguments["hosts"], variables, variables_of)
+        building = _list_clusters_to_build(hosts, arguments["operation"])
+        hosts = with_excluded_hosts(hosts, building, self._task, variables, variables_of)
         return Run(
             arguments["operation"],
             hosts,
@@ -101,6 +106,14 @@ class ActionModule(Action):
             lambda host, plan: render_proxy_unit(self._loader, variables_of(host), plan),
             variables_of=variables_of,
         )
+
+
+def _list_clusters_to_build(hosts: t.Sequence[PlayHost], operation: str) -> set[str]:
+    """Return the clusters that the run may create or restore, which must never happen with a part of their hosts."""
+    clusters = {host.known.cluster for host in hosts}
+    if operation != CONVERGE:
+        return clusters if operation == RESTORE else set()
+    return clusters - {host.known.cluster for host in hosts if host.observed is not None and has_served(host.observed)}
 
 
 def _find_continued_result(arguments: Result, variables: Result) -> Result:

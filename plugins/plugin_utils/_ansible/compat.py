@@ -121,6 +121,12 @@ def task_variables(task: t.Any, hostvars: t.Any, host: str) -> dict[str, t.Any]:
     return dict(hostvars._variable_manager.get_vars(play=task.play, host=inventory_host, task=task))
 
 
+def list_hosts_without_limit(task: t.Any, hostvars: t.Any) -> list[str]:
+    """Return the hosts that match the pattern of a task's play. All special variables are subject to ``--limit``."""
+    hosts = hostvars._inventory.get_hosts(task.play.hosts, ignore_limits=True, ignore_restrictions=True)
+    return [str(host.name) for host in hosts]
+
+
 def inventory_variables(hostvars: t.Any, host: str) -> dict[str, t.Any]:
     """Return the variables that the inventory source sets for a host and its groups. Host variables take precedence.
 

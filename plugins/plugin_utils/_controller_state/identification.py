@@ -12,6 +12,7 @@ import typing as t
 
 from ...module_utils._core.address import bracketed, is_host
 from ...module_utils._core.identity import peer_addresses
+from ...module_utils._core.model import ObservedHost
 from .._desired.tls import inventory_address
 from .._desired.variables import MemberLocation, MemberSpec, ObservedHosts, cluster_identity
 from .ownership_evidence import NamedCluster
@@ -34,4 +35,11 @@ def identify_cluster(
         cluster=name,
         inventories=tuple(sorted({os.path.basename(path) for path in inventory_files if path})),
         configured=configured,
+        is_empty=not any(has_served(observed[member.host]) for member in members),
     )
+
+
+def has_served(host: ObservedHost) -> bool:
+    """Return whether a host proves that its cluster has had a quorum. The data of a failed bootstrap does not."""
+    has_joined = host.data.initialised and host.files.bootstrap is None
+    return not host.unused and (has_joined or bool(host.local is not None and host.local.members))

@@ -44,6 +44,7 @@ from .ownership_evidence import (
     count_ties,
     is_from_version_1_0,
     is_unsupported_claim,
+    merge_record,
 )
 
 OWNER_FILE = "cluster.json"
@@ -98,7 +99,7 @@ def find_cluster_directory(
     """
     if not is_default_directory(path, cluster):
         return path, ""
-    directories = [read_directory(sibling) for sibling in _with_siblings(path)]
+    directories = [read_directory(sibling) for sibling in list_siblings(path)]
     choice = choose_directory(cluster, directories, accepts=accepts, is_used=is_used, restored=restored, signs=signs)
     if choice is None:
         restores_old_snapshot = not cluster.ids and restored is not None and is_from_version_1_0(restored)
@@ -118,7 +119,7 @@ def directory_of_copy(path: str, cluster: NamedCluster, is_used: t.Callable[[str
     """
     if not is_default_directory(path, cluster):
         return path
-    owners = {sibling: read_owner(sibling) for sibling in _with_siblings(path)}
+    owners = {sibling: read_owner(sibling) for sibling in list_siblings(path)}
     for sibling, owner in owners.items():
         is_there = owner is not None and set(cluster.inventory_addresses) <= set(owner.addresses)
         if is_there and compare_with_owner(cluster, read_directory(sibling)).verdict is Ownership.OWN:
@@ -160,7 +161,7 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
 
     :raises InvalidInput: the path can mean several clusters, and the inventory does not decide.
     """
-    recorded = {sibling: read_owner(sibling) for sibling in _with_siblings(path)} if f"/{HIDDEN}/pki/" in path else {}
+    recorded = {sibling: read_owner(sibling) for sibling in list_siblings(path)} if f"/{HIDDEN}/pki/" in path else {}
     owners = {directory: owner for directory, owner in recorded.items() if owner and is_default_directory(path, owner)}
     if not owners.keys() - {path} or (path in owners and os.path.basename(path) != owners[path].cluster):
         return path
@@ -247,14 +248,32 @@ def record_successor_id(path: str, name: str, cluster_id: str) -> None:
         record_ids(path, dataclasses.replace(owner, ids=(*owner.ids, cluster_id)))
 
 
-def record_new_cluster_id(path: str, name: str, cluster_id: str) -> None:
-    """Complete the record that the plan of a bootstrap has written before the cluster had an ID.
+def record_first_start(path: str, name: str, cluster_id: str) -> None:
+    """Complete the record that the plan of a bootstrap has written, once a member of the new cluster serves.
 
-    :raises QuorumError: the record is damaged, or has changed since the plan.
+    :param cluster_id: the new ID. It is empty if the record already has the ID, from an interrupted bootstrap.
+    :raises QuorumError: the record is damaged.
     """
-    owner, ids = read_owner(path), known_ids([cluster_id])
-    if ids and owner is not None and owner.cluster == name:  # the user may have chosen another cluster's directory
-        claim(path, dataclasses.replace(owner, ids=ids))
+
+    def complete(owner: NamedCluster | None) -> NamedCluster | None:
+        if owner is None or owner.cluster != name:  # the user may have chosen another cluster's directory
+            return owner
+        return merge_record(dataclasses.replace(owner, ids=known_ids([cluster_id]) or owner.ids, is_empty=False), owner)
+
+    change_owner(path, complete)
+
+
+def change_owner(path: str, change: t.Callable[[NamedCluster | None], NamedCluster | None]) -> None:
+    """Replace a directory's record with the result of ``change``, if that differs. Write errors are ignored.
+
+    :raises InvalidInput: the record is damaged.
+    """
+    present = read_owner(path)
+    if change(present) != present:
+        with contextlib.suppress(OSError), _locked_for_change(path) as directory:
+            changed = change(read_owner(directory))
+            if changed is not None:
+                write_atomically(os.path.join(directory, OWNER_FILE), render_owner(changed), 0o644)
 
 
 def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
@@ -268,14 +287,14 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
     """
     present = read_owner(path)
     if not is_default_directory(path, cluster) or (
-        present and (not complete or _merge_record(cluster, present) == present)
+        present and (not complete or merge_record(cluster, present) == present)
     ):
         return
     with contextlib.suppress(OSError), _locked_for_change(path) as directory:
         present = read_owner(directory)
         if compare_with_owner(cluster, read_directory(path)).verdict is Ownership.FOREIGN:
             raise Refused(f"{path} now belongs to another cluster: {present}.", remedy="Run again.")
-        write_atomically(os.path.join(directory, OWNER_FILE), render_owner(_merge_record(cluster, present)), 0o644)
+        write_atomically(os.path.join(directory, OWNER_FILE), render_owner(merge_record(cluster, present)), 0o644)
 
 
 def assign_directory(path: str, cluster: NamedCluster) -> None:
@@ -285,15 +304,19 @@ def assign_directory(path: str, cluster: NamedCluster) -> None:
     """
     if not is_default_directory(path, cluster):
         return
-    for sibling in [read_directory(each) for each in _with_siblings(path)]:
+    former = None
+    for sibling in [read_directory(each) for each in list_siblings(path)]:
         is_claimed = sibling.owner is not None and cluster.claims_to_be(sibling.owner)
         if sibling.path != path and is_claimed and count_ties(cluster, sibling):
+            former = sibling.owner
             with contextlib.suppress(OSError), _locked_for_change(sibling.path) as own:
                 os.unlink(os.path.join(own, OWNER_FILE))
     present = read_owner(path)
     if present is None or not cluster.claims_to_be(present):
         with contextlib.suppress(OSError), _locked_for_change(path) as directory:
-            write_atomically(os.path.join(directory, OWNER_FILE), render_owner(cluster), 0o644)
+            # Empty hosts cannot report that the cluster has had data, so the previous record must say it.
+            record = merge_record(cluster, (former or present) if cluster.is_empty else None)
+            write_atomically(os.path.join(directory, OWNER_FILE), render_owner(record), 0o644)
 
 
 @contextlib.contextmanager
@@ -330,27 +353,17 @@ def claim_snapshot_directory(path: str, cluster: NamedCluster) -> None:
 
 
 def render_owner(owner: NamedCluster) -> str:
-    """Render the owner as JSON for ``cluster.json``, without the field ``configured``."""
-    recorded = {name: value for name, value in encode(owner).items() if name != "configured"}
+    """Render ``cluster.json``, without ``configured``, and with ``is_empty`` only if it matters."""
+    omitted = {"configured"} if owner.is_empty and owner.ids else {"configured", "is_empty"}
+    recorded = {name: value for name, value in encode(owner).items() if name not in omitted}
     return json.dumps(recorded, indent=1) + "\n"
 
 
-def _with_siblings(path: str) -> list[str]:
+def list_siblings(path: str) -> list[str]:
     """Return a path, followed by the paths of the other entries of its parent directory, except for dot files."""
     parent, name = os.path.split(path)
     others = [other for other in list_directory(parent) if other != name and not other.startswith(".")]
     return [os.path.join(parent, each) for each in (name, *others)]
-
-
-def _merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCluster:
-    """Return the cluster with the IDs and inventory files of the ``present`` record added.
-
-    The record of another cluster, such as a destroyed predecessor, adds nothing.
-    """
-    if present is None or not cluster.is_same(present):
-        return cluster
-    inventories = tuple(sorted({*cluster.inventories, *present.inventories}))
-    return dataclasses.replace(cluster, ids=known_ids((*cluster.ids, *present.ids)), inventories=inventories)
 
 
 def is_default_directory(path: str, cluster: NamedCluster) -> bool:

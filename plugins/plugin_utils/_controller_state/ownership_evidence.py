@@ -15,10 +15,11 @@ from __future__ import annotations
 
 import dataclasses
 import enum
+import os
 import typing as t
 
 from ...module_utils._core.address import url_host
-from ...module_utils._core.identity import Identity
+from ...module_utils._core.identity import Identity, known_ids
 
 
 @dataclasses.dataclass(frozen=True)
@@ -26,11 +27,13 @@ class NamedCluster(Identity):
     """A cluster's identity, with its name and the names of the inventory files that list its hosts.
 
     :ivar configured: the ``addresses`` that come from the inventory and not from the hosts. This field is not recorded.
+    :ivar is_empty: the cluster has no data to lose. In a record, it has never served, or it was destroyed.
     """
 
     cluster: str = ""
     inventories: tuple[str, ...] = ()
     configured: tuple[str, ...] = dataclasses.field(default=(), compare=False)
+    is_empty: bool = False
 
     def __str__(self) -> str:
         """Describe the cluster by members, addresses and inventory files: "a, b (at ADDRESS, ADDRESS; hosts.yml)"."""
@@ -40,6 +43,11 @@ class NamedCluster(Identity):
     def inventory_addresses(self) -> tuple[str, ...]:
         """The addresses that come from the inventory and not from the hosts, or else all addresses."""
         return self.configured or self.addresses
+
+    @property
+    def has_data(self) -> bool:
+        """Whether the cluster has served clients, and was not destroyed since."""
+        return bool(self.ids) and not self.is_empty
 
     def shares_id(self, other: NamedCluster) -> bool:
         """Return whether both clusters have a cluster ID in common."""
@@ -219,6 +227,44 @@ def compare_with_owner(cluster: NamedCluster, directory: Directory) -> Evidence:
         (Evidence.NOTHING_IN_COMMON, cluster.is_same(owner) is False),
     )
     return _first_that_applies(rules, otherwise=Evidence.INCONCLUSIVE)
+
+
+def is_record_of(
+    cluster: NamedCluster, directory: Directory, other_hosts: t.AbstractSet[str], *, trusts_file: bool = True
+) -> bool:
+    """Return whether a directory's record describes the cluster, even if the cluster has new, empty machines.
+
+    This decides about no keys, so it needs less evidence than ``compare_with_owner``.
+
+    :param other_hosts: the inventory's hosts that are not in the cluster.
+    :param trusts_file: whether it is enough that the same inventory file has a cluster of the same name.
+    """
+    owner = directory.owner
+    if owner is None or cluster.shares_id(owner):
+        return owner is not None
+    if owner.cluster != cluster.cluster:
+        return False
+    if cluster.shares_address(owner):
+        has_file_name = _overlap(map(os.path.basename, cluster.inventories), map(os.path.basename, owner.inventories))
+        return has_file_name or not belongs_to_other_inventory(cluster, directory)
+    is_other_group = bool(owner.members) and set(owner.members) <= other_hosts
+    has_file = _overlap(cluster.inventories, owner.inventories) and directory.is_original is not False
+    return trusts_file and has_file and not is_other_group and not (cluster.ids and owner.ids)
+
+
+def merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCluster:
+    """Return the cluster with the IDs and inventory files of the ``present`` record added.
+
+    The record of another cluster, such as a destroyed predecessor, adds nothing once the cluster has its own ID. Empty
+    hosts never make a record forget that its cluster has data.
+    """
+    ids, inventories = cluster.ids, cluster.inventories
+    if present is not None and cluster.is_same(present):
+        ids, inventories = known_ids((*ids, *present.ids)), tuple(sorted({*inventories, *present.inventories}))
+    elif present is not None and not ids:
+        ids = present.ids
+    is_empty = cluster.is_empty and bool(ids) and not (present is not None and present.has_data)
+    return dataclasses.replace(cluster, ids=ids, inventories=inventories, is_empty=is_empty)
 
 
 def is_unsupported_claim(cluster: NamedCluster, directory: Directory) -> bool:

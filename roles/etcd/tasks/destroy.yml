@@ -8,6 +8,12 @@
   block:
     - name: Observe, plan and apply
       ansible.builtin.import_tasks: converge.yml
+
+    - name: Record the destroyed clusters on the controller
+      quorum.etcd.record_destruction:
+        hosts: "{{ __etcd_hosts }}"
+      register: __etcd_task
+      run_once: true
   always:
     - name: Summarize the run
       ansible.builtin.import_tasks: summarize.yml

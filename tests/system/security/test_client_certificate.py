@@ -90,7 +90,8 @@ def test_a_forged_certificate_and_a_foreign_ca_for_peers_are_replaced(cluster: C
     forged = host.run(f"cat {MEMBER}/server.crt")
     assert "*.example.org" in cluster.site().output
     assert "example.org" not in host.run(f"openssl x509 -in {MEMBER}/server.crt -noout -text")
-    assert not any(forged in path.read_text() for path in Path(cluster.variables["etcd_tls_dir"]).iterdir())
+    files = filter(Path.is_file, Path(cluster.variables["etcd_tls_dir"]).rglob("*"))
+    assert not any(forged in path.read_text() for path in files)
     assert not restarted(before, cluster.servers())
 
 

@@ -14,11 +14,11 @@ import typing as t
 from ....module_utils._core.errors import QuorumError
 from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import OBSERVED
-from ..._controller_state.ownership import record_new_cluster_id, record_successor_id
+from ..._controller_state.ownership import record_first_start, record_successor_id
 from ..._controller_state.tls.directory import CLIENTS, PEERS, Directory
 from ..._controller_state.tls.secure import make_signer
 from ..._desired.tls import parse_member_lifetime
-from ..._planner.plan import CERTIFY, RESTORE, HostPlan, HostStep
+from ..._planner.plan import CERTIFY, RESTORE, HostPlan, HostStep, Step
 from ..._planner.refusals import Refusals
 from ..._planner.step_options import PrepareOptions
 from ..plan_data import decode_host_plan
@@ -95,8 +95,8 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         result.pop("replaces_cluster", None)  # a host cannot overrule the plan, which knows that a copy is a copy
 
     warnings = warn_of_missing_release(result) if request.check_mode else []
-    if step.action == "bootstrap" and result.get("cluster_id") and not request.check_mode:
-        warnings += _record_cluster_id(plan, str(result["cluster_id"]), io)
+    if _shows_new_cluster(plan, step, request, result):
+        warnings += _record_first_start(plan, str(result.get("cluster_id") or ""), io)
     if warnings:
         result["warnings"] = [*result.get("warnings", ()), *warnings]
     outcome = "\n".join(
@@ -136,14 +136,25 @@ def _read_discovery_environment(
     return token.get("environment") or {}
 
 
-def _record_cluster_id(plan: HostPlan, cluster_id: str, io: TurnIo) -> list[str]:
-    """Record a new cluster's ID next to its CAs. Return errors as warnings, because the member is already healthy."""
-    if not plan.certificate_files:  # without managed TLS, tls_dir may belong to a cluster of the same name
-        return []
-    path = plan.spec["tls_dir"]
+def _shows_new_cluster(plan: HostPlan, step: Step, request: TurnRequest, result: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a member has become healthy in a bootstrap, or in the rest of an interrupted bootstrap."""
+    if request.check_mode:
+        return False
+    if step.action == "bootstrap":
+        return bool(result.get("cluster_id"))
+    is_healthy = request.phase != "start" and not result.get("failed") and not result.get("waiting")
+    return plan.kind == "resume" and step.action == "start" and is_healthy
+
+
+def _record_first_start(plan: HostPlan, cluster_id: str, io: TurnIo) -> list[str]:
+    """Record that a new cluster serves. Return errors as warnings, because the member is already healthy."""
+    tls_dir, record_dir = plan.spec["tls_dir"], plan.spec["record_dir"]
     try:
-        if io.open_ca_directory(path).is_kept:
-            record_new_cluster_id(path, plan.cluster, cluster_id)
+        if record_dir:
+            record_first_start(record_dir, plan.cluster, cluster_id)
+        # Without managed TLS, tls_dir may belong to a cluster of the same name.
+        elif plan.certificate_files and io.open_ca_directory(tls_dir).is_kept:
+            record_first_start(tls_dir, plan.cluster, cluster_id)
     except QuorumError as error:
         return [f"The ID of the cluster {plan.cluster} was not recorded: {error}"]
     return []

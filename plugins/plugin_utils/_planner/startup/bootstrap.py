@@ -14,6 +14,7 @@ import typing as t
 from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, parse_initial_cluster, quorum
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedHost
+from ....module_utils._core.text import format_extra_vars_option
 from ..draft import Draft, make_step, warn_of_incomplete_data
 from ..hosts.data_directory import check_data_move
 from ..hosts.decommissioned import as_decommissioned
@@ -76,7 +77,7 @@ def has_only_initial_entries(view: ClusterView, desired: Desired) -> bool:
 def _draft_first_start(view: ClusterView) -> Draft:
     """Draft the first start of all members at the same time, except the hosts in etcd_remove_members.
 
-    :raises PlanRefused: hosts are absent, or a bootstrap by discovery has no discovery service.
+    :raises PlanRefused: hosts are absent, the cluster has had data, or a bootstrap by discovery is not possible.
     """
     meanings = list(describe_targets_of_new_cluster(view))
     view = view.with_desired(desired for desired in view.desired if desired.host not in view.targets.hosts)
@@ -85,6 +86,8 @@ def _draft_first_start(view: ClusterView) -> Draft:
     raise_if_refused(
         view, _check_all_hosts_present(view, "a bootstrap needs all hosts, and a join needs a healthy voter")
     )
+    replacement = list(_check_lost_cluster(view))
+    raise_if_refused(view, replacement)
     raise_if_refused(view, _check_discovery_service(view))
     token = view.options.token or _find_token_in_progress(view) or fresh_token(view.options.cluster, view.observed)
     steps = []
@@ -104,17 +107,18 @@ def _draft_first_start(view: ClusterView) -> Draft:
     # With a discovery service, members wait until all have registered.
     enough = len(steps) if any(step.token for step in steps) else quorum(len(steps))
     messages = [*_warn_of_reused_token(view), *warn_of_incomplete_data(view, steps), PlanNote(f"token {token}")]
-    messages += meanings
+    messages += [*replacement, *meanings]
     return Draft(view, "bootstrap", [Turn(tuple(steps), "a new cluster", enough)], messages)
 
 
 def _draft_resumption(view: ClusterView, with_data: t.Sequence[Desired], token: str) -> Draft:
     """Draft the rest of an interrupted bootstrap that never reached a quorum, so all WALs have only initial entries.
 
-    :raises PlanRefused: a version change or a move of the data is refused.
+    :raises PlanRefused: the cluster has had data, or a version change or a move of the data is refused.
     """
     view = dataclasses.replace(view, cluster_id=view.observed[with_data[0].host].data.cluster_id)
     version_paths, messages = check_version_changes(view, with_data, has_quorum=False)
+    messages += _check_lost_cluster(view)
     for desired in with_data:
         messages += check_data_move(desired, view.observed[desired.host])
     raise_if_refused(view, messages)
@@ -159,6 +163,16 @@ def _check_all_hosts_present(view: ClusterView, need: str) -> t.Iterator[Problem
     """Yield a refusal for each absent host. ``need`` is a clause that says why the host is needed."""
     for missing in view.absent:
         yield make_refusal("hosts-missing/start", missing.host, why=missing.why, need=need)
+
+
+def _check_lost_cluster(view: ClusterView) -> t.Iterator[Message]:
+    """Refuse to start an empty cluster in the place of a lost cluster, or warn if the user has consented."""
+    options = view.options
+    if options.lost_cluster and options.cluster in options.start_empty:
+        yield PlanWarning(f"an EMPTY cluster replaces the lost cluster: {options.lost_cluster}")
+    elif options.lost_cluster:
+        option = format_extra_vars_option("etcd_start_empty", [*options.start_empty, options.cluster])
+        yield make_refusal("cluster-lost", options.cluster, record=options.lost_cluster, option=option)
 
 
 def _check_discovery_service(view: ClusterView) -> t.Iterator[Problem]:

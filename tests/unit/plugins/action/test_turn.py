@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import R
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import output
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import rescued_failure_digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
+    change_owner,
     claim,
     read_owner,
     read_recorded_ids,
@@ -185,7 +186,7 @@ def test_certificates_are_signed_by_the_cas_that_the_plan_was_made_with(
         turn = Turn([{"public_keys": {"server": make_key()[1]}}, {}])
         turn._loader = turn._templar = t.cast("t.Any", None)
         connections = {"client_trust": digests[CLIENTS], "peer_trust": peers}
-        known["planned"]["spec"].update(tls_dir=str(tmp_path), connections=connections)
+        known["planned"]["spec"].update(tls_dir=str(tmp_path), connections=connections, tls_member_lifetime="")
         result = turn.run(task_vars=known)
         if peers == digests[PEERS]:
             expected = {f"ca-{digests[CLIENTS]}.crt", f"peer-ca-{peers}.crt", "server.crt"}
@@ -198,7 +199,7 @@ def bootstrap(tls_dir: Path, *, check_mode: bool = False, **plan: t.Any) -> dict
     """Run the turn that starts a cluster with managed TLS and the ID ``c1``."""
     known = variables(Step("etcd1", "bootstrap", "x", bootstrap={}))
     known["planned"].update({"certificate_files": {"path": "/etc/etcd/tls"}, **plan})
-    known["planned"]["spec"]["tls_dir"] = str(tls_dir)
+    known["planned"]["spec"].update(tls_dir=str(tls_dir), record_dir="")
     turn = Turn([{"cluster_id": "c1"}])
     turn._loader = turn._templar = t.cast("t.Any", None)
     turn._task.check_mode = check_mode
@@ -247,6 +248,18 @@ def test_a_restore_records_the_id_of_a_successor_even_if_the_start_fails(
 
     record_ids(directory, NamedCluster((new_id, "c1"), cluster="etcd"))
     assert read_recorded_ids(previous, directory) == (new_id, "c1"), "the ID of a finished restore comes first"
+
+
+@pytest.mark.parametrize(("result", "has_data"), [({}, True), ({"waiting": True}, False), ({"failed": True}, False)])
+def test_a_resumed_bootstrap_is_recorded_once_a_member_is_healthy(
+    tmp_path: Path, result: dict[str, t.Any], has_data: bool
+) -> None:
+    change_owner(str(tmp_path), lambda _owner: NamedCluster(("c1",), cluster="etcd", is_empty=True))
+    known = variables(Step("etcd1", "start", "x", bootstrap={}))
+    known["planned"]["kind"] = "resume"
+    known["planned"]["spec"].update(tls_dir="", record_dir=str(tmp_path))
+    Turn([result]).run(task_vars=known)
+    assert read_owner(str(tmp_path)) == NamedCluster(("c1",), cluster="etcd", is_empty=not has_data)
 
 
 def test_a_damaged_record_does_not_fail_a_member_that_has_started(tmp_path: Path) -> None:

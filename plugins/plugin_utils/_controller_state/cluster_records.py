@@ -1,0 +1,125 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find and write the records from which a run with empty hosts learns that its cluster has had data.
+
+The ``cluster.json`` in a default CA directory is such a record. A cluster without that directory gets
+``.etcd/cluster-records/CLUSTER/cluster.json`` instead, either next to the inventory or inside a custom directory, which
+several clusters may share.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import typing as t
+
+from .._ansible.inventory_dir import HIDDEN
+from .ownership import change_owner, is_default_directory, list_siblings, read_directory, unused_sibling_directory
+from .ownership_evidence import Directory, NamedCluster, belongs_to_other_inventory, is_record_of, merge_record
+
+_RECORDS = "cluster-records"
+
+
+@dataclasses.dataclass(frozen=True)
+class ClusterRecords:
+    """The places on the controller that may have a record of one cluster.
+
+    :ivar tls_dir: an absolute path or an empty string, like ``backup_fetch_dir``.
+    :ivar other_hosts: the inventory's hosts that are not in the cluster.
+    :ivar is_tls_dir_chosen: whether the user has said for this run which CA directory is the cluster's.
+    """
+
+    cluster: NamedCluster
+    tls_dir: str
+    backup_fetch_dir: str
+    inventory_files: tuple[str, ...] = ()
+    other_hosts: frozenset[str] = frozenset()
+    is_tls_dir_chosen: bool = False
+
+    def find_lost_cluster(self) -> Directory | None:
+        """Return a directory whose record says that the cluster has data, which the hosts do not have.
+
+        :raises InvalidInput: a record is damaged.
+        """
+        return next((each for each in self._list_own() if each.owner is not None and each.owner.has_data), None)
+
+    def mark_destroyed(self) -> None:
+        """Record that the cluster has no data any more. Its IDs stay, because a restore finds its backups by them.
+
+        :raises InvalidInput: a record is damaged.
+        """
+        for directory in self._list_own():
+            if directory.owner is not None and directory.owner.has_data:
+                change_owner(directory.path, lambda owner: owner and dataclasses.replace(owner, is_empty=True))
+
+    def choose_directory(self, *, uses_tls_dir: bool) -> str:
+        """Return the directory for the record of a cluster without a default CA directory, or else an empty string.
+
+        A custom directory comes first, because it may outlast the inventory's directory.
+
+        :raises InvalidInput: a record is damaged.
+        """
+        paths = list(filter(None, (self.tls_dir if uses_tls_dir else "", self.backup_fetch_dir)))
+        if not paths:
+            return ""
+        default = self._locate_record(min(paths, key=self._is_default))
+        cluster = self._identify_in(default)
+        own = [path for path in list_siblings(default) if is_record_of(cluster, read_directory(path), self.other_hosts)]
+        return next(iter(own), unused_sibling_directory(default) if read_directory(default).owner else default)
+
+    def write(self, directory: str, *, complete: bool) -> None:
+        """Update the record in the result of ``choose_directory``.
+
+        :param complete: whether all members were observed. If not, an existing record is left unchanged.
+        :raises InvalidInput: the record is damaged.
+        """
+        cluster = self._identify_in(directory)
+        change_owner(directory, lambda owner: merge_record(cluster, owner) if complete or owner is None else owner)
+
+    def _list_own(self) -> t.Iterator[Directory]:
+        """Yield the directories with a record of the cluster, or of a predecessor that its hosts have replaced."""
+        if self.is_tls_dir_chosen and self._is_default(self.tls_dir):
+            chosen = read_directory(self.tls_dir)
+            if not belongs_to_other_inventory(self.cluster, chosen):
+                yield chosen
+        for configured in filter(None, (self.tls_dir, self.backup_fetch_dir)):
+            record = self._locate_record(configured)
+            yield from self._select_own(list_siblings(record), self._identify_in(record))
+            if self._is_default(configured):
+                # The user's choice of CAs overrules what the name of the inventory file suggests.
+                yield from self._select_own(
+                    list_siblings(configured), self.cluster, trusts_file=not self.is_tls_dir_chosen
+                )
+            else:
+                yield from self._select_own([configured], self.cluster)  # a default directory that was moved
+
+    def _select_own(
+        self, paths: t.Iterable[str], cluster: NamedCluster, *, trusts_file: bool = True
+    ) -> t.Iterator[Directory]:
+        identities = (cluster, dataclasses.replace(cluster, ids=()))
+        for directory in map(read_directory, paths):
+            if any(is_record_of(each, directory, self.other_hosts, trusts_file=trusts_file) for each in identities):
+                yield directory
+
+    def _is_default(self, path: str) -> bool:
+        return is_default_directory(path, self.cluster)
+
+    def _locate_record(self, configured: str) -> str:
+        """Return the first choice for a separate record, given ``tls_dir`` or ``backup_fetch_dir``."""
+        base = _parent_of_hidden(configured) if self._is_default(configured) else configured
+        return os.path.join(base, HIDDEN, _RECORDS, self.cluster.cluster)
+
+    def _identify_in(self, record: str) -> NamedCluster:
+        """Return the cluster with the paths of its inventory files relative to a record's place.
+
+        Names are not enough, because ``prod/hosts.yml`` and ``staging/hosts.yml`` may share a custom directory.
+        """
+        base = _parent_of_hidden(record)
+        inventories = {os.path.relpath(path, base) for path in self.inventory_files}
+        return dataclasses.replace(self.cluster, inventories=tuple(sorted(inventories)))
+
+
+def _parent_of_hidden(path: str) -> str:
+    return path.rpartition(f"/{HIDDEN}/")[0] or "/"

@@ -23,6 +23,8 @@ from .parse import is_off
 from .unit import is_temporary, render_template
 from .variables import MemberSpec
 
+_DEFAULT_INTERVAL = "1d"
+_DEFAULT_RETENTION = "7d"  # for the default schedule if etcd_backup_keep is empty
 _MAX_OFFSET_SECONDS = 600  # The longest delay of a cluster's snapshots after the start of a period.
 # restic needs one variable from each of these groups.
 _RESTIC_REQUIRED_VARIABLES = (
@@ -33,7 +35,7 @@ _RESTIC_REQUIRED_VARIABLES = (
 
 def check_backup(spec: MemberSpec) -> t.Iterator[ValidationError]:
     """Yield the errors in a host's ``etcd_backup_*`` variables."""
-    schedule_errors = check_schedule(spec.backup_every, spec.backup_log_every, spec.backup_keep, spec.backup_dir)
+    schedule_errors = check_schedule(spec.backup_every or "", spec.backup_log_every, spec.backup_keep, spec.backup_dir)
     for error in (*schedule_errors, *check_repository(spec.backup_restic)):
         yield dataclasses.replace(error, subject=f"etcd_backup_{error.subject}")
     if spec.backup_every and spec.deployment == "procfile":
@@ -62,6 +64,11 @@ def check_foreign_units(
             yield make_validation_error(
                 "etcd_backup_every/other-tool", f"{spec.host}: etcd_backup_every", units=", ".join(backup.foreign_units)
             )
+
+
+def wants_default_schedule(spec: t.Mapping[str, t.Any]) -> bool:
+    """Return whether the fields of a ``MemberSpec`` leave the schedule to the default. A Procfile has no timers."""
+    return spec.get("backup_every") is None and spec.get("deployment") != "procfile"
 
 
 def check_schedule(every: str, log_every: str, keep: str, directory: str) -> t.Iterator[ValidationError]:
@@ -127,6 +134,8 @@ def timer_options(spec: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     names.update({name: f"backup_{name}" for name in ("every", "log_every", "keep")})
     names.update({name: name for name in ("cluster", "service", "config_dir")})
     options = {option: spec.get(field, "") for option, field in names.items()}
+    if wants_default_schedule(spec):
+        options.update(every=_DEFAULT_INTERVAL, log_every="", keep=options["keep"] or _DEFAULT_RETENTION, default=True)
     # The digests of the files are computed before the host is observed, and must not depend on the deployed spelling.
     return {**options, "config_dir": str(options["config_dir"]).rstrip("/")}
 

@@ -251,6 +251,7 @@ _READERS: dict[object, _Reader] = {
 _NORMALIZERS: dict[str, t.Callable[[t.Any], t.Any]] = {
     "version": _to_version,
     "revoked_certificates": to_strings,
+    "backup_every": lambda value: "" if is_off(value) else _to_string(value),
     "upgrade_through": lambda value: tuple(map(_to_version, to_list(value))),
     **dict.fromkeys(fields_with(Parsed.AS_DIRECTORY), _to_directory),
 }

@@ -12,7 +12,7 @@ from ...module_utils._core.backup_schedule import compute_digests, describe_sche
 from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.settings.data_directories import DataDirectories
 from ...module_utils._core.settings.server_settings import SIDES
-from .._desired.backup import render_schedule_files, timer_environment, timer_options
+from .._desired.backup import render_schedule_files, timer_environment, timer_options, wants_default_schedule
 from .._desired.field_marks import Needed, Option
 from .._desired.restore_setting import asks_for_survivors, moment_to_observe
 from .._desired.spec_fields import fields_with
@@ -60,7 +60,7 @@ def with_secrets(
     options = dict(options)
     login = {name: options.pop(name, None) for name in ("password", "new_password")}
     options.update({name: secret for name, secret in login.items() if secret and known.get("auth_user")})
-    if known.get("backup_every"):
+    if known.get("backup_every") or wants_default_schedule(known):
         password = login["new_password"] or login["password"]
         environment = timer_environment(restic, known.get("auth_user"), password)
         files = render_schedule_files({**timer_options(known), "environment": environment})

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._core.model import ObservedHost
-from .._desired.backup import timer_options
+from ...module_utils._core.model import ObservedHost, ValidationError
+from .._desired.backup import check_schedule, timer_options, wants_default_schedule
+from .._desired.errors import make_validation_error
 from .._desired.variables import MemberSpec
 from .._planner.plan import BACKUP, RESTORE_KEYS, Step
 
@@ -24,7 +25,7 @@ def plan_schedule(spec: MemberSpec, observed: ObservedHost, steps: t.Sequence[St
     if _is_leaving(spec, steps):
         return {}
     options, installed = timer_options(vars(spec)), observed.schedule
-    if not takes_backups(spec):
+    if not takes_backups(spec, observed):
         return {**options, "every": ""} if installed is not None else {}
     is_current = installed is not None and installed.differences == ()
     return {} if is_current and not any(step.decommission for step in steps) else options
@@ -35,14 +36,49 @@ def must_install_restic(spec: MemberSpec, observed: ObservedHost, steps: t.Seque
 
     :param schedules: whether the plan maintains the host's schedule.
     """
-    is_scheduled = schedules and takes_backups(spec) and not _is_leaving(spec, steps)
+    is_scheduled = schedules and bool(spec.backup_every) and not spec.stands_by and not _is_leaving(spec, steps)
     is_needed = is_scheduled or any(step.action in _RESTIC_ACTIONS for step in steps)
     return bool(spec.backup_restic) and is_needed and not observed.has_restic
 
 
-def takes_backups(spec: MemberSpec) -> bool:
+def takes_backups(spec: MemberSpec, observed: ObservedHost) -> bool:
     """Return whether a member is to have a schedule. A learner cannot verify snapshots, because it lists no members."""
+    if wants_default_schedule(vars(spec)):
+        return not spec.stands_by and not find_default_obstacle(spec, observed)
     return bool(spec.backup_every) and not spec.stands_by
+
+
+def find_default_obstacle(spec: MemberSpec, observed: ObservedHost) -> str:
+    """Return why the default schedule yields on a host that wants it, or an empty string."""
+    options = timer_options(vars(spec))
+    if any(check_schedule(options["every"], "", options["keep"], options["directory"])):
+        return f"a timer cannot write to etcd_backup_dir ({spec.backup_dir!r})"
+    if observed.backup is not None and observed.backup.foreign_units:
+        return f"another tool has written {', '.join(observed.backup.foreign_units)}"
+    if observed.schedule is not None:  # a directory that is temporarily unavailable must not end the schedule
+        return ""
+    if observed.backup is not None and observed.backup.problem:
+        return f"{spec.backup_dir} is not available"
+    return observed.internal.schedule_obstacle
+
+
+def check_schedules(
+    specs: t.Iterable[MemberSpec], observed: t.Mapping[str, ObservedHost]
+) -> t.Iterator[ValidationError]:
+    """Yield the errors in the hosts' schedules that only a run of ``site`` reports.
+
+    A restore from a repository needs ``etcd_backup_restic`` even if the hosts are a drill that must never upload.
+    """
+    for spec in specs:
+        backup, subject = observed[spec.host].backup, f"{spec.host}: etcd_backup_every"
+        if spec.backup_every and backup is not None and backup.foreign_units:
+            yield make_validation_error("etcd_backup_every/other-tool", subject, units=", ".join(backup.foreign_units))
+        if not wants_default_schedule(vars(spec)):
+            continue
+        if spec.backup_restic:
+            yield make_validation_error("etcd_backup_every/repository", subject)
+        elif spec.shutdown_wait > 0 and spec.auth_user and find_default_obstacle(spec, observed[spec.host]):
+            yield make_validation_error("etcd_shutdown_wait")
 
 
 def _is_leaving(spec: MemberSpec, steps: t.Sequence[Step]) -> bool:

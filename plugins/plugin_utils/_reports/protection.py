@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import dataclasses
 import typing as t
@@ -13,9 +14,12 @@ import typing as t
 from ...module_utils._core.duration import parse_duration
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.finding import PERFORMANCE_CODES, sort_by_urgency
+from ...module_utils._core.model import ObservedHost
 from .._ansible.hosts import PlayHost
+from .._desired.backup import timer_options, wants_default_schedule
 from .._desired.parse import is_off
-from .._pipeline.schedule_tasks import takes_backups
+from .._desired.variables import MemberSpec
+from .._pipeline.schedule_tasks import find_default_obstacle, takes_backups
 from .findings import backup_space
 from .findings.planned_remedies import PlannedRemedies
 from .status.collect import CaAccess, build_status, group_selected_clusters
@@ -48,22 +52,49 @@ def assess_clusters(hosts: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any
         else:
             present = (found for found in list_protection_findings(status) if found.code != backup_space.CODE)
             findings = sort_by_urgency([*present, *backup_space.diagnose_forecasts(forecasts)])
-            notes = tuple(backup_space.note_early_deletions(forecasts))
+            notes = (*backup_space.note_early_deletions(forecasts), *_note_missing_defaults(members))
             reports.append(Protection(name, findings, status.not_checked, notes))
     return reports
+
+
+def _list_staying_members(members: t.Sequence[PlayHost]) -> t.Iterator[tuple[MemberSpec, ObservedHost]]:
+    """Yield the spec and the observation of each observed host that is to have a member."""
+    for member in members:
+        spec, observed = member.parsed_spec[0], member.observed
+        if spec is not None and observed is not None and not spec.is_leaving and not observed.proxy:
+            yield spec, observed
+
+
+def _note_missing_defaults(members: t.Sequence[PlayHost]) -> t.Iterator[str]:
+    """Yield a note for each reason why the default schedule yields on some members."""
+    names_by_obstacle = collections.defaultdict(list)
+    for spec, observed in _list_staying_members(members):
+        wants_default = wants_default_schedule(vars(spec)) and not spec.stands_by
+        if wants_default and (obstacle := find_default_obstacle(spec, observed)):
+            names_by_obstacle[obstacle].append(spec.name)
+    for obstacle, names in names_by_obstacle.items():
+        advice = "to hide this note, set etcd_backup_every to off"
+        yield f"no daily snapshot is scheduled on {', '.join(names)}, because {obstacle}; {advice}"
 
 
 def _forecast_desired_schedules(members: t.Sequence[PlayHost]) -> list[backup_space.Forecast]:
     """Return the forecasts for the schedule in the inventory, which the run installs, unless the user accepts them."""
     hosts, accepting = [], set()
-    for member in members:
-        spec, observed = member.parsed_spec[0], member.observed
-        if spec is None or observed is None or not takes_backups(spec) or spec.is_leaving or observed.proxy:
+    for spec, observed in _list_staying_members(members):
+        if not takes_backups(spec, observed):
             continue
+        options = timer_options(vars(spec))
         with contextlib.suppress(ValueError):  # the plan reports invalid durations
-            every, keep = parse_duration(spec.backup_every), parse_duration(spec.backup_keep)
-            archives_wal, has_repository = not is_off(spec.backup_log_every), bool(spec.backup_restic)
-            hosts.append(backup_space.ScheduledHost(spec.name, observed, every, keep, archives_wal, has_repository))
+            hosts.append(
+                backup_space.ScheduledHost(
+                    spec.name,
+                    observed,
+                    parse_duration(options["every"]),
+                    parse_duration(options["keep"]),
+                    archives_wal=not is_off(options["log_every"]),
+                    has_repository=bool(spec.backup_every and spec.backup_restic),
+                )
+            )
         if backup_space.CODE in spec.accepted_findings:
             accepting.add(spec.name)
     forecasts = backup_space.forecast_schedules(hosts, sum(member.observed is None for member in members))

@@ -27,7 +27,7 @@ from ..._desired.backup import render_schedule_files, timer_environment, timer_o
 from ..._desired.variables import MemberSpec
 from ..._planner.plan import RESTORE, SWITCHOVER, HostPlan
 from ..._planner.planned_changes import PlannedChange
-from ..schedule_tasks import must_install_restic, plan_schedule, takes_backups
+from ..schedule_tasks import find_default_obstacle, must_install_restic, plan_schedule, takes_backups
 from ..split_by_host import Cluster
 
 _SUBJECT = "backups"
@@ -59,8 +59,8 @@ def list_backup_changes(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> t.Iter
         installed = cluster.observed[spec.host].schedule
         if installed is None:
             differences = [_Difference("backups-start", f"start, {_summarize(_describe_desired_schedule(spec))}")]
-        elif not takes_backups(spec):
-            differences = [_describe_end(spec, installed)]
+        elif not takes_backups(spec, cluster.observed[spec.host]):
+            differences = [_describe_end(spec, cluster.observed[spec.host], installed)]
         else:
             is_replaced = any(own is not None and own.step.decommission for own in plans[spec.host].steps)
             differences = _describe_update(spec, installed, expiring, is_replaced=is_replaced)
@@ -93,9 +93,11 @@ def _describe_desired_schedule(spec: MemberSpec) -> ObservedSchedule:
 def _count_expiring_snapshots(specs: t.Iterable[MemberSpec], observed: t.Mapping[str, ObservedHost]) -> str:
     """Return how many snapshots a shorter retention deletes on the hosts, such as ``3 snapshots``."""
     counts = []
-    for spec in filter(takes_backups, specs):
+    for spec in specs:
         installed = observed[spec.host].schedule
-        if installed is not None and _describe_desired_schedule(spec).keep < installed.keep:
+        if installed is None or not takes_backups(spec, observed[spec.host]):
+            continue
+        if _describe_desired_schedule(spec).keep < installed.keep:
             counts.append(installed.expiring)
     total = sum(filter(None, counts))
     if None in counts and not total:
@@ -105,6 +107,8 @@ def _count_expiring_snapshots(specs: t.Iterable[MemberSpec], observed: t.Mapping
 
 def _summarize(schedule: ObservedSchedule) -> str:
     """Describe a whole schedule, such as ``every 1h, kept for 7d in /var/backups/etcd, without a WAL archive``."""
+    if schedule.default:
+        return f"the default of one snapshot a day, kept for {format_duration(schedule.keep)} in {schedule.directory}"
     repository = _name_repository(schedule)
     places = f"{schedule.directory} and in {repository}" if repository else schedule.directory
     archive = (
@@ -113,13 +117,14 @@ def _summarize(schedule: ObservedSchedule) -> str:
     return f"every {format_duration(schedule.every)}, kept for {format_duration(schedule.keep)} in {places}, {archive}"
 
 
-def _describe_end(spec: MemberSpec, installed: ObservedSchedule) -> _Difference:
-    if spec.backup_every:
+def _describe_end(spec: MemberSpec, observed: ObservedHost, installed: ObservedSchedule) -> _Difference:
+    if spec.stands_by and spec.backup_every != "":
         return _Difference("backups-end", "end, because a standby member takes no backups")
-    warning = "Scheduled backups end, because etcd_backup_every is not set. The existing backups are kept."
+    cause = find_default_obstacle(spec, observed) if spec.backup_every is None else ""
+    warning = f"Scheduled backups end, because {cause or 'etcd_backup_every is off'}. The existing backups are kept."
     secrets = _list_secrets(installed, installed.variables)
     if secrets:
-        warning = f"{warning} {_warn_about_deletion(spec, secrets)}"
+        warning = f"{warning} {_warn_about_removal(spec, secrets, drops_repository=True)}"
     return _Difference("backups-end", f"end (were {_summarize(installed)})" if installed.every else "end", warning)
 
 
@@ -135,7 +140,11 @@ def _describe_update(
     if not installed.every:  # backup.json is missing or damaged, so the previous settings are unknown
         differences = [_Difference("backups-start", f"start, {_summarize(desired)}")]
     else:
-        differences = [*_compare_times(installed, desired, expiring), *_compare_places(installed, desired)]
+        differences = [
+            *_compare_kinds(installed, desired),
+            *_compare_times(installed, desired, expiring),
+            *_compare_places(installed, desired),
+        ]
     differences += _compare_repositories(installed, desired)
     differences += _compare_variables(spec, installed, desired)
     if DIRECTORY_OWNER in found:
@@ -155,6 +164,19 @@ def _describe_update(
     ]
 
 
+def _compare_kinds(before: ObservedSchedule, after: ObservedSchedule) -> t.Iterator[_Difference]:
+    """Yield the change from an explicit schedule to the default schedule, or back."""
+    if after.default and not before.default:
+        warning = (
+            "The default schedule applies, because etcd_backup_every is not set. It expires only its own snapshots, so "
+            f"the existing backups stay in {before.directory} until you delete them."
+        )
+        yield _Difference("backup-interval", "the default schedule replaces the inventory's schedule", warning)
+    elif before.default and not after.default:
+        description = "the inventory's schedule replaces the default, and expires all snapshots of the cluster"
+        yield _Difference("backup-interval", description)
+
+
 def _compare_times(before: ObservedSchedule, after: ObservedSchedule, expiring: str) -> t.Iterator[_Difference]:
     """Yield the changes of the interval, the retention and the WAL archive."""
     if before.every != after.every:
@@ -169,7 +191,9 @@ def _compare_times(before: ObservedSchedule, after: ObservedSchedule, expiring: 
             f"On the hosts, that is now {expiring}."
         )
         description = f"kept for {keep} (was {format_duration(before.keep)})"
-        yield _Difference("backup-retention", description, warning if after.keep < before.keep else "")
+        spares_existing = after.default and not before.default
+        deletes = after.keep < before.keep and not spares_existing
+        yield _Difference("backup-retention", description, warning if deletes else "")
     if before.log_every and not after.log_every:
         warning = "WAL archiving ends, so point-in-time recovery cannot restore later writes. Only snapshots remain."
         yield _Difference("wal-archive", f"WAL archiving ends (was every {format_duration(before.log_every)})", warning)
@@ -233,7 +257,7 @@ def _compare_variables(spec: MemberSpec, before: ObservedSchedule, after: Observ
     removed = [name for name in old if name not in new]
     if removed:
         secrets = _list_secrets(before, removed)
-        warning = _warn_about_deletion(spec, secrets) if secrets else ""
+        warning = _warn_about_removal(spec, secrets, drops_repository=not _name_repository(after))
         if LOGIN_PASSWORD in removed:
             warning += " Without a login, backups fail while authentication is on."
         yield _Difference("backup-credentials", f"backup.env loses {', '.join(removed)}", warning)
@@ -244,11 +268,17 @@ def _list_secrets(schedule: ObservedSchedule, names: t.Iterable[str]) -> list[st
     return [name for name in names if MASK in schedule.variables[name]]
 
 
-def _warn_about_deletion(spec: MemberSpec, secrets: t.Sequence[str]) -> str:
-    warning = f"Stored credentials are deleted from {_environment_path(spec)}: {', '.join(secrets)}."
-    if _RESTIC_PASSWORD in secrets:
-        return f"{warning} Without another copy of the restic password, nobody can read the repository."
-    return warning
+def _warn_about_removal(spec: MemberSpec, secrets: t.Sequence[str], *, drops_repository: bool) -> str:
+    """Say what happens to the secrets that leave ``backup.env``. The host keeps those of a dropped repository."""
+    path = _environment_path(spec)
+    kept = [name for name in secrets if drops_repository and name != LOGIN_PASSWORD]
+    deleted = [name for name in secrets if name not in kept]
+    sentences = [f"These credentials move to {path}.removed-TIME: {', '.join(kept)}."] if kept else []
+    if deleted:
+        sentences.append(f"Stored credentials are deleted from {path}: {', '.join(deleted)}.")
+    if _RESTIC_PASSWORD in deleted:
+        sentences.append("Without another copy of the restic password, nobody can read the repository.")
+    return " ".join(sentences)
 
 
 def _environment_path(spec: MemberSpec) -> str:

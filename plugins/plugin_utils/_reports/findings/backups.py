@@ -253,7 +253,8 @@ def _diagnose_repository(cluster: str, evidence: BackupEvidence, repository: Rep
 def _is_overdue(evidence: BackupEvidence, latest: float, interval_seconds: float) -> bool:
     """Return whether several intervals have passed since ``latest``, and since the last restore or new schedule.
 
-    Members take turns, so the limit grows with the number of hosts that may have a later backup.
+    Members take turns, so the limit grows with the number of hosts that may have a later backup, and with the number
+    of members whose turns pass because the default schedule has yielded on their hosts.
     """
     readable = [member for member in evidence.scheduled if member.host not in evidence.unreadable]
     if not readable or not interval_seconds:
@@ -261,6 +262,8 @@ def _is_overdue(evidence: BackupEvidence, latest: float, interval_seconds: float
     # A member that has joined later must not make the backups of the other members look recent.
     begun = min(max(member.backup.scheduled_at, member.observed.data.restored) for member in readable)
     unseen_count = len(evidence.absent) + len(evidence.unreadable)
+    if any(member.schedule.default for member in readable):
+        unseen_count += sum(not member.backup.scheduled for member in evidence.members)
     limit_seconds = max(_OVERDUE_INTERVALS * interval_seconds * (1 + unseen_count), _MIN_OVERDUE_SECONDS)
     return evidence.now - max(latest, begun) > limit_seconds
 

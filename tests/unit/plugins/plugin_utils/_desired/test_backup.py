@@ -7,17 +7,14 @@ from __future__ import annotations
 import dataclasses
 import json
 import re
-import types
 import typing as t
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import duration_text, parse_duration
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import (
     calendar_expression,
     check_backup,
-    check_foreign_units,
     render_schedule_files,
 )
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
@@ -118,15 +115,6 @@ def test_the_units_have_the_proxy_of_the_hosts_logins() -> None:
     for unit in ("service", "log_service"):
         before, own = re.findall(r"EnvironmentFile=(.+)", files[unit])
         assert (before, own) == ("-/etc/environment", f"{OPTIONS['config_dir']}/backup.env")
-
-
-def test_a_timer_of_another_tool_is_not_overwritten() -> None:
-    units = ("/etc/systemd/system/etcd-backup.timer",)
-    observed: t.Any = {"etcd1": types.SimpleNamespace(backup=ObservedBackup(foreign_units=units))}
-    own = spec(1)
-    assert list(check_foreign_units([own], observed)) == []
-    (error,) = check_foreign_units([dataclasses.replace(own, backup_every="1h")], observed)
-    assert (error.subject, units[0] in error.problem) == ("etcd1: etcd_backup_every", True)
 
 
 @pytest.mark.parametrize(

@@ -134,6 +134,18 @@ def with_restic(**variables: str) -> dict[str, t.Any]:
         ({"backup_every": "60m", "backup_keep": "1w"}, [], []),
         ({"backup_every": ""}, ["backups-end!"], ["RESTIC_PASSWORD", "ETCDCTL_PASSWORD", "/etc/etcd/backup.env"]),
         ({"datacenter": "ams", "stands_by": True}, ["backups-end"], ["standby"]),
+        (
+            {"backup_every": None, "backup_keep": "2d", "backup_restic": {}},
+            [
+                "backup-interval!",
+                "backup-interval",
+                "backup-retention",
+                "wal-archive!",
+                "backup-repository!",
+                "backup-credentials!",
+            ],
+            ["default", "backup.env.removed"],
+        ),
         ({"backup_every": "30m"}, ["backup-interval"], ["30m", "1h"]),
         ({"backup_keep": "2w"}, ["backup-retention"], ["14d", "7d"]),
         ({"backup_keep": "36h"}, ["backup-retention!"], ["36h", "7d", "0 snapshots", "repository"]),
@@ -185,6 +197,26 @@ def test_a_new_schedule_is_described_with_the_installation_of_restic(tmp_path: P
     assert all(word in start.description for word in ("1h", "7d", "/var/backups/etcd", "example.com/etcd", "1m"))
     host.apply()
     assert codes(host.plan()) == ["restic-install"], "restic is missing although the schedule is current"
+
+
+@pytest.mark.parametrize("restic", [{}, RESTIC], ids=["site", "restore from a repository"])
+def test_the_default_schedule_has_neither_a_wal_archive_nor_a_repository(
+    tmp_path: Path, restic: dict[str, str]
+) -> None:
+    host, variables = Host(tmp_path), {"backup_every": None, "backup_restic": restic}
+    host.has_restic = False
+    assert codes(host.plan(**variables)) == ["backups-start"]
+    host.apply(**variables)
+    installed = host.schedule.describe()
+    assert (installed.default, installed.every, installed.keep, installed.log_every) == (
+        True,
+        DAY_SECONDS,
+        7 * DAY_SECONDS,
+        0,
+    )
+    assert sorted(installed.variables) == ["ETCDCTL_PASSWORD", "ETCDCTL_USER"]
+    assert host.plan(**variables) == []
+    assert codes(host.plan(backup_every="")) == ["backups-end!"]
 
 
 def test_a_shorter_retention_counts_the_snapshots_that_it_deletes(host: Host) -> None:
@@ -264,7 +296,7 @@ def test_a_restore_announces_what_its_next_round_does_to_the_schedule(host: Host
     """Check mode never reaches that round."""
     world = World(1, random.Random(1))
     observed = dataclasses.replace(world.observe(world.hosts[0]), schedule=host.schedule.describe())
-    cluster = Cluster("etcd", (spec(1),), {"etcd1": observed}, (), (), operation="restore")
+    cluster = Cluster("etcd", (spec(1, backup_every=""),), {"etcd1": observed}, (), (), operation="restore")
     plan = Plan("etcd", "restore", (Turn((Step("etcd1", "start", "x"),), "x"),))
     hosts = [without_users_and_schedule(only_host_plan(plan, cluster))]
     assert "backups-end!" in codes(list_changes(PlannedCluster(cluster, plan, hosts)))

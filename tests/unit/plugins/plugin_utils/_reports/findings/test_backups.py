@@ -80,6 +80,13 @@ def test_snapshots_that_stay_unverified_are_a_finding(members: list[ObservedHost
     assert codes(*members) == expected
 
 
+def test_the_turns_of_members_without_the_default_schedule_are_not_overdue() -> None:
+    daily = ObservedSchedule("etcd", 24 * HOUR, default=True, differences=())
+    scheduled = member(1, None, daily, time=NOW - 73 * HOUR, moments=())
+    assert codes(scheduled) == ["backup-overdue"]
+    assert codes(scheduled, member(2, None, None, scheduled=False, **NO_BACKUP)) == []
+
+
 def test_an_unknown_revision_is_not_shown() -> None:
     assert "revision 0" not in format_status(status(member(1, revision=0)), NOW)
 

@@ -214,7 +214,7 @@ def _copy_member_data(places: DataDirectories, copy: str) -> None:
                     return
     except (OSError, shutil.Error) as error:
         raise DataError(f"The data in {places.data} cannot be copied: {error}.") from error
-    raise DataError(f"{database} is being written to.", remedy="Stop the servers (quorum.etcd.stop).")
+    raise DataError(f"{database} is being written to.", remedy="Stop the servers (quorum.etcd.stop -e etcd_stop=true).")
 
 
 def _modification_time(path: str) -> float:

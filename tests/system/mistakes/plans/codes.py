@@ -109,8 +109,9 @@ MEANINGS = {
     "tls-on": Meaning(_any(Kind.SERVER_FILE), _created(Kind.TRUSTED_CA)),
     "tls-off": Meaning(_any(Kind.SERVER_FILE), _removed(Kind.CERTIFICATE, Kind.CA_FILE, Kind.TRUSTED_CA)),
     "protection-off": Meaning(_any(Kind.SERVER_FILE)),
-    "fencing-on": Meaning(_created(Kind.FENCING)),
-    "fencing-off": Meaning(_removed(Kind.FENCING)),
+    # A change between the modes of fencing only changes the unit.
+    "fencing-on": Meaning((*_created(Kind.FENCING), *_altered(Kind.SERVER_FILE))),
+    "fencing-off": Meaning((*_removed(Kind.FENCING), *_altered(Kind.SERVER_FILE))),
     # Hosts
     "firewall-open": Meaning(_any(Kind.FIREWALL)),
     "release-install": Meaning(_any(Kind.RELEASE, Kind.PACKAGE)),

@@ -38,6 +38,12 @@ RESTIC_PASSWORD = "restic-5d27b9"
 REMOVED = object()
 """The value that removes a variable from the inventory."""
 
+# The watcher ends by itself at its next check after the unit has lost fencing.
+_AWAIT_END_OF_WATCHER = (
+    "while systemctl --quiet is-active etcd-fence && ! grep --quiet etcd-fence /etc/systemd/system/etcd.service; do"
+    " sleep 0.5; done"
+)
+
 
 def read_example() -> dict[str, t.Any]:
     return dict(yaml.safe_load((ROOT / "examples" / "production" / "inventory.yml").read_text()))
@@ -117,7 +123,9 @@ class Production(Cluster):
         """Return the state of all hosts, with one SSH call for each host."""
         script = Path(probe.__file__).read_text()
         with concurrent.futures.ThreadPoolExecutor(len(self.hosts)) as pool:
-            outputs = pool.map(lambda host: host.run("python3 -IS -", given=script), self.hosts.values())
+            outputs = pool.map(
+                lambda host: host.run(f"{_AWAIT_END_OF_WATCHER}; python3 -IS -", given=script), self.hosts.values()
+            )
             return dict(zip(self.hosts, map(json.loads, outputs)))
 
     def read_controller_files(self) -> dict[str, str]:

@@ -316,13 +316,13 @@ class Archive:
 
         :raises OSError: a piece could not be written. This object cannot be used afterwards.
         """
-        applied = read_applied(os.path.join(self._data, "db"))
+        in_database = read_applied(os.path.join(self._data, "db"))
         with self._lock:
-            name, raft, data = "", None, b""
+            name, raft, data, applied = "", None, b"", (0, 0)
             with contextlib.suppress(OSError):
                 found = self._new_raft_snapshot()
-                if is_valid_position(self._log, self._position):  # otherwise the raft snapshot belongs to other data
-                    name, raft, data = found
+                if is_valid_position(self._log, self._position):  # otherwise these files belong to other data
+                    (name, raft, data), applied = found, in_database
             self._finish_piece(name, raft, data)
             finished, self._finished = self._finished, []
             self._observations, self.size = [], 0

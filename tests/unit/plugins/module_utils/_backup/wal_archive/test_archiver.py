@@ -681,6 +681,16 @@ def test_a_piece_records_its_first_entry_and_the_applied_revision(member: Member
     assert (content.first, content.applied) == (1, (3, 3))
 
 
+def test_the_last_piece_does_not_record_the_revision_of_restored_data(member: Member, archived: ArchivedMember) -> None:
+    own = member.open()
+    own.read()
+    shutil.rmtree(member.log)
+    archived.put_times(110, 120)
+    (member.raft / "db").write_bytes(archived.store.encode())
+    own.write()
+    assert read_content(member.chains()[0].pieces[0].path).applied == (0, 0)
+
+
 def test_a_chain_of_another_cluster_is_not_continued(member: Member) -> None:
     member.archive()
     (directory,) = member.backups.glob("etcd.log/*-f1")

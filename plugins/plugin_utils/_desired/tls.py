@@ -55,6 +55,8 @@ USER_TLS_SETTINGS = (
     "advertise-client-urls",
     "listen-peer-urls",
 )
+# Older releases of Go reject a TLS handshake above 64 KiB, and a certificate also has the host's other names.
+MAX_TLS_NAMES_CHARACTERS = 32 << 10
 _AUTO_TLS_SETTINGS = ("auto-tls", "peer-auto-tls")
 # A run renews a certificate at half of its lifetime, which must come before the warning 30 days ahead of its expiry.
 _MIN_MEMBER_LIFETIME = dt.timedelta(days=90)
@@ -210,6 +212,9 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
             yield make_validation_error("etcd_tls_names", name=name)
+    length = sum(map(len, spec.tls_names))
+    if spec.connections.files and length > MAX_TLS_NAMES_CHARACTERS:
+        yield make_validation_error("too-many-names", "etcd_tls_names", length=length, limit=MAX_TLS_NAMES_CHARACTERS)
     if spec.tls in (TLS, OPTIONAL):
         yield from check_agreement_with_managed_tls(spec.settings, is_optional=spec.tls == OPTIONAL)
     files = {f"etcd_connect_{option}": path for option, path in connect_options(vars(spec)).items()}

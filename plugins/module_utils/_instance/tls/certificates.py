@@ -105,10 +105,10 @@ def _has_acl(path: str) -> bool:
 _KEY_SETTING_BY_CERTIFICATE = {pair.certificate: pair.key for pair in KEY_PAIRS}
 _SETTINGS = (*_KEY_SETTING_BY_CERTIFICATE, *(side.trusted_ca for side in SIDES))
 _NOT_PEM = "not a plain text file in PEM format, which etcd requires"
-# Longer files are bundles of public CAs, whose content the controller does not need.
-_MAX_FILE_CHARACTERS = 32768
-# The controller compares the collection's own CA files by content, and they include all accepted CAs.
-_MAX_OWN_CA_FILE_CHARACTERS = 1 << 20
+# Longer CA files are bundles of public CAs, whose content the controller does not need.
+_MAX_OTHER_CA_FILE_CHARACTERS = 32768
+# The controller needs the content of certificates with a key, and of its own CA files, which include all accepted CAs.
+_MAX_FILE_CHARACTERS = 1 << 20
 
 
 def observed_certificates(
@@ -206,14 +206,16 @@ def _observe_certificate(path: str, key: str, settings: tuple[str, ...]) -> Obse
 
     Private keys are removed from the content.
     """
-    longest = _MAX_OWN_CA_FILE_CHARACTERS if is_ca_file(path) else _MAX_FILE_CHARACTERS
+    longest = _MAX_FILE_CHARACTERS if key or is_ca_file(path) else _MAX_OTHER_CA_FILE_CHARACTERS
     try:
         with _open_text(path) as file:
             text = file.read(longest + 1)
     except OSError as error:
         return ObservedCertificate(path, "", settings, f"cannot be read: {error.strerror or error}")
     problem = "" if is_pem(text) or not settings else f"is {_NOT_PEM} (openssl x509 converts it)"
-    if key and not problem:
+    if key and len(text) > longest:
+        problem = f"is larger than the limit of {longest >> 20} MiB"
+    elif key and not problem:
         problem = _key_pair_problem(path, key)
     return ObservedCertificate(path, without_private_keys(text) if len(text) <= longest else "", settings, problem)
 
@@ -234,7 +236,7 @@ def _key_pair_problem(certificate: str, key: str) -> str:
     key_text = ""
     try:
         with _open_text(key) as key_file:
-            key_text = key_file.read(_MAX_OWN_CA_FILE_CHARACTERS)
+            key_text = key_file.read(_MAX_FILE_CHARACTERS)
         load_server_context(certificate, key)
     except ssl.SSLError as error:
         if not is_pem(key_text):

@@ -85,8 +85,8 @@ class PreparedTls:
 
 
 def _has_fenced_left_behind_members(cluster: Cluster) -> bool:
-    """Return whether fencing must still stop left-behind members, which only know the CA from before the restore."""
-    if not any(spec.has_fencing for spec in cluster.specs):
+    """Return whether strict fencing must still stop left-behind members, which only know the previous CA."""
+    if not any(spec.has_strict_fencing for spec in cluster.specs):
         return False
     joining = list(map(desired_member, cluster.specs))
     taken = list_desired_addresses(joining, cluster.observed)

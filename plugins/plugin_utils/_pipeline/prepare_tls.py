@@ -32,7 +32,6 @@ from .._controller_state.tls.operator import controller_client_urls, with_etcdct
 from .._controller_state.tls.own import check_user_certificates
 from .._controller_state.tls.secure import Secured, plan_cluster_tls, with_connections
 from .._controller_state.tls.shared import find_ca_directory
-from .._desired.backup import check_foreign_units
 from .._desired.member import desired_member
 from .._desired.spec_fields import cluster_values
 from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, next_change, server_environment
@@ -44,6 +43,7 @@ from .._planner.plan import CONVERGE, RESTORE, Plan
 from .._planner.refusals import Refusals
 from .gather_clusters import is_fully_observed, list_unreached_members, raise_if_invalid
 from .inputs.plan_options import plan_options
+from .schedule_tasks import check_schedules
 from .split_by_host import Cluster
 
 OpenDirectory = t.Callable[[str], Directory]
@@ -104,7 +104,7 @@ def prepare_tls(cluster: Cluster, open_directory: OpenDirectory, now: dt.datetim
     change = next_change(cluster.specs, cluster.observed, complete=is_fully_observed(cluster))
     cluster = cluster._replace(specs=with_connections(cluster.specs, change, {}))
     schedules = cluster.operation == CONVERGE and not cluster.round
-    timers = check_foreign_units(cluster.specs, cluster.observed) if schedules else ()
+    timers = check_schedules(cluster.specs, cluster.observed) if schedules else ()
     steps = [with_connections(specs, change, {}) for specs in (cluster.specs, *cluster.later)]
     raise_if_invalid(cluster, [*cluster.errors, *check_upgrade_steps(steps), *timers])
     errors, notes = check_user_certificates(cluster.specs, cluster.observed, now)

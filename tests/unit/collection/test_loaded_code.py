@@ -118,6 +118,10 @@ def test_observing_a_healthy_member_loads_no_rarely_used_code(tmp_path: Path) ->
     assert find_loaded(OBSERVE, NOT_FOR_OBSERVATION, tmp_path) == ["_backup.installed_schedule"]
 
 
+def test_installing_certificates_loads_no_code_for_backups_or_servers(tmp_path: Path) -> None:
+    assert find_loaded(f"from {PREFIX}modules import certificate_files", ("_backup", "_deployment"), tmp_path) == []
+
+
 def test_the_process_that_reads_backups_imports_nothing(tmp_path: Path) -> None:
     (tmp_path / "backups" / "etcd").mkdir(parents=True)
     assert "_instance.backups" in find_loaded(FORBID_IMPORTS_IN_CHILDREN + OBSERVE, NOT_FOR_OBSERVATION, tmp_path)

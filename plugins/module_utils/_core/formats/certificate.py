@@ -12,6 +12,9 @@ from __future__ import annotations
 import datetime as dt
 import typing as t
 
+SERIAL_NUMBER_LIMIT = 2**159  # a serial number is a signed integer of at most 20 bytes
+
+_INTEGER_TAG = 0x02
 _VERSION_TAG = 0xA0
 _EXTENSIONS_TAG = 0xA3
 _DNS_NAME_TAG = 0x82
@@ -76,6 +79,24 @@ def is_version_1_revocation_list(der: bytes) -> bool:
         return _contents(_contents(der)[0])[0][0] == _SEQUENCE_TAG
     except (IndexError, ValueError):
         return False
+
+
+def list_revoked_serial_numbers(der: bytes) -> frozenset[int]:
+    """Return the serial numbers in a revocation list of version 2, without verifying its signature.
+
+    :raises ValueError: the data is not such a list.
+    """
+    try:
+        (signed,) = _contents(der)
+        fields, _algorithm, _signature = _contents(signed)
+        (version_tag, _version), _algorithm_again, _issuer, *rest = _der_elements(fields)
+        entries = [entry for tag, content in rest if tag == _SEQUENCE_TAG for entry in _contents(content)]
+        numbers = frozenset(int.from_bytes(_contents(entry)[0], "big", signed=True) for entry in entries)
+    except (IndexError, ValueError) as error:
+        raise ValueError("there is no valid revocation list") from error
+    if version_tag != _INTEGER_TAG:
+        raise ValueError("the revocation list does not have version 2")
+    return numbers
 
 
 class _Fields(t.NamedTuple):

@@ -43,6 +43,12 @@ _PUBLISH_FAILED = re.compile(r"failed to publish local member|publish error")
 _PEER_CERTIFICATE_REJECTED = re.compile(
     r"rejected connection.*(does not match any of DNSNames|x509: |certificate authentication failed|serial \w+ revoked)"
 )
+# A client may send no certificate at all if the server does not name the certificate's CA. Before 3.6, the message does
+# not name the port.
+_CLIENT_CERTIFICATE_REJECTED = re.compile(
+    r'rejected connection(?! on peer).*?(?:"remote-addr": ?|from )"\[?(?P<address>[0-9A-Fa-f.:]+?)(?:%[^"\]]*)?\]?:\d+"'
+    r".*(?:x509: |didn't provide a certificate)"
+)
 _PEER_TIMEOUT = re.compile(r"rejected connection.*read tcp.*i/o timeout|TLS handshake timeout")
 _LEADER_CHANGE = re.compile(r"raft\.node: \w+ (?:elected|changed) leader")
 # What etcd logs for a raft stream. The server writes to a stream that its peer has opened.
@@ -69,6 +75,12 @@ def failed_to_publish(log: t.Iterable[str]) -> bool:
 def rejects_peer_certificate(log: t.Iterable[str]) -> bool:
     """Return whether etcd has logged that it rejected a connection because of the other side's certificate."""
     return any(map(_PEER_CERTIFICATE_REJECTED.search, log))
+
+
+def list_rejected_addresses(log: t.Iterable[str]) -> tuple[str, ...]:
+    """Return the IP addresses of the clients that etcd has rejected because they lack a trusted certificate."""
+    matches = filter(None, map(_CLIENT_CERTIFICATE_REJECTED.search, log))
+    return tuple(sorted({match["address"] for match in matches}))
 
 
 def has_stalled_handshakes(lines: t.Sequence[str]) -> bool:

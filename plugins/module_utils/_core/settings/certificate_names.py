@@ -15,9 +15,10 @@ import re
 import typing as t
 
 TLS = "tls"  # the directory of these certificates, see key_directory
+REVOCATION_LIST = "revoked.crl"
 
 _CA_FILE = re.compile(r"(?:peer-)?ca-[0-9a-f]{12}\.crt")
-_MANAGED_FILE = re.compile(rf"(?:server|peer)\.(?:crt|key)|{_CA_FILE.pattern}")
+_MANAGED_FILE = re.compile(rf"(?:server|peer)\.(?:crt|key)|{re.escape(REVOCATION_LIST)}|{_CA_FILE.pattern}")
 
 
 def is_ca_file(path: str) -> bool:

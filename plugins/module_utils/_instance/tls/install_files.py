@@ -12,8 +12,13 @@ import os
 import typing as t
 
 from ..._core import backup_config
-from ..._core.errors import InvalidInput
+from ..._core.errors import InvalidInput, Refused
+from ..._core.formats.certificate import list_revoked_serial_numbers
+from ..._core.formats.pem import parse_blocks
 from ..._core.model import RunCommand
+from ..._core.settings.certificate_names import REVOCATION_LIST
+from ..._core.settings.envfile import SETTINGS_FILE
+from ..._deployment.access_marker import reducing_access
 from ..._machine.service_user import Owner
 from ..._machine.trust import find_untrusted
 from .key_directory import KeyDirectory, staged_name
@@ -83,6 +88,8 @@ def install_files(request: FilesRequest, run: RunCommand, *, check_mode: bool) -
         staged_keys = directory.stage_keys(unsigned)
         actions += [f"stage a new {name}.key" for name in unsigned]
         actions += _write_certificates(directory, request.files, replaced)
+        if REVOCATION_LIST in request.files:
+            actions += _write_revocation_list(directory, request, check_mode=check_mode)
         absent = [*request.absent, *(f"{staged_name(name)}.key" for name in absent_keys)]
         actions += [f"remove {name}" for name in directory.remove(absent)]
         unknown = [*unsigned, *(created if check_mode else ())]
@@ -98,9 +105,48 @@ def _write_certificates(directory: KeyDirectory, files: t.Mapping[str, str], rep
     The keys come first, because after an interruption, a new CA file would hide that a key still has to be replaced.
     """
     switched = directory.switch_keys({name: files[f"{name}.crt"] for name in replaced if f"{name}.crt" in files})
-    installed = {f"{name}.crt" for name in switched}
-    written = directory.write({name: text for name, text in files.items() if name not in installed})
+    skipped = {REVOCATION_LIST, *(f"{name}.crt" for name in switched)}
+    written = directory.write({name: text for name, text in files.items() if name not in skipped})
     return [*(f"replace {name}.key and {name}.crt" for name in switched), *(f"write {name}" for name in written)]
+
+
+def _write_revocation_list(directory: KeyDirectory, request: FilesRequest, *, check_mode: bool) -> list[str]:
+    """Write the revocation list in DER format if it has grown or is damaged, and return the actions.
+
+    :raises Refused: the present list has a serial number that the new list lacks.
+    """
+    content = _convert_revocation_list(request.files[REVOCATION_LIST])
+    wanted = list_revoked_serial_numbers(content)
+    with contextlib.suppress(ValueError):
+        present = list_revoked_serial_numbers(directory.read_file(REVOCATION_LIST))
+        if present == wanted:
+            return []
+        if not present <= wanted:
+            raise Refused(
+                f"{request.path}/{REVOCATION_LIST} revokes certificates that the new list lacks. Another run may have "
+                "revoked them.",
+                remedy="Run again, which keeps these revocations.",
+            )
+    config_dir = os.path.dirname(request.path)
+    marks_member = not check_mode and os.path.exists(os.path.join(config_dir, SETTINGS_FILE))
+    with reducing_access(config_dir) if marks_member else contextlib.nullcontext():
+        directory.write_file(REVOCATION_LIST, content)
+    return [f"write {REVOCATION_LIST}"]
+
+
+def _convert_revocation_list(text: str) -> bytes:
+    """Convert a revocation list from PEM to DER, the only format that etcd reads from 3.6 on.
+
+    :raises InvalidInput: the text is not a list of version 2. etcd would then reject every client.
+    """
+    try:
+        (block,) = parse_blocks(text.encode())
+        list_revoked_serial_numbers(block.der)
+    except ValueError:
+        raise InvalidInput(
+            f"files: {REVOCATION_LIST} is not a revocation list of version 2.", remedy="Pass one list in PEM format."
+        ) from None
+    return block.der
 
 
 def validate_files(request: FilesRequest) -> None:
@@ -120,6 +166,8 @@ def validate_files(request: FilesRequest) -> None:
                 f"files: The content of {name} is not a string.",
                 remedy="Pass each certificate as a string in PEM format.",
             )
+    if REVOCATION_LIST in request.files:
+        _convert_revocation_list(request.files[REVOCATION_LIST])
 
 
 def _choose_owner(request: FilesRequest, current: Owner) -> Owner:

@@ -10,6 +10,7 @@ The directory of a member contains::
     CONFIG/tls/peer.key, peer.crt        for connections with other members
     CONFIG/tls/ca-DIGEST.crt             the CAs that are trusted for clients
     CONFIG/tls/peer-ca-DIGEST.crt        the CAs that are trusted for other members
+    CONFIG/tls/revoked.crl               the revoked certificates of clients, if there are any
 
 Keys are generated on the host and never leave it. Root owns the directory and the files, and the service reads the keys
 through its group. The directory of a client application may belong to that application's user, so root accesses it
@@ -267,12 +268,27 @@ class KeyDirectory:
 
         :raises Refused: a file is unreadable, or is a link or another kind of special file.
         """
-        texts_by_name = {}
-        for name in names:
-            if os.path.lexists(self._file(name)):
-                with self._pinned_file_path(name, "read") as path, _open_regular(path) as stream:
-                    texts_by_name[name] = stream.read().decode("utf-8", "replace")
-        return texts_by_name
+        existing = [name for name in names if os.path.lexists(self._file(name))]
+        return {name: self.read_file(name).decode("utf-8", "replace") for name in existing}
+
+    def read_file(self, name: str) -> bytes:
+        """Return the content of a file, which is empty if the file is missing.
+
+        :raises Refused: the file is unreadable, or is a link or another kind of special file.
+        """
+        if not os.path.lexists(self._file(name)):
+            return b""
+        with self._pinned_file_path(name, "read") as path, _open_regular(path) as stream:
+            return stream.read()
+
+    def write_file(self, name: str, content: bytes) -> None:
+        """Replace a file atomically, except in check mode.
+
+        :raises Refused: the file cannot be written.
+        """
+        if not self._dry:
+            with self._pinned_file_path(name, "written", create=True) as path:
+                self._install(path, content)
 
     def write(self, files: t.Mapping[str, str]) -> list[str]:
         """Write certificates atomically from a mapping of names to contents, and return the sorted names that changed.
@@ -281,9 +297,8 @@ class KeyDirectory:
         """
         present = self.read_certificates(files)
         changed = [name for name in sorted(files) if present.get(name, "") != files[name]]
-        for name in [] if self._dry else changed:
-            with self._pinned_file_path(name, "written", create=True) as path:
-                self._install(path, files[name].encode())
+        for name in changed:
+            self.write_file(name, files[name].encode())
         return changed
 
     def remove(self, names: t.Iterable[str]) -> list[str]:

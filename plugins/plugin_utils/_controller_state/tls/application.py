@@ -13,8 +13,10 @@ import typing as t
 
 from ....module_utils._core.address import certificate_name, is_host
 from ....module_utils._core.errors import InvalidInput
+from ..._desired.serial_numbers import format_serial_number
 from . import certificates
 from .directory import CLIENTS, Directory
+from .record import Application
 from .retired import has_been_replaced, without_retired_cas
 
 if t.TYPE_CHECKING:
@@ -70,6 +72,28 @@ def needs_new_key(wanted: ClientCertificate, present: t.Mapping[str, str], autho
         return not certificates.has_issued(authority, present[wanted.file])
     trusted = certificates.readable_certificates(present.get(wanted.ca_file))
     return bool(trusted) and not certificates.has_same_subject_and_key(trusted[0], authority)
+
+
+def is_revoked(
+    wanted: ClientCertificate,
+    present: t.Mapping[str, str],
+    public_key: str | None,
+    authority: x509.Certificate,
+    recorded: Application,
+    revoked: t.Collection[str],
+    now: dt.datetime,
+) -> bool:
+    """Return whether a revocation has ended the application's access.
+
+    The record counts too, because a compromised host could delete its certificate to get a new certificate.
+    """
+    text = present.get(wanted.file)
+    if any(format_serial_number(own.serial_number) in revoked for own in certificates.readable_certificates(text)[:1]):
+        return True
+    newest = recorded.list_newest()
+    if not newest or not all(entry.serial_number in revoked for entry in newest):
+        return False
+    return bool(replacement_reason(text, public_key, wanted.user, wanted.names, authority, now))
 
 
 def refuse_replaced_ca(

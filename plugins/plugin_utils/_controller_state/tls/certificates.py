@@ -18,6 +18,7 @@ import hashlib
 import typing as t
 
 from ....module_utils._core.address import parse_ip
+from ....module_utils._core.formats.certificate import SERIAL_NUMBER_LIMIT
 from ....module_utils._core.formats.pem import list_certificates
 from ..._desired.errors import make_fatal_error
 from .acceptance import find_extension, general_name, rejected_names, signing_problem
@@ -39,8 +40,6 @@ CERTIFICATE_LIFETIME = dt.timedelta(days=3 * 365)
 CLOCK_SKEW_ALLOWANCE = dt.timedelta(days=1)
 
 _MAX_CA_NAME_BYTES = 48  # a common name has at most 64 bytes, and a digest is appended
-
-_SERIAL_NUMBER_LIMIT = 2**159  # a serial number is a signed integer of at most 20 bytes
 
 
 @dataclasses.dataclass(frozen=True)
@@ -194,6 +193,26 @@ def sign(
     if alternatives:
         builder = builder.add_extension(x509.SubjectAlternativeName(alternatives), critical=not common_name)
     return "".join(map(to_pem, (builder.sign(authority.key, _signature_hash(authority.key)), *authority.chain)))
+
+
+def sign_revocation_list(authority: SigningCA, serial_numbers: t.Iterable[str], now: dt.datetime) -> str:
+    """Return a revocation list of version 2 in PEM format, which lasts as long as the CA.
+
+    etcd compares only the serial numbers, so the list also works for the certificates of other CAs.
+    """
+    revoked = [
+        x509.RevokedCertificateBuilder().serial_number(int(serial_number, 16)).revocation_date(now).build()
+        for serial_number in sorted(serial_numbers)
+    ]
+    builder = (
+        x509.CertificateRevocationListBuilder(revoked_certificates=revoked)
+        .issuer_name(authority.certificate.subject)
+        .last_update(now - CLOCK_SKEW_ALLOWANCE)
+        .next_update(not_after(authority.certificate))
+        .add_extension(_authority_key_identifier(authority.certificate), critical=False)
+        .add_extension(x509.CRLNumber(len(revoked)), critical=False)  # the list only grows
+    )
+    return builder.sign(authority.key, _signature_hash(authority.key)).public_bytes(serialization.Encoding.PEM).decode()
 
 
 def _new_expiry(authority: x509.Certificate, now: dt.datetime, lifetime: dt.timedelta | None) -> dt.datetime:
@@ -507,6 +526,11 @@ def has_same_subject_and_key(certificate: x509.Certificate, other: x509.Certific
     return same_name and _public_key_der(certificate.public_key()) == _public_key_der(other.public_key())
 
 
+def key_digest(certificate: x509.Certificate) -> str:
+    """Return the SHA-256 digest of a certificate's public key."""
+    return hashlib.sha256(_public_key_der(certificate.public_key())).hexdigest()
+
+
 def subject_alt_names(certificate: x509.Certificate) -> set[str]:
     """Return the DNS names and IP addresses in a certificate's subject alternative names."""
     alternative_names = find_extension(certificate, x509.SubjectAlternativeName)
@@ -576,7 +600,7 @@ def _build_ca_certificate(
         .subject_name(subject.name)
         .issuer_name(issuer.name)
         .public_key(subject.public_key)
-        .serial_number(serial if 0 < serial < _SERIAL_NUMBER_LIMIT else x509.random_serial_number())
+        .serial_number(serial if 0 < serial < SERIAL_NUMBER_LIMIT else x509.random_serial_number())
         .not_valid_before(now - CLOCK_SKEW_ALLOWANCE)
         .not_valid_after(now + life)
         .add_extension(x509.BasicConstraints(ca=True, path_length=path_length), critical=True)

@@ -13,10 +13,14 @@ from .directory import Trust
 
 
 class ClientCaChange(t.NamedTuple):
-    """Whether the members get a new CA, and the common names of the CAs that they stop trusting."""
+    """Whether the members get a new CA, and the common names of the CAs that they stop trusting.
+
+    :ivar dropped_keys: the key digests of these CAs.
+    """
 
     is_new: bool = False
     dropped: tuple[str, ...] = ()
+    dropped_keys: frozenset[str] = frozenset()
 
 
 def compare_client_cas(trusted_files: t.Iterable[str], desired: Trust) -> ClientCaChange:
@@ -29,4 +33,5 @@ def compare_client_cas(trusted_files: t.Iterable[str], desired: Trust) -> Client
     kept = certificates.readable_certificates(desired.text)
     dropped = [ca for ca in present if not certificates.is_among(ca, kept)]
     is_new = bool(present) and not any(certificates.has_same_subject_and_key(ca, desired.authority) for ca in present)
-    return ClientCaChange(is_new, tuple(dict.fromkeys(map(certificates.common_name, dropped))))
+    names = tuple(dict.fromkeys(map(certificates.common_name, dropped)))
+    return ClientCaChange(is_new, names, frozenset(map(certificates.key_digest, dropped)))

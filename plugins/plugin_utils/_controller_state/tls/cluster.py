@@ -35,11 +35,12 @@ class NeededCertificates:
         corrected owner and mode for its files.
     :ivar reasons: why each of these hosts needs a change.
     :ivar expired: a file of a running member has expired or is unusable, and must be replaced before planning.
-    :ivar unfinished: a CA rotation, or a change of the service's group, continues after this plan.
+    :ivar unfinished: a CA rotation, a revocation, or a change of the service's group, continues after this plan.
     :ivar changed: every member has a certificate from the new peer CA, so peers can stop trusting the previous CA.
     :ivar names: the names for each host's certificates.
     :ivar new_keys: the leaves whose private keys are replaced, by host.
     :ivar missing_names: by host and leaf, the required names that a kept certificate from the previous CA lacks.
+    :ivar revocation_lists: the serial numbers to write, for each host that needs a new revocation list.
     """
 
     leaves: dict[str, tuple[str, ...]]
@@ -50,6 +51,7 @@ class NeededCertificates:
     names: t.Mapping[str, Names] = dataclasses.field(default_factory=dict)
     new_keys: t.Mapping[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
     missing_names: t.Mapping[tuple[str, str], t.Sequence[str]] = dataclasses.field(default_factory=dict)
+    revocation_lists: t.Mapping[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
 
     @property
     def signers(self) -> set[str]:

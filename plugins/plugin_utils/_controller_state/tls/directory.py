@@ -9,6 +9,7 @@
     accepted/*.crt              further CAs whose client certificates are accepted
     previous-ca.crt, …          the CA before a rotation, until it is no longer needed
     cluster.json                the cluster that owns the directory
+    issued/, revoked/           the record of certificates, see record.py
 
 Keys are encrypted with the run's vault password. Without a password, ``.gitignore`` keeps them out of git.
 
@@ -47,6 +48,7 @@ if t.TYPE_CHECKING:
 
 CLIENTS, PEERS = "ca", "peer-ca"
 KINDS = (CLIENTS, PEERS)
+ISSUED, REVOKED = "issued", "revoked"
 
 _STAGING_NAME = ".new"
 STAGING_PATTERN = f"{_STAGING_NAME}*"
@@ -354,7 +356,9 @@ class Directory:
                 return
             temporary = os.path.join(os.path.dirname(path), f".{os.path.basename(path)}{_STAGING_NAME}")
             shutil.rmtree(temporary, ignore_errors=True)
-            shutil.copytree(self.path, temporary, ignore=shutil.ignore_patterns("operator.*", "etcdctl.env", LOCK_FILE))
+            # The recorded applications may be those of the cluster that keeps this directory.
+            ignored = shutil.ignore_patterns("operator.*", "etcdctl.env", ISSUED, LOCK_FILE)
+            shutil.copytree(self.path, temporary, ignore=ignored)
             write_atomically(os.path.join(temporary, OWNER_FILE), owner, 0o644)
             os.sync()
             os.rename(temporary, path)
@@ -373,8 +377,30 @@ class Directory:
         if self._read_bytes(name) == text.encode():
             return False
         with self._locked():
-            write_atomically(os.path.join(self.path, name), text, self._file_mode(name))
+            path = os.path.join(self.path, name)
+            make_secret_directory(os.path.dirname(path))
+            write_atomically(path, text, self._file_mode(name))
         return True
+
+    def remove(self, name: str) -> None:
+        """Remove a file if it exists.
+
+        :raises Refused: the directory cannot be written, or its files would not outlast the run.
+        """
+        if self._read_bytes(name) is not None:
+            with self._locked(), contextlib.suppress(FileNotFoundError):
+                os.unlink(os.path.join(self.path, name))
+
+    def list_names(self, subdirectory: str) -> list[str]:
+        """Return the sorted names in a subdirectory, which may be missing. CAs in memory have no subdirectories.
+
+        :raises InvalidInput: the subdirectory cannot be read.
+        """
+        path = os.path.join(self.path, subdirectory)
+        try:
+            return [] if self._given or not self._path else list_directory_strict(path)
+        except PermissionError:
+            raise access_error(path) from None
 
     def rewrite_as_pem(self, name: str) -> None:
         """Rewrite a certificate file as plain PEM if etcdctl cannot read its format, unless it is vault-encrypted.
@@ -638,12 +664,7 @@ class Directory:
                 self._parse_certificates("accepted", self._given["accepted"]) if self._given.get("accepted") else ()
             )
             return
-        path = os.path.join(self.path, "accepted")
-        try:
-            names = list_directory_strict(path)
-        except PermissionError:
-            raise access_error(path) from None
-        for name in names:
+        for name in self.list_names("accepted"):
             if name.lower().endswith(_CERTIFICATE_SUFFIXES):
                 yield from self._parse_certificates(f"accepted/{name}", self.read(f"accepted/{name}") or "")
 

@@ -19,6 +19,7 @@ from ..ownership_evidence import NamedCluster
 from . import certificates
 from .directory import CLIENTS, KINDS, PEERS, Directory, Trust, Trusts
 from .evidence import TRUST_SETTINGS
+from .record import Record, read_record
 from .retired import is_from_before_rotation
 
 if t.TYPE_CHECKING:
@@ -39,6 +40,7 @@ class CaState:
     lasting_cas: t.Mapping[str, tuple[x509.Certificate, ...]] = dataclasses.field(default_factory=dict)
     locked_keys: tuple[str, ...] = ()
     has_vault_password: bool = False
+    record: Record = dataclasses.field(default_factory=Record)
 
 
 def has_managed_certificates(host: ObservedHost) -> bool:
@@ -98,6 +100,7 @@ def _read_state(directory: Directory) -> CaState:
         lasting_cas={kind: _list_lasting_cas(trust) for kind, trust in (directory.trusts() or {}).items()},
         locked_keys=tuple(os.path.join(directory.path, name) for name in keys if directory.is_locked(name)),
         has_vault_password=directory.encrypts,
+        record=read_record(directory),
     )
 
 

@@ -15,10 +15,12 @@ import typing as t
 from ....module_utils._core.address import bracketed, split_http_url
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import Desired
+from ..._desired.serial_numbers import format_serial_number
 from ..._desired.variables import MemberSpec
 from . import certificates
 from .directory import CLIENTS, STAGING_PATTERN, Directory
 from .gitignore import GITIGNORE, edit_patterns
+from .record import read_revocations
 
 ENVIRONMENT = "etcdctl.env"
 _NAME = "operator"
@@ -43,7 +45,7 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
     with contextlib.suppress(InvalidInput):
         present, key = directory.read(f"{_NAME}.crt"), directory.read(f"{_NAME}.key")
         reason = certificates.replacement_reason(present, (), trust.authority, now, keeps=trust.uncrossed)
-        if reason or not certificates.is_pair(present, key):
+        if reason or not certificates.is_pair(present, key) or _is_revoked(present or "", directory):
             private, public = certificates.make_key()
             signed = certificates.sign(directory.authority(CLIENTS, now), public, [_NAME], now, server=False)
             directory.write(GITIGNORE, edit_patterns(directory.read(GITIGNORE) or "", present=_IGNORED_IN_GIT))
@@ -63,6 +65,10 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
     }
     directory.write(ENVIRONMENT, "".join(f"export {name}={shlex.quote(text)}\n" for name, text in environment.items()))
     return first
+
+
+def _is_revoked(text: str, directory: Directory) -> bool:
+    return format_serial_number(certificates.read_certificates(text)[0].serial_number) in read_revocations(directory)
 
 
 def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) -> t.Iterator[str]:

@@ -15,7 +15,7 @@ from ....module_utils._core.address import certificate_name
 from ....module_utils._core.duration import duration_text
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import ObservedHost
-from ....module_utils._core.settings.certificate_names import is_ca_file
+from ....module_utils._core.settings.certificate_names import REVOCATION_LIST, is_ca_file
 from ....module_utils._core.text import escape_unprintable
 from ..._desired.settings import settings
 from ..._desired.spec_fields import cluster_values
@@ -54,6 +54,7 @@ class Secured:
     :ivar update_notes: messages that name the CAs that the update copies from the members.
     :ivar trusts: the CAs that the members will trust, by kind.
     :ivar writes_cas: the plan changes the CA directory, or would change it outside check mode.
+    :ivar revoked: the serial numbers in the cluster's revocation list.
     """
 
     specs: tuple[MemberSpec, ...]
@@ -65,6 +66,7 @@ class Secured:
     client_ca: ClientCaChange = dataclasses.field(default_factory=ClientCaChange)
     trusts: Trusts = dataclasses.field(default_factory=dict)
     writes_cas: bool = False
+    revoked: frozenset[str] = frozenset()
 
 
 def plan_cluster_tls(
@@ -355,6 +357,7 @@ def make_signer(
     refusals: Refusals,
     *,
     configured_lifetime: dt.timedelta | None = None,
+    revoked: t.Sequence[str] | None = None,
 ) -> t.Callable[[t.Mapping[str, str]], dict[str, str]]:
     """Return a function that signs a host's public keys, and returns its certificates and CA files by file name.
 
@@ -364,6 +367,7 @@ def make_signer(
     :param names: the host names and addresses for the certificates.
     :param leaves: the certificates to sign, ``server`` or ``peer``. The host keeps its other certificates.
     :param digests: the digests of the CA files that the plan was made with, by kind.
+    :param revoked: the serial numbers for a new revocation list, or ``None`` if the host keeps its list.
     """
 
     def sign(public_keys: t.Mapping[str, str]) -> dict[str, str]:
@@ -376,6 +380,8 @@ def make_signer(
             authority = directory.authority(LEAVES[leaf], now)
             lifetime = certificates.member_lifetime(authority.certificate, configured_lifetime)
             files[f"{leaf}.crt"] = certificates.sign(authority, public_keys[leaf], names, now, lifetime=lifetime)
+        if revoked is not None:
+            files[REVOCATION_LIST] = certificates.sign_revocation_list(directory.authority(CLIENTS, now), revoked, now)
         return files
 
     return sign

@@ -6,19 +6,16 @@
 
 from __future__ import annotations
 
-import dataclasses
 from pathlib import Path
 
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import decode, encode
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.planned_work import (
     PlanRecord,
     continue_records,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import ClusterPlan, plan_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import advise_on_cas
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions, plan
@@ -29,17 +26,8 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
     Cluster,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.new_tls_cluster import plan_new_cluster
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
-
-
-def plan_new_cluster(path: Path, vault: VaultLib | None = None, *, check_mode: bool = False) -> ClusterPlan:
-    observed = {
-        host: dataclasses.replace(state, clock=0.0) for host, state in planning.observe(planning.world()).items()
-    }
-    hostvars = planning.hostvars(observed, **{host: {"tls": "true", "tls_dir": str(path)} for host in observed})
-    variables = {**planning.variables(hostvars), "groups": {}, "playbook_dir": "/"}
-    run = planning.run_of(planning.HOSTS, variables, check_mode=check_mode)
-    return plan_cluster("etcd", run._replace(open_directory=lambda _host, place: Directory(place, vault)))
 
 
 def test_only_a_run_that_writes_keys_says_what_to_keep(tmp_path: Path) -> None:

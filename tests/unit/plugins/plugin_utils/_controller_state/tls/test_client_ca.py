@@ -18,13 +18,17 @@ DESIRED = Trust(CLIENT_CA.certificate, (), crossed=False, text=bundle(CLIENT_CA)
 
 
 def test_the_ca_of_a_new_cluster_is_no_change() -> None:
-    assert compare_client_cas([], DESIRED) == (False, ())
+    assert compare_client_cas([], DESIRED) == (False, (), frozenset())
 
 
 def test_a_renewed_ca_is_no_change() -> None:
-    assert compare_client_cas([bundle(certificates.renew_ca(CLIENT_CA, NOW))], DESIRED) == (False, ())
+    assert compare_client_cas([bundle(certificates.renew_ca(CLIENT_CA, NOW))], DESIRED) == (False, (), frozenset())
 
 
 def test_a_replaced_ca_is_named_once() -> None:
     old_name = certificates.common_name(OLD_CLIENT_CA.certificate)
-    assert compare_client_cas([bundle(OLD_CLIENT_CA)] * 2, DESIRED) == (True, (old_name,))
+    assert compare_client_cas([bundle(OLD_CLIENT_CA)] * 2, DESIRED) == (
+        True,
+        (old_name,),
+        {certificates.key_digest(OLD_CLIENT_CA.certificate)},
+    )

@@ -16,7 +16,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.test_ca_advice import plan_new_cluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.new_tls_cluster import plan_new_cluster
 
 NOW = dt.datetime.now(dt.timezone.utc)
 VAULT = VaultLib([("default", VaultSecret(b"secret"))])

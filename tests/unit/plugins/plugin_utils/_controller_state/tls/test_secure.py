@@ -259,11 +259,11 @@ def test_a_new_name_replaces_the_certificates_without_a_restart(cluster: Cluster
 
 
 def test_a_plan_knows_how_the_ca_for_clients_changes(cluster: Cluster) -> None:
-    assert cluster.plan().client_ca == (False, ())
+    assert cluster.plan().client_ca == (False, (), frozenset())
     cluster.run()
-    assert cluster.plan().client_ca == (False, ())
+    assert cluster.plan().client_ca == (False, (), frozenset())
     cluster.run(new_authority=True, absent=["etcd3"])
-    assert cluster.plan().client_ca == (False, ())
+    assert cluster.plan().client_ca == (False, (), frozenset())
     cluster.run()
     Path(cluster.directory.path, "previous-ca.crt").unlink()
     change = cluster.plan().client_ca

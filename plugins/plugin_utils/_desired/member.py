@@ -70,12 +70,7 @@ def current_member_version(observed: ObservedHost) -> str:
     return str(observed.version or "") if observed.data.initialised and not observed.unused else ""
 
 
-def default_member_version(
-    desired: MemberSpec,
-    observed: ObservedHost,
-    cluster: t.Iterable[ObservedHost],
-    new_cluster_version: str = DEFAULT_VERSION,
-) -> str:
+def default_member_version(desired: MemberSpec, observed: ObservedHost, cluster: t.Iterable[ObservedHost]) -> str:
     """Return the version to use for a host if ``etcd_version`` is not set, or an empty string if it is unknown.
 
     A joining member usually gets the oldest version in the cluster, which also works during an upgrade or a downgrade.
@@ -96,7 +91,7 @@ def default_member_version(
     versions = [host.version for host in serving or members if host.version is not None]
     if versions:
         return str(min(versions))
-    return "" if members else new_cluster_version
+    return "" if members else DEFAULT_VERSION
 
 
 # --- Downgrade from 3.5 to 3.4, which is enabled by a setting of 3.4 and not by an API request ---

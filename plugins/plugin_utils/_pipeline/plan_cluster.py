@@ -34,7 +34,6 @@ from .._controller_state.tls.trust_changes import DesiredCas
 from .._desired.compaction import note_unknown_compaction
 from .._desired.datacenters import check_failover, check_fencing, check_switchover, datacenter_names
 from .._desired.member import desired_member
-from .._desired.releases.fallback import Answers
 from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_restore_setting
 from .._desired.serving_hosts import PlannedHost
 from .._desired.spec_fields import cluster_values, is_discovery_service
@@ -124,7 +123,6 @@ class Run(t.NamedTuple):
     :ivar open_directory: takes a host and a path, and opens a cluster's CA directory with that host's variables.
     :ivar throttle: the task's ``throttle`` keyword.
     :ivar clusters_with_new_client: the clusters on whose hosts this run has installed the gRPC client library.
-    :ivar release_answers: what the hosts have found out about their sources of etcd in this run.
     :ivar variables_of: returns the variables of any host, including the play's variables.
     :ivar targets: by cluster name, what etcd_remove_members refers to according to the run's previous plan.
     """
@@ -142,7 +140,6 @@ class Run(t.NamedTuple):
     throttle: int = 0
     render_proxy_unit: RenderUnit = lambda _host, _plan: None
     clusters_with_new_client: tuple[str, ...] = ()
-    release_answers: Answers = types.MappingProxyType({})
     variables_of: VariablesOf | None = None
     targets: t.Mapping[str, RemovalTargets] = types.MappingProxyType({})
 

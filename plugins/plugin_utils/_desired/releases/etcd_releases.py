@@ -21,7 +21,6 @@ class MinorVersion:
     """A minor version of etcd that the collection supports."""
 
     recommended: Version
-    fallbacks: tuple[Version, ...]
     upgrade_floor: Version | None
     downgrade_floor: Version | None
     end_of_support: dt.date | None
@@ -47,7 +46,6 @@ def _parse_minor_version(entry: t.Mapping[str, t.Any]) -> MinorVersion:
     """Convert an entry of ``minor_versions``."""
     return MinorVersion(
         recommended=Version.parse(entry["recommended"]),
-        fallbacks=tuple(map(Version.parse, entry.get("fallbacks", ()))),
         upgrade_floor=Version.parse(entry["upgrade_floor"]) if "upgrade_floor" in entry else None,
         downgrade_floor=Version.parse(entry["downgrade_floor"]) if "downgrade_floor" in entry else None,
         end_of_support=entry.get("end_of_support"),

@@ -4,8 +4,6 @@
 # The supported minor versions, from the oldest to the newest.
 #
 # recommended:     the release for intermediate steps of an upgrade. The newest is the default for new clusters.
-# fallbacks:       what earlier versions of the collection used instead, newest first. A user's mirror may have only
-#                  these releases, so never remove an entry.
 # upgrade_floor:   the oldest release that may be upgraded to this minor version.
 # downgrade_floor: the oldest release of this minor version that a cluster may be downgraded to.
 # end_of_support:  the last day on which the etcd project publishes fixes, if that day has been announced.
@@ -19,14 +17,12 @@ minor_versions:
       - https://etcd.io/docs/v3.5/downgrades/downgrade_3_5/
   "3.5":
     recommended: 3.5.37
-    fallbacks: [3.5.35]
     end_of_support: 2027-07-08  # one year after the release of 3.7.0
     sources:
       - https://proxy.golang.org/go.etcd.io/etcd/server/v3/@v/v3.5.37.info
       - https://etcd.io/blog/2026/etcd-370-beta/
   "3.6":
     recommended: 3.6.18
-    fallbacks: [3.6.16]
     # etcd's upgrade guide asks for 3.5.32, which adds tools for v2 data. The collection checks for v2 data itself.
     upgrade_floor: 3.5.26
     sources:
@@ -35,7 +31,6 @@ minor_versions:
       - https://etcd.io/docs/v3.7/upgrades/upgrade_3_6/
   "3.7":
     recommended: 3.7.5
-    fallbacks: [3.7.3]
     upgrade_floor: 3.6.11
     sources:
       - https://proxy.golang.org/go.etcd.io/etcd/server/v3/@v/v3.7.5.info

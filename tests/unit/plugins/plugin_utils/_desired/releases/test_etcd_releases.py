@@ -87,13 +87,11 @@ def test_each_bug_has_a_source_and_at_most_one_entry_for_each_minor_version(name
 
 
 @pytest.mark.parametrize("line", MINOR_VERSIONS)
-def test_each_minor_version_has_a_source_and_lists_its_releases_newest_first(line: str) -> None:
+def test_each_minor_version_has_a_source_and_recommends_one_of_its_releases(line: str) -> None:
     minor = MINOR_VERSIONS[line]
-    releases = [minor.recommended, *minor.fallbacks]
 
     assert minor.sources
-    assert {release.line for release in releases} == {line}
-    assert releases == sorted(set(releases), reverse=True)
+    assert minor.recommended.line == line
 
 
 def test_the_minor_versions_are_consecutive_and_have_settings_and_upgrade_floors() -> None:
@@ -108,8 +106,7 @@ def test_the_minor_versions_are_consecutive_and_have_settings_and_upgrade_floors
 
 def test_every_release_that_an_upgrade_may_pass_through_reaches_the_next_floor() -> None:
     for floor in filter(None, (minor.upgrade_floor for minor in MINOR_VERSIONS.values())):
-        previous = MINOR_VERSIONS[floor.line]
-        assert min([previous.recommended, *previous.fallbacks]) >= floor
+        assert MINOR_VERSIONS[floor.line].recommended >= floor
 
 
 @pytest.mark.parametrize("line", MINOR_VERSIONS)

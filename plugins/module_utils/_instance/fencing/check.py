@@ -102,9 +102,9 @@ def observe_fencing(
     environment: t.Mapping[str, str],
     on_host: t.Callable[[str], str],
     *,
+    is_strict: bool,
     is_running: bool,
     seconds: float,
-    is_strict: bool = True,
 ) -> ObservedFence:
     """Ask the other members once, and return the state of fencing that a run observes, except for the watcher.
 

@@ -38,6 +38,10 @@ _SCRIPT = """\
 python={python}
 if [ "$1" = --fence ]; then
   shift
+  # A first start has no data to fence, and need not wait for Python. The unit sets these variables.
+  if [ "$1" != --watch ] && [ -n "$ETCD_DATA_DIR" ] && [ -z "$ETCD_WAL_DIR" ] && [ ! -e "$ETCD_DATA_DIR/member" ]; then
+    exit 0
+  fi
   exec "$python" -I -B -X utf8 {tool} fence {config_dir} "$@"
 fi
 exec "$python" -I -B -X utf8 {tool} drain {config_dir} --called-as "${{0##*/}}" "$@"

@@ -56,6 +56,26 @@ def test_the_script_starts_the_tool_in_isolated_mode(tmp_path: Path) -> None:
     assert run(command.path, "--fence", "--watch") == [1, "fence", config_dir, "--watch"]
 
 
+@pytest.mark.parametrize(
+    ("has_data", "wal_dir", "option", "starts_tool"),
+    [
+        pytest.param(False, "", "--on-proof", False, id="first start"),
+        pytest.param(True, "", "--on-proof", True, id="data"),
+        pytest.param(False, "/srv/wal", "--on-proof", True, id="a WAL may be elsewhere"),
+        pytest.param(False, "", "--watch", True, id="watcher"),
+    ],
+)
+def test_only_a_first_start_skips_the_fencing_check(
+    tmp_path: Path, has_data: bool, wal_dir: str, option: str, starts_tool: bool
+) -> None:
+    command = make_command(tmp_path)
+    command.write()
+    (tmp_path / "data" / ("member" if has_data else "")).mkdir(parents=True)
+    environment = {"ETCD_DATA_DIR": str(tmp_path / "data"), "ETCD_WAL_DIR": wal_dir}
+    done = subprocess.run([command.path, "--fence", option], env=environment, capture_output=True, check=True)
+    assert bool(done.stdout) == starts_tool
+
+
 def test_the_script_is_a_shell_script(tmp_path: Path) -> None:
     """fapolicyd denies Python scripts that it does not trust, by their first line."""
     command = make_command(tmp_path)

@@ -1,0 +1,116 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test the markers around a reduction of read access, and the plan that follows the reduction."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import (
+    ObservedAccessMarker,
+    ObservedAccounts,
+    ObservedPermission,
+    ObservedUser,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remaining_watches import assess_remaining_watches
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
+    HOSTS,
+    observe,
+    observe_with_accounts,
+    run_in_check_mode,
+    world,
+)
+
+Result = t.Dict[str, t.Any]
+
+READS_A = (ObservedPermission("read", "YQ=="),)
+ACCOUNTS = ObservedAccounts(True, (ObservedUser("root", ("root",)), ObservedUser("app", ("app",), READS_A, "accepted")))
+LOGIN = {"auth": True, "auth_user": "root", "auth_password": "***"}
+UNCHANGED = {**LOGIN, "users": {"app": {"password": "***", "read": ["a"]}}}
+WIDENED = {**LOGIN, "users": {"app": {"password": "***", "read": ["a*"]}}}
+REMOVED = {**LOGIN, "users": {"app": {"state": "absent"}}}
+
+
+def plan(observed: t.Mapping[str, ObservedHost], spec: Result, previous: Result | None = None) -> Result:
+    return plan_run(run_in_check_mode(observed, spec, __etcd_plans=previous or {}), previous, ["read_users"])
+
+
+def list_markers(result: Result) -> dict[str, Result]:
+    return {host: part["access_marker"] for host, part in result["hosts"].items() if part["access_marker"]}
+
+
+def with_internal(observed: t.Mapping[str, ObservedHost], hosts: t.Container[str], **facts: t.Any) -> dict[str, t.Any]:
+    """Return a later observation in which some hosts have these internal facts."""
+    later = {host: dataclasses.replace(each, nonce=f"later-{host}") for host, each in observed.items()}
+    return {
+        host: dataclasses.replace(each, internal=dataclasses.replace(each.internal, **facts)) if host in hosts else each
+        for host, each in later.items()
+    }
+
+
+def test_all_members_are_marked_if_a_user_is_removed() -> None:
+    observed = observe_with_accounts(ACCOUNTS)
+    result = plan(observed, REMOVED)
+    assert list(list_markers(result)) == HOSTS
+    assert set(list_markers(result)["etcd2"]["member_ids"]) == {host.member_id for host in observed.values()}
+    forecast = [change for change in result["changes"] if change["code"] == "server-restart" and not change["certain"]]
+    assert [change["hosts"] for change in forecast] == [HOSTS]
+
+
+@pytest.mark.parametrize("spec", [UNCHANGED, WIDENED, {**REMOVED, "auth": False}])
+def test_no_member_is_marked_if_read_access_is_not_reduced(spec: Result) -> None:
+    assert not list_markers(plan(observe_with_accounts(ACCOUNTS), spec))
+
+
+def test_users_that_cannot_be_read_may_lose_access() -> None:
+    assert list(list_markers(plan(observe_with_accounts(None), UNCHANGED))) == HOSTS
+
+
+def test_a_new_cluster_is_not_marked_in_any_round() -> None:
+    first = plan(observe(world()), UNCHANGED)
+    without_authentication = observe_with_accounts(dataclasses.replace(ACCOUNTS, enabled=False))
+    second = plan(with_internal(without_authentication, ()), UNCHANGED, first)
+    assert second["hosts"]["etcd1"]["users"]
+    assert not list_markers(first)
+    assert not list_markers(second)
+
+
+def test_the_next_plan_restarts_the_members_and_leaves_the_users_alone() -> None:
+    observed = observe_with_accounts(ACCOUNTS)
+    marked = with_internal(observed, HOSTS, access_marker=ObservedAccessMarker(is_newer_than_process=True))
+    result = plan(marked, REMOVED, plan(observed, REMOVED))
+    assert [task["tasks"] for task in result["tasks"]] == ["turn"] * 3
+    assert not any(part["ends_watches"] for part in result["hosts"].values())
+
+    hosts = run_in_check_mode(marked, REMOVED).hosts
+    assert not assess_remaining_watches(hosts, result)
+    (report,) = assess_remaining_watches(hosts, {**result, "changes": []})
+    assert [(found.code, found.subject) for found in report.findings] == [("watches-open", host) for host in HOSTS]
+
+
+def test_a_member_that_has_missed_a_marker_gets_that_marker() -> None:
+    observed = observe_with_accounts(ACCOUNTS)
+    member_ids = [observed[host].member_id for host in ("etcd1", "etcd2")]  # etcd3 has joined later
+    marker = ObservedAccessMarker(users_changed_at=100.0, member_ids=tuple(member_ids))
+    result = plan(with_internal(observed, ["etcd1"], access_marker=marker), UNCHANGED)
+    assert list_markers(result) == {"etcd2": {"users_changed_at": 100.0, "member_ids": member_ids}}
+
+
+@pytest.mark.parametrize(
+    ("users", "unlisted"),
+    [({"app": {}}, ("old",)), ({"app": {"state": "absent"}}, ("app", "old")), ({}, ("app", "old"))],
+)
+def test_the_status_lists_the_users_that_the_inventory_lacks(users: Result, unlisted: tuple[str, ...]) -> None:
+    observed = with_internal(observe(world(formed=True)), HOSTS, user_names=("admin", "app", "old", "root"))
+    variables = run_in_check_mode(observed, {}).variables
+    variables["hostvars"]["etcd1"].update(etcd_users=users, etcd_auth_user="admin")
+    (status,) = build_cluster_statuses(HOSTS, variables)
+    assert status.unlisted_users == unlisted

@@ -211,6 +211,14 @@ RETURN:
         type: str
         version_added: 1.1.0
         sample: patroni.service on db1, db2, db3; app1 (8 connections)
+      unlisted_users:
+        description:
+          - The etcd users that C(etcd_users) does not have, except for root and C(etcd_auth_user).
+          - Empty if the playbooks have no login.
+        type: list
+        elements: str
+        version_added: 2.0.0
+        sample: [coredns]
       fencing:
         description:
           - The reasons why members are fenced, the problems that prevent fencing from working, and the members that did

@@ -22,6 +22,7 @@ from ..._pipeline.site_hosts import DISCOVERY_GROUP
 from ..play_roster import read_roster_variables
 from .machines import collect_machines
 from .status import ClusterStatus, ControllerFacts, cluster_status
+from .users import with_unlisted_users
 
 
 class CaAccess(t.NamedTuple):
@@ -42,7 +43,9 @@ def build_cluster_statuses(
     :param variables_of: returns the variables of a host. The default reads ``hostvars``.
     """
     clusters = group_selected_clusters(play_hosts(hosts, variables, variables_of, for_status=True), variables)
-    return tuple(build_status(name, members, variables, cas, for_status=True) for name, members in clusters.items())
+    statuses = [build_status(name, members, variables, cas, for_status=True) for name, members in clusters.items()]
+    variables_of = variables_of or variables["hostvars"].__getitem__
+    return tuple(with_unlisted_users(status, clusters[status.name], variables_of) for status in statuses)
 
 
 def group_selected_clusters(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> dict[str, list[PlayHost]]:

@@ -7,15 +7,13 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
-from ....module_utils._core.address import is_loopback
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
-from ....module_utils._core.settings.exposure import list_open_client_urls
+from ....module_utils._core.settings.exposure import list_open_client_urls, list_open_peer_urls
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ..._desired.tls_settings import list_ineffective_settings
 from ..._planner.clients.open_watches import find_missed_marker, has_old_watches
@@ -23,12 +21,15 @@ from .diagnosis import NotChecked, Results
 
 OPEN_WATCHES = "watches-open"
 
-_PUBLISHED_PORT = re.compile(r"--publish=\[?([^\s\]]+)\]?:\d+:(\d+)")
 _SUBJECT = "who can write to the cluster"
+_PEER_REMEDY = (
+    "Require certificates with etcd_tls, beginning with the value optional. With your own certificates, use https and "
+    "peer-trusted-ca-file for the peers. Authentication does not protect the peer port."
+)
 _DISCOVERY_SERVICE_REMEDY = (
-    "The discovery service ignores etcd_tls. Let a firewall admit only the members, and add open-to-anyone to the "
-    "service's etcd_accepted_findings. Or remove the service with quorum.etcd.destroy, because only new clusters need "
-    "it (docs/guides/discovery.md)."
+    "The discovery service ignores etcd_tls. Let a firewall admit only the members, as etcd_firewall does, and add "
+    "open-to-anyone to the service's etcd_accepted_findings. Or remove the service with quorum.etcd.destroy, because "
+    "only new clusters need it (docs/guides/discovery.md)."
 )
 
 
@@ -54,32 +55,26 @@ def diagnose_open_watches(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iter
 def _diagnose_open_urls(
     cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], *, is_discovery_service: bool
 ) -> Results:
-    """Yield a finding if a server accepts any client from the network, and authentication is off."""
+    """Yield a finding if a server accepts any peer from the network, or any client while authentication is off."""
     hidden = [name for name, host in hosts if host.process is not None and not host.process.executable]
     if hidden:
         yield NotChecked(_SUBJECT, f"the settings of {', '.join(hidden)} cannot be read without --become")
-    exposed = {name: host for name, host in hosts if _list_reachable_urls(host)}
-    if not exposed:
-        return
-    names = ", ".join(exposed)
+    exposed = {name: host for name, host in hosts if list_open_client_urls(host.running, host.files.unit or "")}
+    open_peers = [name for name, host in hosts if list_open_peer_urls(host.running, host.files.unit or "")]
     answers = {host.auth_enabled for _name, host in hosts}
-    if False in answers:
-        found = finding("open-to-anyone", cluster, f"clients of {names} need no certificate, and authentication is off")
-        yield dataclasses.replace(found, remedy=_DISCOVERY_SERVICE_REMEDY) if is_discovery_service else found
-    elif True not in answers:
+    reasons = []
+    if exposed and False in answers:
+        reasons.append(f"clients of {', '.join(exposed)} need no certificate, and authentication is off")
+    elif exposed and True not in answers:
         yield NotChecked(_SUBJECT, "no member has said whether authentication is on")
     elif any(ServerSettings(host.running).is_enabled("enable-v2") for host in exposed.values()):
         yield NotChecked("who can write keys of the v2 API", "that API has its own authentication")
-
-
-def _list_reachable_urls(host: ObservedHost) -> list[str]:
-    """Return a server's open client URLs, except for ports that its container only publishes on loopback."""
-    urls = list_open_client_urls(host.running)
-    published = _PUBLISHED_PORT.findall(host.files.unit or "")
-    if not published:
-        return urls
-    ports = {port for address, port in published if not is_loopback(address)}
-    return [url for url in urls if url.rstrip("/").rpartition(":")[2] in ports]
+    if open_peers:
+        reasons.append(f"the peer port of {', '.join(open_peers)} needs no certificate")
+    if reasons:
+        found = finding("open-to-anyone", cluster, "; ".join(reasons))
+        remedy = _DISCOVERY_SERVICE_REMEDY if is_discovery_service else _PEER_REMEDY if open_peers else found.remedy
+        yield dataclasses.replace(found, remedy=remedy)
 
 
 def _diagnose_tls_settings(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:

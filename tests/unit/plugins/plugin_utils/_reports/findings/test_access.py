@@ -83,6 +83,19 @@ def test_remedy_for_an_open_cluster() -> None:
     )
 
 
+@pytest.mark.parametrize(
+    ("settings", "is_open"),
+    [
+        ({"ETCD_LISTEN_PEER_URLS": "http://192.0.2.1:2380"}, True),
+        ({"ETCD_LISTEN_PEER_URLS": "https://192.0.2.1:2380", "ETCD_PEER_AUTO_TLS": "true"}, True),
+        ({"ETCD_LISTEN_PEER_URLS": "https://192.0.2.1:2380", "ETCD_PEER_TRUSTED_CA_FILE": "/ca.crt"}, False),
+        ({"ETCD_LISTEN_PEER_URLS": "http://127.0.0.1:2380"}, False),
+    ],
+)
+def test_authentication_does_not_protect_the_peer_port(settings: dict[str, str], is_open: bool) -> None:
+    assert codes(listening("http://127.0.0.1:2379", True, "", **settings)) == ["open-to-anyone"] * is_open
+
+
 def test_remedy_for_open_watches() -> None:
     def with_marker(*, is_newer: bool) -> ObservedHost:
         internal = InternalObservations(access_marker=ObservedAccessMarker(is_newer_than_process=is_newer))

@@ -75,7 +75,7 @@ def summarize_unit(unit: str) -> dict[str, str]:
 
     :raises InvalidInput: the unit's command is not valid.
     """
-    words = _exec_start_words(unit)
+    words = exec_start_words(unit)
     flags = parse_flags(words)
     settings = {
         **dict(zip(("binary", "kind"), words)),
@@ -89,7 +89,7 @@ def summarize_unit(unit: str) -> dict[str, str]:
 
 def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
     """Raise ``InvalidInput`` if the proxy would connect to itself, or advertise a URL that clients cannot reach."""
-    flags = parse_flags(_exec_start_words(unit))
+    flags = parse_flags(exec_start_words(unit))
     host, port = listen
     for endpoint in flags.get("ETCD_ENDPOINTS", "").split(","):
         if endpoint.endswith(f":{port}") and addresses_overlap(url_host(endpoint), host):
@@ -106,7 +106,7 @@ def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
         )
 
 
-def _exec_start_words(unit: str) -> list[str]:
+def exec_start_words(unit: str) -> list[str]:
     """Return the words of the unit's ``ExecStart`` command, which may span lines, or no words if it is missing."""
     commands = list_values(unit, "ExecStart")
     try:

@@ -23,6 +23,8 @@ proxy_client_key: ""
 proxy_server_cert: ""
 proxy_server_key: ""
 proxy_server_ca_path: ""
+proxy_allow_anonymous_clients: false
+proxy_allow_shared_cache: false
 
 proxy_version: ""
 proxy_install: release

@@ -18,6 +18,7 @@ import re
 import sys
 import typing as t
 
+from .._core.firewall_rules import FirewallRule
 from .._core.model import ObservedFirewall, ObservedZone
 from .files import read_text
 from .system import usable_addresses
@@ -110,7 +111,10 @@ _ALL_PORTS = range(1 << 16)
 # systemd keeps this link while the service is active.
 _FIREWALLD_ACTIVE_LINK = "run/systemd/units/invocation:firewalld.service"
 # ufw keeps each rule in a comment: ### tuple ### allow tcp 2379,2380 0.0.0.0/0 any 0.0.0.0/0 in
-_UFW_RULE = re.compile(r"^### tuple ### (?:allow|limit)\S* (?:tcp|any) (\S+) .* in(?:_|$| comment=)", re.MULTILINE)
+_UFW_RULE = re.compile(
+    r"^### tuple ### (?:allow|limit)\S* (?:tcp|any) (\S+) \S+ \S+ (\S+)(?: .*)? in(?:_|$| comment=)", re.MULTILINE
+)
+_RICH_RULE_SOURCE = re.compile(r"<source\b[^>]*>")
 
 
 def observe(ports: t.Sequence[int], *, root: str = "/") -> ObservedFirewall | None:
@@ -139,6 +143,38 @@ def observe(ports: t.Sequence[int], *, root: str = "/") -> ObservedFirewall | No
     )
 
 
+def list_rules(firewall: ObservedFirewall, ports: t.Sequence[int], *, root: str = "/") -> tuple[FirewallRule, ...]:
+    """Return the rules of the active firewall that open any of the TCP ``ports``, with their sources."""
+    if firewall.name == "ufw":
+        rules = "\n".join(read_text(os.path.join(root, "etc/ufw", name)) for name in ("user.rules", "user6.rules"))
+        openings = [
+            (_parse_port_range(part), source, "")
+            for listed_ports, source in _UFW_RULE.findall(rules)
+            for part in listed_ports.split(",")
+        ]
+    else:
+        openings = [
+            (opened, source, zone)
+            for zone in ("", *(assigned.name for assigned in firewall.zones))
+            for source, definition in _split_by_source(zone_definition(zone or default_zone(root), root))
+            for opened in _opened_by_firewalld(definition)
+        ]
+    return tuple(
+        FirewallRule(port, source, zone) for opened, source, zone in openings for port in ports if port in opened
+    )
+
+
+def _split_by_source(zone: str) -> t.Iterator[tuple[str, str]]:
+    """Yield the parts of a zone's XML with the source that each part is limited to, which is empty for all sources."""
+    yield "", _RICH_RULE.sub("", zone)
+    for rule in _RICH_RULE.findall(zone):
+        source = _RICH_RULE_SOURCE.search(rule)
+        if source is None:
+            yield "", rule
+        elif "invert=" not in source.group():
+            yield from ((address, rule) for address in re.findall(r'address="([^"]+)"', source.group()))
+
+
 def _closed_ports(ports: t.Iterable[int], opened: t.Sequence[range]) -> tuple[int, ...]:
     """Return the ports that are in none of the ``opened`` ranges."""
     return tuple(port for port in ports if not any(port in some for some in opened))
@@ -146,7 +182,7 @@ def _closed_ports(ports: t.Iterable[int], opened: t.Sequence[range]) -> tuple[in
 
 def _opened_by_ufw(rules: str) -> list[range]:
     """Return the port ranges that the content of ufw's ``user.rules`` opens for incoming TCP connections."""
-    return [_parse_port_range(part) for ports in _UFW_RULE.findall(rules) for part in ports.split(",")]
+    return [_parse_port_range(part) for ports, _source in _UFW_RULE.findall(rules) for part in ports.split(",")]
 
 
 def _opened_by_firewalld(zone: str) -> list[range]:

@@ -47,6 +47,7 @@ from .._planner.plan import (
 )
 from .._planner.step_options import StartAfterReconnecting
 from .._planner.titles import join_phrases, step_phrase
+from .discovery_firewall import DiscoverySources, list_missing_rules
 from .peer_proof import PeerProof, introduces_url
 from .plan_data import decode_host_step
 from .proxy_variables import derive_proxy_variables
@@ -86,6 +87,7 @@ class Cluster(t.NamedTuple):
     :ivar copy_directories: the sorted directories for snapshot copies of all observed hosts. A backup writes to only
         one directory, which depends on the order of the hosts, so a restore reads all directories.
     :ivar targets: what etcd_remove_members refers to according to the run's previous plan.
+    :ivar discovery_sources: for a discovery service with a firewall, the only hosts that its ports are opened to.
     """
 
     name: str
@@ -103,6 +105,7 @@ class Cluster(t.NamedTuple):
     has_copied_cas: bool = False
     copy_directories: tuple[str, ...] = ()
     targets: RemovalTargets = RemovalTargets()
+    discovery_sources: DiscoverySources | None = None
 
 
 class Members(t.NamedTuple):
@@ -346,7 +349,10 @@ def _installs_dnspython(spec: MemberSpec, observed: ObservedHost, steps: t.Itera
 
 
 def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[str, t.Any]:
-    """Return the etcd ports that the firewall blocks, such as ``{"firewall": "ufw", "ports": [2380]}``."""
+    """Return the etcd ports that the firewall blocks, such as ``{"firewall": "ufw", "ports": [2380]}``.
+
+    A discovery service has ``rules`` instead of ``ports``, each with a ``port`` and a ``source``.
+    """
     firewall = cluster.observed[spec.host].firewall
     if firewall is None:
         return {}
@@ -354,9 +360,13 @@ def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict
     if spec.bootstrap == "dns" and not addresses.intersection(cluster.observed[spec.host].system.addresses):
         addresses.add(cluster.observed[spec.host].system.default_address)  # behind a NAT gateway
     zone = next((zone for zone in firewall.zones if addresses.intersection(zone.addresses)), None)
+    place = {"firewall": firewall.name, **({"zone": zone.name} if zone else {})}
+    if cluster.discovery_sources is not None:
+        rules = list_missing_rules(spec, cluster.observed[spec.host], place.get("zone", ""), cluster.discovery_sources)
+        return {**place, "rules": rules} if rules else {}
     needed = (spec.client_port,) if spec.host in cluster_plan.proxies else (spec.client_port, spec.peer_port)
     ports = [port for port in needed if port in (zone or firewall).closed]
-    return {"firewall": firewall.name, "ports": ports, **({"zone": zone.name} if zone else {})} if ports else {}
+    return {**place, "ports": ports} if ports else {}
 
 
 def find_new_wal_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:

@@ -54,3 +54,26 @@ def test_a_host_with_dns_opens_its_port(cluster: Cluster) -> None:
     assert "\n53                         ALLOW" in cluster.hosts["etcd1"].run("ufw status")
     for option in ("", "--permanent"):
         assert {"53/tcp", "53/udp"} <= set(cluster.hosts["etcd2"].run(f"firewall-cmd {option} --list-ports").split())
+
+
+def test_the_discovery_service_only_admits_the_hosts_of_the_inventory(make_cluster: MakeCluster) -> None:
+    install_firewall_collections()
+    made = make_cluster(members=1, spares=3, rolled_out=False, etcd_bootstrap="discovery", etcd_firewall=True)
+    service = {"ufw": made.hosts["etcd3"], "firewalld": made.hosts["etcd4"]}
+    for host, command in zip(service.values(), FIREWALLS.values()):
+        host.run(command)
+    made.inventory["etcd_discovery"] = {
+        "hosts": {name: {"ansible_host": host.address} for name, host in service.items()},
+        "vars": {**made.variables, "etcd_cluster_name": "registry"},
+    }
+
+    def count_answers(client: str) -> int:
+        urls = [f"http://{host.address}:2379/version" for host in service.values()]
+        return sum("etcdserver" in made.hosts[client].run(f"curl -sm 3 {url}", check=False) for url in urls)
+
+    made.site()
+    assert (count_answers("etcd1"), count_answers("etcd2")) == (2, 0)
+    made.add("etcd2")
+    made.site()
+    assert (count_answers("etcd1"), count_answers("etcd2")) == (2, 2)
+    assert not made.site().changes

@@ -57,7 +57,13 @@ def list_changes(planned: PlannedCluster) -> tuple[PlannedChange, ...]:
 def _list_firewall_changes(hosts: t.Iterable[HostPlan]) -> t.Iterator[PlannedChange]:
     for host in hosts:
         if host.closed_ports:
-            ports = " and ".join(f"{port}/tcp" for port in host.closed_ports["ports"])
+            sources: dict[int, list[str]] = {port: [] for port in host.closed_ports.get("ports", ())}
+            for rule in host.closed_ports.get("rules", ()):
+                sources.setdefault(rule["port"], []).append(rule["source"])
+            ports = " and ".join(
+                f"{port}/tcp" + (f" to {', '.join(addresses)}" if addresses else "")
+                for port, addresses in sources.items()
+            )
             zone = f" in the zone {host.closed_ports['zone']}" if host.closed_ports.get("zone") else ""
             description = f"{host.closed_ports['firewall']} opens {ports}{zone}"
             yield PlannedChange("firewall-open", "firewall", (host.desired.host,), description)

@@ -9,3 +9,16 @@
     proto: tcp
     comment: etcd
   register: __etcd_opened_ports
+  when: __etcd_plan.closed_ports.ports is defined
+
+- name: Open the ports in ufw to the inventory's hosts
+  community.general.ufw:
+    rule: allow
+    port: "{{ __etcd_rule.port }}"
+    proto: tcp
+    from_ip: "{{ __etcd_rule.source }}"
+    comment: etcd
+  register: __etcd_opened_ports_to_hosts
+  loop: "{{ __etcd_plan.closed_ports.rules | default([]) }}"
+  loop_control:
+    loop_var: __etcd_rule

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.firewall import observe
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.firewall import list_rules, observe
 
 PORTS = (2379, 2380)
 # as ufw 0.36 writes them
@@ -156,3 +156,27 @@ def test_dns_is_a_service_of_firewalld(tmp_path: Path) -> None:
     found = observe((53, 2379), root=str(tmp_path))
     assert found is not None
     assert found.closed == (2379,)
+
+
+def list_sources(root: Path) -> list[tuple[int, str]]:
+    firewall = observe([2379, 2380], root=str(root))
+    assert firewall is not None
+    return [(rule.port, rule.source) for rule in list_rules(firewall, [2379, 2380], root=str(root))]
+
+
+def test_the_sources_of_rules_are_read_from_ufw(tmp_path: Path) -> None:
+    rules = RULE.format("allow tcp 2379,2380", "10.0.0.0/8", "in") + RULE.format("deny tcp 2379", "192.0.2.1", "in")
+    write(tmp_path, conf="ENABLED=yes\n", rules=rules)
+    (tmp_path / "etc/ufw/user6.rules").write_text("### tuple ### allow tcp 2379 ::/0 any 2001:db8::1 in comment=65\n")
+    assert list_sources(tmp_path) == [(2379, "10.0.0.0/8"), (2380, "10.0.0.0/8"), (2379, "2001:db8::1")]
+
+
+def test_the_sources_of_rules_are_read_from_firewalld(tmp_path: Path) -> None:
+    rule = '<rule family="ipv4"><source {}/><port port="2379" protocol="tcp"/><{}/></rule>'
+    rules = (
+        rule.format('address="10.0.0.1"', "accept"),
+        rule.format('address="10.0.0.2"', "drop"),
+        rule.format('address="10.0.0.3" invert="True"', "accept"),
+    )
+    write(tmp_path, active="", public=f'<zone><service name="etcd-server"/>{"".join(rules)}</zone>')
+    assert list_sources(tmp_path) == [(2380, ""), (2379, "10.0.0.1")]

@@ -20,6 +20,7 @@ site:
     - etcd_allow_downtime
     - etcd_skip_start_checks
     - etcd_allow_downgrade
+    - etcd_allow_lockout
     - etcd_skip_version_snapshot
     - etcd_allow_data_loss
     - etcd_start_empty

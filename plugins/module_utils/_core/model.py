@@ -513,6 +513,14 @@ class ObservedCertificate:
 
 
 @dataclasses.dataclass(frozen=True)
+class ObservedRevocationList:
+    """The collection's revocation list on a host. The serial numbers are hexadecimal."""
+
+    serial_numbers: t.Tuple[str, ...] = ()
+    is_usable: bool = True
+
+
+@dataclasses.dataclass(frozen=True)
 class ObservedBackup:
     """The newest snapshot of the cluster on a host, and the state of the timer for scheduled snapshots."""
 
@@ -679,6 +687,8 @@ class InternalObservations:
     record_without_fencing: t.Optional[FenceRecord] = None
     servers_at_left_behind_addresses: t.Tuple[ServerAtLeftBehindAddress, ...] = ()
     stored_members: t.Tuple[StoredMember, ...] = ()  # only observed for a restore
+    revocation_list: t.Optional[ObservedRevocationList] = None
+    rejected_clients: t.Tuple[str, ...] = ()  # addresses; only observed shortly after a change of the CAs for clients
     recent_crashes: t.Optional[int] = 0  # None if the journal does not show when systemd has restarted the server
     access_marker: ObservedAccessMarker = dataclasses.field(default_factory=ObservedAccessMarker)
     user_names: t.Tuple[str, ...] = ()  # only observed for the status, and with a login

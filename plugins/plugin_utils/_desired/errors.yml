@@ -331,6 +331,10 @@ etcd_switchover_to:
     problem: "{value!r} is not a data center of this cluster."
     remedy: Use {names}.
 
+etcd_revoked_certificates:
+  problem: "{text!r} is not the serial number of a certificate."
+  remedy: Use the hexadecimal digits that `openssl x509 -noout -serial -in FILE` or quorum.etcd.status prints.
+
 etcd_tls:
   conflict:
     problem: needs other values for {settings} than etcd_settings has.

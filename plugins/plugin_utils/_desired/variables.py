@@ -15,6 +15,7 @@ from ...module_utils._core.address import bracketed, is_host, is_loopback, parse
 from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.identity import Identity, known_ids, peer_addresses
 from ...module_utils._core.model import ObservedHost
+from ...module_utils._core.settings.certificate_names import REVOCATION_LIST
 from ...module_utils._core.settings.server_settings import ServerSettings
 from ...module_utils._core.version import Version
 from ...module_utils._dns.names.usage import is_record_address
@@ -57,6 +58,7 @@ class Connections:
     :ivar client_trust: the digest of the CA file for clients.
     :ivar peer_trust: the digest of the CA file for peers.
     :ivar any_source: the member accepts peers from addresses that are not in their certificates.
+    :ivar has_revocation_list: the member rejects the client certificates in the collection's revocation list.
     """
 
     clients: tuple[str, ...] = ("http",)
@@ -65,6 +67,7 @@ class Connections:
     client_trust: str = ""
     peer_trust: str = ""
     any_source: bool = False
+    has_revocation_list: bool = False
 
 
 class MemberLocation(t.NamedTuple):
@@ -111,6 +114,7 @@ class MemberSpec:
     tls_dir: t.Annotated[str, Scope.EQUAL] = ""
     tls_names: t.Annotated[tuple[str, ...], Items("names and addresses")] = ()
     tls_member_lifetime: t.Annotated[str, Scope.EQUAL] = ""
+    revoked_certificates: t.Annotated[tuple[str, ...], Scope.EQUAL, Items("quoted serial numbers")] = ()
     tls_new_authority: t.Annotated[bool, Scope.CLUSTER, Consent.ROTATE_CA] = False
     connect_ca_path: t.Annotated[str, Needed.OBSERVATION] = ""
     connect_client_cert: t.Annotated[str, Needed.OBSERVATION] = ""
@@ -188,6 +192,7 @@ class MemberSpec:
     shutdown_wait: int = 0
     allow_downtime: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION, Option.SERVER] = False
     skip_start_checks: t.Annotated[tuple[str, ...], Scope.EQUAL, Option.SERVER] = ()
+    allow_lockout: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
     allow_downgrade: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
     skip_version_snapshot: t.Annotated[bool, Scope.EQUAL] = False
     remove: t.Annotated[
@@ -351,6 +356,11 @@ def certificate_directory(config_dir: str) -> str:
     return f"{config_dir.rstrip('/')}/tls"
 
 
+def revocation_list_path(spec: MemberSpec) -> str:
+    """Return the path of the collection's revocation list on the host."""
+    return f"{certificate_directory(spec.config_dir)}/{REVOCATION_LIST}"
+
+
 def _tls_settings(spec: MemberSpec) -> dict[str, object]:
     """Return the etcd settings that enable mutual TLS with the collection's certificates.
 
@@ -366,6 +376,7 @@ def _tls_settings(spec: MemberSpec) -> dict[str, object]:
         "key-file": f"{directory}/server.key",
         "trusted-ca-file": f"{directory}/ca-{spec.connections.client_trust}.crt",
         "client-cert-auth": True,
+        **({"client-crl-file": revocation_list_path(spec)} if spec.connections.has_revocation_list else {}),
         "peer-cert-file": f"{directory}/peer.crt",
         "peer-key-file": f"{directory}/peer.key",
         "peer-trusted-ca-file": f"{directory}/peer-ca-{spec.connections.peer_trust}.crt",

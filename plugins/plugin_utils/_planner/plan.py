@@ -444,6 +444,7 @@ class HostPlan:
     :ivar certificate_files: the options of the module ``certificate_files`` that are the same in all turns.
     :ivar certificates: the certificates to issue for the host.
     :ivar certificate_names: the names and addresses for which these certificates must be valid.
+    :ivar revoked: the serial numbers for the host's new revocation list, or ``None`` if the host needs no new list.
     :ivar spec: the host's variables, by the field names of ``MemberSpec``.
     """
 
@@ -485,6 +486,7 @@ class HostPlan:
     certificate_files: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     certificates: tuple[str, ...] = ()
     certificate_names: tuple[str, ...] = ()
+    revoked: tuple[str, ...] | None = None
     spec: dict[str, t.Any] = dataclasses.field(default_factory=dict)
 
 

@@ -1111,6 +1111,9 @@ Members that join, move or leave:
     others-down:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Repair the other members first, or set etcd_allow_downtime to true: writes then stop during the restart."
+    revocation:
+      reason: the first revocation needs a restart of {subject}, the only voter, so the cluster would stop meanwhile
+      remedy: To restart it, add -e etcd_allow_downtime=true.
     too-few:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Set etcd_allow_downtime to true: writes then stop during the restart."
@@ -1396,6 +1399,55 @@ TLS:
     remedy: >-
       Update this copy of the project, for example with git pull, or remove previous-ca.crt. To trust that CA again,
       move the file into {subject}/accepted.
+
+  application-would-be-locked-out:
+    page: |
+      The [last step of a CA rotation](../guides/tls.md#rotate-the-ca) would lock out an application in the
+      [record of issued certificates](ca-directory.md#the-record-of-issued-certificates).
+    previous-ca:
+      reason: the newest certificate of {subject} is from the CA {ca}, which the members would stop trusting
+      remedy: >-
+        Issue new certificates with quorum.etcd.client_certificate, and restart these applications. If a colleague has
+        done that, update {path}, for example with git pull. To lock them out, add -e etcd_allow_lockout=true.
+    unknown:
+      reason: the members would stop trusting a CA, and {subject} in the record of issued certificates cannot be read
+      remedy: Repair or delete that file. To continue without the record, add -e etcd_allow_lockout=true.
+
+  revocation-ineffective:
+    page: |
+      `etcd_revoked_certificates` is set, but the collection's [revocation list](../guides/revocation.md) would not keep
+      these clients out.
+    own-list:
+      reason: etcd_settings has its own client-crl-file on {subject}, and etcd reads only one revocation list
+      remedy: >-
+        Revoke the certificates in your own list, and delete etcd_revoked_certificates. Or add the serial numbers of
+        your list to that variable, and delete the setting.
+    unmanaged:
+      reason: the collection does not manage the certificates of {subject}, so it cannot revoke a certificate there
+      remedy: >-
+        Delete etcd_revoked_certificates for this cluster. With your own certificates, name your CA's revocation list as
+        client-crl-file in etcd_settings.
+    plain:
+      reason: clients need no certificate to connect to {subject} from the network
+      remedy: >-
+        Set etcd_tls to true, and remove http URLs other than loopback from etcd_settings. To keep such access, delete
+        etcd_revoked_certificates.
+    ignored:
+      reason: with listen-client-http-urls, the etcd release on {subject} accepts revoked certificates for gRPC
+      remedy: Set etcd_version to the newest release of its minor version, or delete that setting.
+
+  certificate-not-revocable:
+    page: |
+      `etcd_revoked_certificates` has the serial number of a member or a CA. Only
+      [the certificates of clients](../guides/revocation.md) can be revoked.
+    member:
+      reason: "{subject} is a certificate of the member {owner}, which needs it to reach the other members"
+      remedy: &rotate-instead >-
+        Delete that serial number from etcd_revoked_certificates. If the key has leaked, rotate the CA with -e
+        etcd_tls_new_authority=true.
+    ca:
+      reason: "{subject} is the certificate of the CA {owner}, so its revocation could lock out every client"
+      remedy: *rotate-instead
 
   clocks-differ:
     page: |

@@ -56,6 +56,7 @@ etcd_tls_dir: "{{ __etcd_inventory_dir ~ '/.etcd/pki/' ~ etcd_cluster_name if __
 etcd_tls_names: []
 etcd_tls_member_lifetime: ""
 etcd_tls_authorities: {}
+etcd_revoked_certificates: []
 
 # How the modules connect to etcd
 etcd_connect_ca_path: ""
@@ -138,6 +139,7 @@ etcd_replace_members: []
 etcd_allow_downtime: false
 etcd_skip_start_checks: []
 etcd_allow_downgrade: false
+etcd_allow_lockout: false
 etcd_skip_version_snapshot: false
 etcd_allow_data_loss: false
 etcd_start_empty: []

@@ -310,6 +310,15 @@ argument_specs:
             the file names in O(etcd_tls_dir), which are C(ca.crt), C(ca.key), C(peer-ca.crt) and C(peer-ca.key).
         type: dict
         default: {}
+      etcd_revoked_certificates:
+        description:
+          - The serial numbers of client certificates that the members and gRPC proxies reject, as OpenSSL or the status
+            prints them. The members restart one at a time, to end open connections.
+          - A revocation is permanent. Deleting a serial number from this list has no effect.
+        type: list
+        elements: str
+        default: []
+        version_added: 2.0.0
       etcd_tls_new_authority:
         description:
           - Whether to rotate the CAs. This also replaces the members' private keys. Set the variable for one run, with
@@ -603,6 +612,13 @@ argument_specs:
         type: bool
         default: false
         version_added: 2.0.0
+      etcd_allow_lockout:
+        description:
+          - Whether the members may stop trusting a CA although a recorded application has no newer certificate. Set the
+            variable for one run, with C(-e).
+        type: bool
+        default: false
+        version_added: 2.0.0
       etcd_allow_data_loss:
         description:
           - Whether a restore may replace the data of a running cluster or data that may be newer than the backup,
@@ -747,6 +763,7 @@ argument_specs:
         elements: str
         default: []
         choices:
+          - application-certificate-expiring
           - backup-damaged
           - backup-disk-too-small
           - backup-failed

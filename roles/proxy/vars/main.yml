@@ -21,7 +21,7 @@ __proxy_listen: "{{ __proxy_host }}:{{ proxy_port }}"
 __proxy_advertise: "{{ proxy_advertise_url or ('https' if proxy_server_cert else 'http') ~ '://' ~ __proxy_listen }}"
 __proxy_targets: "{{ __proxy_endpoints | map('regex_replace', '^https?://([^/]*)/*$', '\\1') | list }}"
 
-# The host's certificates (ca_path, client_cert, client_key) for both sides of a gRPC proxy. The role etcd sets them.
+# The host's files (ca_path, client_cert, client_key, revocation_list) for a gRPC proxy. The role etcd sets them.
 __proxy_certificates: {}
 __proxy_client_side: "{{ {} if proxy_server_cert or proxy_server_ca_path else __proxy_certificates }}"
 __proxy_member_side: "{{ {} if proxy_ca_path or proxy_client_cert else __proxy_certificates }}"
@@ -37,6 +37,7 @@ __proxy_files:
     cert-file: "{{ __proxy_client_side.client_cert | default(proxy_server_cert) }}"
     key-file: "{{ __proxy_client_side.client_key | default(proxy_server_key) }}"
     trusted-ca-file: "{{ __proxy_client_side.ca_path | default(proxy_server_ca_path) }}"
+    client-crl-file: "{{ __proxy_certificates.revocation_list | default('') }}"
 __proxy_loaded: "{{ __proxy_files[proxy_kind] | dict2items | selectattr('value') | items2dict }}"
 
 # With SRV records the endpoints must be empty, not omitted: etcd would use its default.

@@ -25,6 +25,7 @@ OMISSIONS: dict[str, tuple[str, ...]] = {
         "etcd_python_client",
         "etcd_python_requirements",
         "etcd_replace_lost",
+        "etcd_revoked_certificates",
         "etcd_shutdown_wait",
         "etcd_start_timeout",
         "etcd_tls_member_lifetime",

@@ -148,6 +148,7 @@ _PATHS = (
 _VERSIONS = (
     Case("etcd_version", {"etcd_version": ETCD_3_7, "etcd_release_sources": ["{{ mirror }}/"]}),
     Case("downgrade-without-consent", restores_example=True, expected=Expected.REFUSAL),
+    Case("etcd_allow_lockout", extra_variables={"etcd_allow_lockout": True}),
     Case("etcd_allow_downgrade", extra_variables={"etcd_allow_downgrade": True}),
 )
 
@@ -157,6 +158,7 @@ _CA_CONTENTS = {
 }
 _CERTIFICATES = (
     Case("etcd_tls_member_lifetime", {"etcd_tls_member_lifetime": "365d"}),
+    Case("etcd_revoked_certificates", {"etcd_revoked_certificates": ["0A1B"], "etcd_allow_downtime": True}),
     Case("etcd_tls_names", {"etcd_tls_names": ["balancer.example.test"]}),
     Case(
         "etcd_tls_authorities",

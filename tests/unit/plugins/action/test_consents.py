@@ -71,6 +71,7 @@ OPERATIONS: dict[str, tuple[str, Fields]] = {
 OTHER_VALUES: dict[str, list[t.Any]] = {
     "allow_data_loss": [True, False],
     "allow_downgrade": [True],
+    "allow_lockout": [True],
     "allow_downtime": [True],
     "auth_new_password": ["***"],
     "destroy": [[], ["etcd"], ["etcd", "typo"]],

@@ -873,6 +873,11 @@ CASES: dict[str, Case] = {
         {"connections": Connections(files=True), "connect_ca_path": "/pki/ca.crt"},
         {"Delete it": {"connect_ca_path": UNSET}, "leave `etcd_tls` unset": {"connections": UNSET}},
     ),
+    "etcd_revoked_certificates": Case(
+        host,
+        {"revoked_certificates": ("client.crt",)},
+        {"what `openssl x509 -noout -serial -in FILE` prints": {"revoked_certificates": ("serial=0A1B",)}},
+    ),
     "etcd_tls_member_lifetime": Case(
         host,
         {"tls_member_lifetime": "1y"},

@@ -52,6 +52,16 @@ options:
       - started
       - absent
     default: started
+  allow_anonymous_clients:
+    description: Whether a gRPC proxy that has a client certificate may accept clients without a certificate.
+    type: bool
+    default: false
+    version_added: 2.0.0
+  allow_shared_cache:
+    description: Whether a gRPC proxy may serve a cluster that has authentication.
+    type: bool
+    default: false
+    version_added: 2.0.0
   timeout:
     description: Seconds to wait until the proxy accepts connections.
     type: float
@@ -105,6 +115,11 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._deployment.proxy import ensure_running
+from ..module_utils._deployment.proxy_access import (
+    ask_about_authentication,
+    refuse_lent_certificate,
+    refuse_shared_cache,
+)
 from ..module_utils._deployment.stateless import ServiceContext, remove
 from ..module_utils._deployment.systemd import SystemdService
 from ..module_utils._module_support.argspec import ArgumentSpec, diff_entry, run_module
@@ -118,6 +133,10 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     if params["state"] == "absent":
         outcome = remove(world)
     else:
+        if not params["allow_anonymous_clients"]:
+            refuse_lent_certificate(params["unit"])
+        if not params["allow_shared_cache"]:
+            refuse_shared_cache(world, params["unit"], ask_about_authentication)
         listen = (params["listen_address"], params["port"])
         outcome = ensure_running(world, params["unit"], listen, timeout=params["timeout"])
     return {
@@ -136,6 +155,8 @@ def main() -> None:
         "listen_address": {"type": "str", "default": "127.0.0.1"},
         "port": {"type": "int", "default": 2379},
         "state": {"type": "str", "choices": ["started", "absent"], "default": "started"},
+        "allow_anonymous_clients": {"type": "bool", "default": False},
+        "allow_shared_cache": {"type": "bool", "default": False},
         "timeout": {"type": "float", "default": 15.0},
     }
     spec = ArgumentSpec(own, required_if=[["state", "started", ["unit"]]])

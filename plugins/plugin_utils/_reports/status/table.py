@@ -66,6 +66,8 @@ def _cluster_text(title: str, status: ClusterStatus, now: float, quorum_advice: 
     text += [f"  {line}" for line in status.fencing if line not in findings]
     if status.clients:
         text.append(f"  clients: {status.clients}")
+    if status.unlisted_users:
+        text.append(f"  users that etcd_users does not have: {', '.join(status.unlisted_users)}")
     if status.reboots:
         text.append(f"  to reboot with quorum.etcd.reboot: {', '.join(status.reboots)}")
     return "\n".join([*text, *_backup_text(status, now), *_space_text(status), *_changes_text(status.changes)])

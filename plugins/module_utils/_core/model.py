@@ -21,6 +21,7 @@ from .accounts import ObservedAccessMarker, ObservedAccounts
 from .backup_schedule import BackupUsage, ObservedSchedule, RepositoryProof
 from .clients import ObservedClients
 from .comparison import Comparison
+from .firewall_rules import FirewallRule
 from .identity import Identity
 from .links import HostsEntry, ObservedLink, ObservedNameserver
 from .settings.data_directories import DataDirectories
@@ -691,6 +692,7 @@ class InternalObservations:
     rejected_clients: t.Tuple[str, ...] = ()  # addresses; only observed shortly after a change of the CAs for clients
     recent_crashes: t.Optional[int] = 0  # None if the journal does not show when systemd has restarted the server
     access_marker: ObservedAccessMarker = dataclasses.field(default_factory=ObservedAccessMarker)
+    firewall_rules: t.Tuple[FirewallRule, ...] = ()  # for the ports that the firewall must allow
     user_names: t.Tuple[str, ...] = ()  # only observed for the status, and with a login
     backup_login_rejection: str = ""  # etcd's reason for rejecting the login of scheduled backups
     history: t.Optional[ObservedHistory] = None  # only observed for a nearly full database

@@ -31,6 +31,7 @@ from .._core.choices import CONTAINER_ENGINES
 from .._core.clients import ObservedClients
 from .._core.comparison import Comparison
 from .._core.errors import DataError, QuorumError
+from .._core.firewall_rules import FirewallRule
 from .._core.identity import Identity
 from .._core.image_name import ImageName
 from .._core.links import NO_ANSWER, UNRESOLVED, HostsEntry, ObservedLink, ObservedNameserver
@@ -252,6 +253,7 @@ def observe(
     previous = (stored or _list_members_in_backups(backups.own, uses)) if stored_members else ()
     wait_for_left_behind_addresses = _start_asking_left_behind_addresses(record, previous, local, uses, on_host)
     fence = _observe_fence(instance, files, data, process, run) if observes_fence else None
+    firewall, firewall_rules = _observe_firewall(ports) if ports else (None, ())
     servers_at_left_behind_addresses = wait_for_left_behind_addresses()
     return ObservedHost(
         nonce=secrets.token_hex(8),
@@ -278,7 +280,7 @@ def observe(
         has_restic=any(map(os.path.exists, _RESTIC_PATHS)),
         other_backups=backups.others,
         backup_parts=backups.parts,
-        firewall=_observe_firewall(ports) if ports else None,
+        firewall=firewall,
         policy=_observe_policy(instance, engine, releases, release_path, wal_dir),
         fence=fence,
         unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
@@ -302,6 +304,7 @@ def observe(
         proxy=_observe_proxy(instance, run) if files.proxy else None,
         internal=InternalObservations(
             nameservers=nameservers,
+            firewall_rules=firewall_rules,
             access_marker=observe_marker(instance.config_dir, process),
             backup_disk=backups.disk,
             backup_usage=backups.usage,
@@ -377,11 +380,12 @@ def _observe_policy(
     return policy
 
 
-def _observe_firewall(ports: t.Sequence[int]) -> ObservedFirewall | None:
-    """Observe which of these TCP ports the host's firewall blocks."""
+def _observe_firewall(ports: t.Sequence[int]) -> tuple[ObservedFirewall | None, tuple[FirewallRule, ...]]:
+    """Observe which of these TCP ports the host's firewall blocks, and the rules that open the other ports."""
     from .._machine import firewall
 
-    return firewall.observe(ports)
+    active = firewall.observe(ports)
+    return active, firewall.list_rules(active, ports) if active else ()
 
 
 def _observe_clients(

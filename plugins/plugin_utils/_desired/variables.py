@@ -133,6 +133,7 @@ class MemberSpec:
     verify_ports: t.Annotated[bool, Needed.OBSERVATION, Option.SERVER] = True
     accepted_findings: t.Annotated[tuple[str, ...], Needed.STATUS] = ()
     proxy_kind: t.Annotated[str, OnlyFor("discovery")] = "gateway"
+    proxy_allow_shared_cache: t.Annotated[bool, OnlyFor("discovery")] = False
     discovery_protocol: t.Annotated[str, Scope.EQUAL, OnlyFor("discovery")] = ""
     discovery_hosts: t.Annotated[tuple[str, ...], Scope.CLUSTER, Needed.STATUS] = ()
     discovery_endpoints: t.Annotated[tuple[str, ...], OnlyFor("discovery"), Items("URLs")] = ()

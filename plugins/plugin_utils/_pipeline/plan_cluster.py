@@ -69,6 +69,7 @@ from .changes.list_changes import PlannedCluster, list_changes
 from .changes.planned_work import PlanRecord, is_known_replacement, list_restored_peer_urls, list_work
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
+from .discovery_firewall import find_discovery_sources, note_hosts_without_address
 from .dns.changes import DNS_PLAN, decode_changes, read_previous_addresses
 from .dns.notes import may_change_nameservers, note_kept_nameservers
 from .end_watches import with_users_and_markers
@@ -201,6 +202,9 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     inventories = {os.path.basename(host.inventory_file) for host in run.hosts if host.known.host in cluster.observed}
     open_directory = functools.partial(run.open_directory, next(iter(cluster.observed)))
     cluster = with_own_backup_directory(cluster, inventories - {""})
+    variables_of = run.variables_of or run.variables["hostvars"].__getitem__
+    sources = find_discovery_sources(cluster.specs, cluster.observed, run.variables, variables_of)
+    cluster = cluster._replace(discovery_sources=sources)
     if cluster.operation in (BACKUP, DEFRAGMENT, USAGE, DESTROY):
         return _plan_operation(cluster, run)
     if rounds and run.operation in (RESTORE, FAILOVER):
@@ -327,6 +331,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *cluster_plan.warnings,
         *note_kept_nameservers(common, cluster_plan),
         *note_unread_users(cluster, cluster_plan),
+        *note_hosts_without_address(cluster.discovery_sources),
         *note_unenforced_permissions(cluster, cluster_plan),
         *note_restored_password(cluster, cluster_plan),
         *list_client_notes(cluster, cluster_plan, desired, run.variables, secured.client_ca),
@@ -426,7 +431,7 @@ def plan_with_tls(
     secured, desired, cluster_plan = plan_with_present_cas()
     if cluster_plan.kind == "bootstrap":
         raise_if_invalid(tls.cluster, check_tls_settings_take_effect(tls.cluster.specs))
-    refuse_open_access(tls.cluster, cluster_plan)
+    refuse_open_access(tls.cluster, cluster_plan, desired)
     notes = [*tls.notes, *secured.update_notes]
     writes_cas = secured.update is not None and bool(cluster_plan.turns)
     if secured.update is not None and writes_cas and not check_mode:

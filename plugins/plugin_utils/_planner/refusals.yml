@@ -1303,6 +1303,32 @@ TLS:
         bridge, and change these containers to that address. Then run quorum.etcd.adopt again. If they no longer need
         etcd, stop them.
 
+  peer-port-open:
+    page: |
+      The members of a new cluster would accept peers from the network without TLS, although `etcd_tls` is not `false`.
+      Usually, `etcd_settings` has an `http` URL, or your own certificates only for clients, and either turns the
+      collection's certificates off. Anyone who reaches that port can pose as a member, and etcd 3.5 also serves keys
+      there. Existing and restored clusters keep their mode, with the finding
+      [`open-to-anyone`](findings.md#open-to-anyone).
+    reason: the peer port of {subject} would be open to the network without TLS, so anyone could read and write all keys
+    remedy: >-
+      Use only https URLs in etcd_settings, or remove the URLs. With your own certificates, also give the peers a
+      certificate and https in listen-peer-urls. For a cluster without TLS, set etcd_tls to false.
+
+  proxy-lends-certificate:
+    page: |
+      A gRPC proxy would use its own client certificate for clients that have no certificate. See
+      [Run a gRPC proxy](../../roles/proxy/README.md#run-a-grpc-proxy).
+
+  proxy-shares-cache:
+    page: |
+      The cluster has or may have authentication, but a gRPC proxy answers all its clients from one cache, without
+      checking their permissions. See [Run a gRPC proxy](../../roles/proxy/README.md#run-a-grpc-proxy).
+    reason: the gRPC proxy on {subject} would let each client read what other users have read, despite authentication
+    remedy: >-
+      Set etcd_proxy_kind to gateway. If all clients of the proxy may read the same keys, set
+      etcd_proxy_allow_shared_cache to true.
+
   authority-missing:
     page: |
       The controller lacks the cluster's [CA directory](../guides/tls.md#the-ca-directory), so it cannot issue

@@ -34,6 +34,7 @@ etcd_discovery_ca_path: ""
 etcd_discovery_client_cert: ""
 etcd_discovery_client_key: ""
 etcd_proxy_kind: gateway
+etcd_proxy_allow_shared_cache: false
 
 # Only for etcd_bootstrap: dns
 etcd_dns_domain: ""

@@ -139,6 +139,13 @@ argument_specs:
         type: str
         choices: [gateway, grpc-proxy]
         default: gateway
+      etcd_proxy_allow_shared_cache:
+        description:
+          - Whether a V(grpc-proxy) may serve a cluster that has authentication. Each client of the proxy can then read
+            from the proxy's cache what any other user has read.
+        type: bool
+        default: false
+        version_added: 2.0.0
       etcd_dns_domain:
         description: The domain with the SRV records of the members.
         type: str
@@ -253,6 +260,7 @@ argument_specs:
           - Whether to open ports in C(ufw) or C(firewalld), if either is active. These ports are O(etcd_client_port)
             and O(etcd_peer_port), and dnsmasq's port on DNS hosts. A port is opened for all addresses, unless a rule
             already opens it for specific addresses.
+          - The ports of the discovery service are only opened for its own hosts and for the group C(etcd).
           - Requires the collection C(community.general) for C(ufw), and C(ansible.posix) for C(firewalld).
         type: bool
         default: false
@@ -278,7 +286,7 @@ argument_specs:
             enable or disable TLS in a running cluster.
           - If it is empty, a running cluster keeps its current mode. A new cluster uses TLS, unless its members only
             listen on loopback addresses, or O(etcd_settings) contains C(http) URLs, your own certificates or
-            C(auto-tls=true).
+            C(auto-tls=true). A new cluster whose peers would then listen on the network without TLS needs V(false).
         type: raw
         default: ""
       etcd_tls_dir:
@@ -816,6 +824,7 @@ argument_specs:
           - tls-setting-ineffective
           - unit-disabled
           - versions-differ
+          - watches-open
       etcd_gate_timeout:
         description:
           - How long to wait before stopping a member until the cluster keeps its quorum without that member, in

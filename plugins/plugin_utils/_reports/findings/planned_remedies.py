@@ -12,7 +12,7 @@ import typing as t
 from ....module_utils._core.backup_schedule import LOGIN_PASSWORD, LOGIN_USER, variable_difference
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost, Space
-from ....module_utils._core.settings.exposure import list_open_client_urls
+from ....module_utils._core.settings.exposure import list_open_client_urls, list_open_peer_urls
 from ..._planner.left_behind_members import list_server_addresses
 from ..._planner.pending_restore import find_unused_restores
 from .previous_cluster import find_returned_members
@@ -21,7 +21,7 @@ from .releases import diagnose_releases
 _START_CODES = ("server-start", "server-restart")
 _LEAVING_CODES = ("member-remove", "server-remove")
 # By the code of a finding, the codes of the changes that its remedy asks for.
-_CLUSTER_REMEDIES = {"open-to-anyone": ("auth-enable",), "ca-rotation-unfinished": ("ca-distrust",)}
+_CLUSTER_REMEDIES = {"ca-rotation-unfinished": ("ca-distrust",)}
 _MEMBER_REMEDIES = {
     "backup-not-stored": ("backup-repository", "backup-credentials", "backups-end"),
     "backup-stopped": ("backup-units", "backups-end"),
@@ -63,8 +63,8 @@ class PlannedRemedies:
         if found.code == "release-has-bugs":
             staying = [member.observed for member in self.members if member.observed and self._keeps_release(member)]
             return found not in diagnose_releases(found.subject, staying)
-        if found.code == "open-to-anyone" and not any(map(self._may_stay_open, self.members)):
-            return True
+        if found.code == "open-to-anyone":
+            return self._closes_all_ports()
         if found.code in ("previous-cluster-running", "restore-pending", "restore-replaced", "fencing-incomplete"):
             return self._covers_split_brain_risk(found)
         if found.code == "database-nearly-full":
@@ -127,11 +127,18 @@ class PlannedRemedies:
             if member.observed is not None and member.record is not None:
                 yield from member.observed.fence_record.members.keys() - member.record["members"].keys()
 
-    def _may_stay_open(self, member: PlannedMember) -> bool:
-        if member.observed is None:
-            return True
-        starts = self._has_change(member, _START_CODES)
-        return bool(list_open_client_urls(member.environment if starts else member.observed.running))
+    def _closes_all_ports(self) -> bool:
+        """Return whether neither peers nor clients get in without a certificate or a login after the plan."""
+        environments = [
+            member.environment if self._has_change(member, _START_CODES) else member.observed.running
+            for member in self.members
+            if member.observed is not None
+        ]
+        has_closed_clients = len(environments) == len(self.members) and not any(
+            map(list_open_client_urls, environments)
+        )
+        enables_authentication = any(change["code"] == "auth-enable" for change in self.changes)
+        return (has_closed_clients or enables_authentication) and not any(map(list_open_peer_urls, environments))
 
     def _stays_nearly_full(self, member: PlannedMember) -> bool:
         space = member.observed.space if member.observed is not None else None

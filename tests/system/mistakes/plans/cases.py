@@ -307,6 +307,7 @@ _WITHOUT_EFFECT = (
         "first-start",
         etcd_bootstrap_token="fixed",
         etcd_discovery_allow_logged_password=True,
+        etcd_proxy_allow_shared_cache=True,
         etcd_discovery_ca_path="/etc/ssl/discovery/ca.crt",
         etcd_discovery_client_cert="/etc/ssl/discovery/client.crt",
         etcd_discovery_client_key="/etc/ssl/discovery/client.key",

@@ -19,6 +19,7 @@ from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.settings.server_settings import ServerSettings, url_schemes
 from ...module_utils._core.version import Version
 from .._ansible.inventory_dir import existing_path
+from .._controller_state.cluster_records import ClusterRecords
 from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import NeededCertificates
 from .._controller_state.tls.secure import Secured, certificate_files_options
@@ -88,6 +89,8 @@ class Cluster(t.NamedTuple):
         one directory, which depends on the order of the hosts, so a restore reads all directories.
     :ivar targets: what etcd_remove_members refers to according to the run's previous plan.
     :ivar discovery_sources: for a discovery service with a firewall, the only hosts that its ports are opened to.
+    :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
+    :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
     """
 
     name: str
@@ -106,6 +109,8 @@ class Cluster(t.NamedTuple):
     copy_directories: tuple[str, ...] = ()
     targets: RemovalTargets = RemovalTargets()
     discovery_sources: DiscoverySources | None = None
+    records: ClusterRecords | None = None
+    lost_cluster: str = ""
 
 
 class Members(t.NamedTuple):

@@ -27,6 +27,7 @@ from ..._core.duration import DAY_SECONDS
 from ..._core.errors import Refused
 from ..._core.formats.server_log import parse_line
 from ..._core.settings.envfile import parse
+from ..._machine.executables import USUAL_PATH
 from ..._machine.files import move_atomically, read_text, reporting_os_errors, sync
 from ..._machine.progress import STALL_TIMEOUT_SECONDS, Watch, run_until_stalled
 from ..._machine.trust import require_trusted
@@ -60,16 +61,6 @@ _LOGIN_FAILURE = re.compile(
 )
 _SANDBOXED = "QUORUM_SANDBOXED"  # a variable that the backup units set
 _NEW_USER, _NEW_NETWORK = 0x10000000, 0x40000000  # for unshare(2)
-_USUAL_PATH = "/usr/local/bin:/usr/bin:/bin"
-
-
-def find_executable(name: str, path: str | None = None) -> str:
-    """Return the path of an executable, or an empty string if it is not found.
-
-    ``path``, by default this process's ``PATH``, is searched first. The directories in ``_USUAL_PATH`` follow, because
-    sudo may have removed some of them from ``PATH``.
-    """
-    return shutil.which(name, path=path) or shutil.which(name, path=_USUAL_PATH) or ""
 
 
 def isolate_network() -> None:
@@ -265,7 +256,7 @@ class Binaries:
                 [self.path(name), *words],
                 watch=watch,
                 executable=binary.path,
-                env={"PATH": _USUAL_PATH},
+                env={"PATH": USUAL_PATH},
                 cwd="/",
                 stdin=subprocess.DEVNULL,
                 pass_fds=[descriptor for each in (binary, *shared) for descriptor in each.descriptors],

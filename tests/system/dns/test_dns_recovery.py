@@ -203,6 +203,7 @@ def test_a_failover_sets_up_a_dns_host_in_the_surviving_data_center(make_cluster
 def test_the_srv_records_follow_a_restore_from_the_survivor(make_cluster: MakeCluster) -> None:
     cluster = make_hosts(make_cluster, spares=1)
     use_dns_hosts(cluster, "etcd1", "etcd2", "etcd3")
+    cluster.variables["etcd_fencing"] = False  # lets the lost machines serve again
     cluster.site()
     cluster.etcdctl("put kept value")
     lost = {name: cluster.members.pop(name) for name in ("etcd1", "etcd2")}

@@ -125,7 +125,7 @@ def test_a_member_that_was_away_does_not_bring_former_data_back(cluster: Cluster
     away = next(host for host in cluster.followers if f".db on {host}" not in backup.output)
     cluster.play(RESTORE, f"--limit=!{away}", etcd_restore="latest", etcd_allow_data_loss=True)
     others = [host for host in cluster.members if host != away]
-    assert {one.healthy for one in cluster.state().values()} == {True}
+    eventually(lambda: cluster.host(away).run(f"{_IS_STOPPED} && echo stopped", check=False), "the member is fenced")
     assert "kvs" not in cluster.etcdctl("get former", host=others[0])[0]
     assert f"etcd_replace_members={away}" in cluster.site(fails=True).messages
     cluster.site(etcd_replace_members=away)

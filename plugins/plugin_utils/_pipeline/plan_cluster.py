@@ -84,6 +84,7 @@ from .gather_clusters import (
 from .inputs.backup_directory import with_own_backup_directory
 from .inputs.consents import refuse_disputed_consents, without_objected_permissions
 from .inputs.plan_options import plan_options
+from .lost_clusters import update_record, with_record
 from .open_access import note_unenforced_permissions, refuse_open_access
 from .peer_proof import with_tests_for_check_mode
 from .plan_data import encode_host_plan
@@ -308,7 +309,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     now = dt.datetime.now(dt.timezone.utc)
     cluster = with_tls_mode_of_original(cluster, open_directory)
     cluster, authorities_note = with_own_ca_directory(cluster, open_directory, check_mode=run.check_mode)
-    cluster = _with_absent_datacenters(cluster, run)
+    cluster = with_record(_with_absent_datacenters(cluster, run), run.hosts, run.variables, open_directory)
     others = list_other_member_names(cluster, run)
     secured, desired, cluster_plan, directory = plan_with_tls(
         cluster, open_directory, now, others, check_mode=run.check_mode
@@ -432,6 +433,8 @@ def plan_with_tls(
     if cluster_plan.kind == "bootstrap":
         raise_if_invalid(tls.cluster, check_tls_settings_take_effect(tls.cluster.specs))
     refuse_open_access(tls.cluster, cluster_plan, desired)
+    if not check_mode:
+        update_record(cluster)
     notes = [*tls.notes, *secured.update_notes]
     writes_cas = secured.update is not None and bool(cluster_plan.turns)
     if secured.update is not None and writes_cas and not check_mode:

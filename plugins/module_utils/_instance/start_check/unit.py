@@ -28,8 +28,9 @@ _PATH_TESTS = tuple(
     for kind in ("Assert", "Condition")
     for test in ("PathExists", "PathIsDirectory", "FileNotEmpty", "FileIsExecutable", "DirectoryNotEmpty")
 )
+_BIND_MOUNTS = ("BindPaths", "BindReadOnlyPaths")
 # A missing ReadOnlyPaths is no obstacle, because systemd drops the entry if the path is read-only anyway.
-_MOUNTS = ("BindPaths", "BindReadOnlyPaths", "InaccessiblePaths", "ReadWritePaths")
+_PATH_LISTS = ("InaccessiblePaths", "ReadWritePaths")
 # At boot, generators and udev create units of other types, and instances of templates.
 _STATIC_UNIT_TYPES = (".service", ".socket", ".target")
 
@@ -147,7 +148,9 @@ def _list_needed_paths(launch: Launch, directive: Directive) -> list[str]:
 def _list_paths_of_process(launch: Launch, directive: Directive) -> list[str]:
     """Return the paths that systemd needs for a directive when it sets up the server's process."""
     name, value = directive.name, directive.value
-    if name in _MOUNTS:
+    if name in _PATH_LISTS:
+        return split_words(value)
+    if name in _BIND_MOUNTS:
         return [word.partition(":")[0] for word in split_words(value)]
     if name == "LoadCredential" and not launch.select("Service", "SetCredential"):
         return [value.partition(":")[2]]

@@ -165,3 +165,8 @@ def test_an_unmanaged_server_needs_its_configuration_file(member: RunningMember)
     assert "etcd.yml" in member.problems(after_reboot=True)
     member.write("etcd.yml")
     assert not member.problems(after_reboot=True)
+
+
+def test_a_writable_path_may_contain_a_colon(member: RunningMember) -> None:
+    member.write_drop_in(f"[Service]\nReadWritePaths={member.write('data:main')}")
+    assert not member.problems()

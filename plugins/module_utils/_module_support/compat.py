@@ -39,7 +39,7 @@ class ModuleWithUnloggedOptions(basic.AnsibleModule):  # type: ignore[misc, unus
     def __init__(self, unlogged_options: t.Collection[str], **arguments: t.Any) -> None:
         """Read and validate the options. ``arguments`` are passed to ``AnsibleModule``."""
         self.unlogged_options = unlogged_options
-        super().__init__(**arguments)
+        super().__init__(**arguments)  # type: ignore[no-untyped-call, unused-ignore]
 
     @property
     def loggable_params(self) -> dict[str, t.Any]:
@@ -56,7 +56,7 @@ class ModuleWithUnloggedOptions(basic.AnsibleModule):  # type: ignore[misc, unus
     def _log_invocation(self) -> None:
         params, self.params = self.params, self.loggable_params
         try:
-            super()._log_invocation()
+            super()._log_invocation()  # type: ignore[no-untyped-call, unused-ignore]
         finally:
             self.params = params
 

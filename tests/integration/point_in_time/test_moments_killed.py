@@ -266,6 +266,7 @@ def test_writing_keys_that_is_killed_at_any_point_is_completed_by_the_next_run(
     writes = [Write(key, value, 0, 0) for key, value in values.items()]
     for first in range(0, len(writes), 100):
         client.write_if(writes[first : first + 100])
+    options: dict[str, t.Any]
     options = {"endpoints": cluster.endpoints, "programs": str(release(ETCD_3_6)), "path": str(tmp_path)}
     snapshot = modules.run("snapshot", **options)["snapshot"]["path"]
     options = {"endpoints": cluster.endpoints, "snapshot": snapshot, "prefixes": ["/app/"], "overwrite": True}

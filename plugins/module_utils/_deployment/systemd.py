@@ -318,14 +318,12 @@ class SystemdService(Service):
     def _set_enabled(self, wanted: bool) -> bool:
         """Enable or disable the unit, and return whether anything changed.
 
-        The daemon reload takes 0.3 s, and is skipped for an inactive unit, which systemd does not keep loaded.
+        ``--no-reload`` would save time, but systemd caches the state of any unit that another unit names.
         """
         self._require_manager()
-        shown = self._show()
-        if (shown.get("UnitFileState") == "enabled") == wanted:
+        if (self._show().get("UnitFileState") == "enabled") == wanted:
             return False
-        is_loaded = shown.get("ActiveState", "inactive") != "inactive"
-        self._systemctl("enable" if wanted else "disable", *([] if is_loaded else ["--no-reload"]))
+        self._systemctl("enable" if wanted else "disable")
         return True
 
     def _queue_job(self, verb: str) -> None:

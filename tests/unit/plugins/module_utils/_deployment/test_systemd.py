@@ -197,7 +197,7 @@ def test_reload_after_a_killed_run(root: Path) -> None:
         ("looping", "enable", ["enable etcd.service"]),
         ("running", "disable", ["disable etcd.service"]),
         ("looping", "disable", []),
-        ("not there", "enable", ["enable --no-reload etcd.service"]),
+        ("not there", "enable", ["enable etcd.service"]),
     ],
 )
 def test_enable_only_if_necessary(root: Path, shown: str, verb: str, called: list[str]) -> None:

@@ -31,12 +31,18 @@ breaking_changes:
 bugfixes:
   - dnsmasq role - ``dnsmasq_config`` may contain spaces, quotes and ``%``. A relative path or an environment variable,
     with which the service could not start, is refused.
-  - etcd role - a colon in ``etcd_data_dir`` no longer makes the creation of the service user fail.
+  - etcd role - a colon in ``etcd_data_dir`` no longer makes the creation of the service user fail, or causes a
+    false ``start-blocked``.
   - etcd role - a member's certificate above 32 KiB is no longer reported as missing, and replaced in every run.
   - etcd role - a variable that is given as a string with thousands of nested brackets causes an error instead of a
     traceback.
   - modules with ``endpoints``, kv lookup, members inventory - a reply above 128 MiB, or with deeply nested JSON, causes
     an error that names the endpoint, instead of exhausting the memory or asking for a bug report.
+  - status, site - a unit that another unit names, as in ``After=etcd.service``, is no longer reported as
+    ``unit-disabled`` after the first run.
+  - server_info, status, backup, adopt - a quota in another notation, such as ``8e9`` in a configuration file or
+    ``0x200000000`` in a flag, no longer ends the run. A quota that cannot be read counts as unknown.
+  - etcd role - a relative path in the ``etcdctl`` of a container no longer refers to the member's data directory.
 security_fixes:
   - kv - ``value`` and ``data`` no longer appear in the host's journal, or in the output with ``-vvv``. Change the
     secrets that tasks without ``no_log`` have written, if others can read these logs.

@@ -15,6 +15,7 @@ import re
 import typing as t
 
 from .flags import setting_text, variable_for_flag
+from .numbers import parse_integer
 
 MAX_FILE_BYTES = 256 * 1024
 # Aliases can make a small document arbitrarily large.
@@ -44,7 +45,7 @@ _KEYWORDS = {
     **dict.fromkeys(("n", "no", "off", "false"), "false"),
     **dict.fromkeys(("~", "null"), ""),
 }
-_OCTAL = re.compile(r"[-+]?0[0-7_]+")
+_FLOAT = re.compile(r"[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?")
 
 
 class ParserMissing(Exception):
@@ -93,7 +94,7 @@ def _load(content: bytes) -> t.Any:
     :raises ParserMissing: the content is not JSON, and PyYAML is not installed.
     """
     with contextlib.suppress(ValueError):
-        return json.loads(content)
+        return json.loads(content, parse_float=_float_text)
     try:
         import yaml  # optional on hosts, and slow to import
     except ImportError:
@@ -139,6 +140,13 @@ def _unquoted_value(text: str) -> str:
     """
     if text in (text.lower(), text.upper(), text.capitalize()) and text.lower() in _KEYWORDS:
         return _KEYWORDS[text.lower()]
-    with contextlib.suppress(ValueError):
-        return str(int(text, 8 if _OCTAL.fullmatch(text) else 0))
-    return text
+    integer = parse_integer(text)
+    if integer is not None:
+        return str(integer)
+    return _float_text(text) if _FLOAT.fullmatch(text) else text
+
+
+def _float_text(text: str) -> str:
+    """Return the digits of a whole number such as ``8e9``, which etcd accepts as an integer, or else ``text``."""
+    number = float(text)
+    return str(int(number)) if number.is_integer() and abs(number) < 2**63 else text

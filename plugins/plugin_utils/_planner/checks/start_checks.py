@@ -21,6 +21,7 @@ from ....module_utils._core.settings.listen_addresses import (
     port_conflicts,
     unassigned_addresses,
 )
+from ....module_utils._core.settings.numbers import read_quota_bytes
 from ....module_utils._core.settings.unit import conflicting_drop_ins
 from ....module_utils._core.version import MIN_VERSION_FOR_PROMOTION
 from ..hosts.adoption import separate_config_dir
@@ -168,7 +169,8 @@ def _check_quota(view: ClusterView, desired: Desired) -> t.Iterator[Problem]:
     size = sizes.get(desired.host, largest)
     hosts = [desired.host] if desired.host in sizes else sizes
     environments = [view.observed[host].environment for host in hosts]
-    current = [make_space(size, environment) for environment in environments if environment is not None]
+    quotas = [read_quota_bytes(environment) for environment in environments if environment is not None]
+    current = [Space(size, quota) for quota in quotas if quota is not None]
     space = make_space(size, desired.environment)
     if size and not space.has_room and all(before.has_room for before in current):
         yield make_refusal(

@@ -75,6 +75,11 @@ def test_parse_file() -> None:
         ('\'{"maxsize": 1, "compress": true}\'', '{"maxsize": 1, "compress": true}'),
         ('"{\\"maxsize\\": 1}"  # megabytes', '{"maxsize": 1}'),
         ("0x10", "16"),
+        ("8e9", "8000000000"),
+        ("8.589934592e+09", "8589934592"),
+        ("'8e9'", "8e9"),
+        ("0.5", "0.5"),
+        ("12e45678", "12e45678"),
         ("10s", "10s"),
         ("10.0.0.1", "10.0.0.1"),
     ],
@@ -216,3 +221,7 @@ def test_yaml_scalars_become_strings(written: str, expected: str) -> None:
 )
 def test_documents_that_would_exhaust_the_parser_have_no_settings(text: str) -> None:
     assert parse(text) == {}
+
+
+def test_a_whole_number_in_json_may_have_an_exponent() -> None:
+    assert parse('{"quota-backend-bytes": 8e9}') == {"ETCD_QUOTA_BACKEND_BYTES": "8000000000"}

@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run imp
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import with_tls_mode_of_original
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, PlanOptions, RemovalTargets
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning as plans
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import (
     NOW,
@@ -76,10 +77,6 @@ def test_the_certificate_covers_an_advertised_name() -> None:
     [
         {"tls": "false"},
         {"address": "127.0.0.1"},
-        {"settings": {"listen-client-urls": "http://0.0.0.0:2379"}},
-        {"settings": {"listen-peer-urls": ["http://0.0.0.0:2380"]}},
-        {"settings": {"auto-tls": True}},
-        {"settings": {**OWN_CERTIFICATE, "client-cert-auth": True, "listen-client-urls": "https://0.0.0.0:2379"}},
         {"tls": "false", "settings": {"client-cert-auth": False, "auto-tls": False}},
     ],
 )
@@ -87,6 +84,21 @@ def test_the_user_can_turn_managed_tls_off(variables: Values) -> None:
     planned = plan(empty_cluster(**variables))
     assert planned.plan.kind == "bootstrap"
     assert not planned.secured.specs[0].connections.files
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [
+        {"listen-client-urls": "http://0.0.0.0:2379"},
+        {"listen-peer-urls": ["http://0.0.0.0:2380"]},
+        {"auto-tls": True},
+        {**OWN_CERTIFICATE, "client-cert-auth": True, "listen-client-urls": "https://0.0.0.0:2379"},
+    ],
+)
+def test_a_setting_alone_does_not_open_the_peer_port(settings: Values) -> None:
+    with pytest.raises(PlanRefused, match="peer-port-open"):
+        plan(empty_cluster(settings=settings))
+    assert not plan(empty_cluster(settings=settings, tls="false")).secured.specs[0].connections.files
 
 
 @pytest.mark.parametrize(

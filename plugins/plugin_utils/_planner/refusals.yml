@@ -409,8 +409,7 @@ Hosts:
       [login](../guides/authentication.md#the-user-that-playbooks-log-in-as) or
       [suitable certificates](../guides/own-certificates.md#separate-cas-for-servers-and-clients). It restarts
       nothing, because the cluster may be healthy. If you know that the cluster serves no clients, run
-      `quorum.etcd.stop`, and then
-      `quorum.etcd.site`.
+      `quorum.etcd.stop -e etcd_stop=true`, and then `quorum.etcd.site`.
     certificates:
       reason: "{subject} is running and may be healthy, but the run cannot connect to it: {problem}"
       remedy: >-
@@ -422,7 +421,7 @@ Hosts:
       remedy: >-
         Install certificates that allow the run to connect, or set their paths in etcd_connect_ca_path,
         etcd_connect_client_cert and etcd_connect_client_key. If the cluster is down anyway, stop the servers
-        (quorum.etcd.stop) and run again.
+        (quorum.etcd.stop -e etcd_stop=true) and run again.
     common-name:
       reason: "{subject} is healthy, but does not list the members{problem}"
       remedy: >-
@@ -1025,7 +1024,8 @@ Members that join, move or leave:
       reason: "{subject} does not take over: the cluster has a quorum, according to {hosts}"
       remedy: >-
         Run quorum.etcd.switchover with -e etcd_switchover_to={subject}. If the link between the data centers is broken,
-        stop the members of the other data center (quorum.etcd.stop with --limit), and repeat the failover.
+        stop the members of the other data center (quorum.etcd.stop -e etcd_stop=true with --limit), and repeat the
+        failover.
     excluded:
       reason: "{subject} does not take over: {hosts} {why}, and may still serve clients"
       remedy: Run without --limit and serial. Hosts that cannot be reached may stay in the inventory.
@@ -1370,7 +1370,7 @@ TLS:
       reason: "{subject} run without peer-trusted-ca-file, and would reject other members' new certificates"
       remedy: >-
         Leave etcd_tls unset for now, and run. To change the certificates afterwards, stop all members with the playbook
-        quorum.etcd.stop, set etcd_tls to true, and run again.
+        quorum.etcd.stop -e etcd_stop=true, set etcd_tls to true, and run again.
     issuer:
       reason: >-
         {hosts} have certificates from the CA {issuer}, which is not the CA in {subject}: members with old and new

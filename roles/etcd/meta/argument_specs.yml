@@ -1030,8 +1030,8 @@ argument_specs:
       <<: *options
       etcd_stop:
         description:
-          - Whether to stop all clusters of the inventory without a confirmation. Not needed with C(--limit) or in check
-            mode.
+          - Whether to stop without a confirmation. The run asks for a confirmation without C(--limit), and whenever a
+            cluster would lose its quorum. It does not ask in check mode.
         type: bool
         default: false
   status:

@@ -112,10 +112,13 @@ def test_defragment_lets_the_cluster_write_again(cluster: Cluster) -> None:
     cluster.etcdctl("put key value")
 
 
-def test_stop_affects_only_the_selected_member(cluster: Cluster) -> None:
-    host, before = cluster.hosts[cluster.followers[0]], cluster.servers()
+def test_stop_affects_only_the_selected_member_and_keeps_the_quorum(cluster: Cluster) -> None:
+    first, other = cluster.followers
+    host, before = cluster.hosts[first], cluster.servers()
     cluster.play("quorum.etcd.stop", f"--limit={host.name}")
     assert host.run("systemctl is-active etcd", check=False) == "inactive\n"
+    refused = cluster.play("quorum.etcd.stop", f"--limit={other}", fails=True)
+    assert "-e etcd_stop=true" in refused.messages
     host.run("systemctl start etcd")
     assert restarted(before, cluster.servers()) == [host.name]
 

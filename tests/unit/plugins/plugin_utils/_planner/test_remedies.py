@@ -863,7 +863,7 @@ CASES: dict[str, Case] = {
         lambda: denying(Scene()),
         {
             "install certificates that allow the run to connect": reset,
-            "stop the servers (`quorum.etcd.stop`) and run again": lambda scene: scene.down(1, 2, 3) and {},
+            "stop the servers (`quorum.etcd.stop -e etcd_stop=true`) and run again": lambda scene: scene.down(1, 2, 3) and {},
         },
     ),
     "members-not-observable/common-name": Case(
@@ -1100,6 +1100,14 @@ CASES: dict[str, Case] = {
             "fix that problem": shows(2, "data", moves=(DataMove("/a", "/b"),)),
             "set `wal-dir` in the `etcd_settings` of `etcd2` back": every(desired(2), shows(2, "data", moves=())),
         },
+    ),
+    "cluster-lost": Case(
+        lambda: Scene(formed=False),
+        {
+            "`quorum.etcd.restore` `-e etcd_restore=latest`": again,
+            "`-e etcd_start_empty=etcd`": lambda _scene: {"start_empty": ("etcd",)},
+        },
+        {"lost_cluster": "cluster.json records it"},
     ),
     "first-start-differs": Case(
         joining_elsewhere,

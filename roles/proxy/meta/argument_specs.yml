@@ -105,6 +105,20 @@ argument_specs:
             present a certificate.
         type: str
         default: ""
+      proxy_allow_anonymous_clients:
+        description:
+          - Whether a V(grpc-proxy) with O(proxy_client_cert) may accept clients without a certificate. Anyone who can
+            connect, such as every local user, then has the access of the proxy's certificate.
+        type: bool
+        default: false
+        version_added: 2.0.0
+      proxy_allow_shared_cache:
+        description:
+          - Whether a V(grpc-proxy) may serve a cluster that has authentication. Each client of the proxy can then read
+            from the proxy's cache what any other user has read.
+        type: bool
+        default: false
+        version_added: 2.0.0
       proxy_version:
         description:
           - The exact etcd version, such as V(3.6.18). 3.4 to 3.7 are supported.

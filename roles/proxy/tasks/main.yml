@@ -35,5 +35,7 @@
     listen_address: "{{ proxy_listen_address }}"
     port: "{{ proxy_port }}"
     state: "{{ proxy_state }}"
+    allow_anonymous_clients: "{{ proxy_allow_anonymous_clients }}"
+    allow_shared_cache: "{{ proxy_allow_shared_cache }}"
     timeout: "{{ proxy_start_timeout }}"
   register: __proxy_task

@@ -18,7 +18,7 @@ from .plan_users import find_accounts
 from .split_by_host import Cluster
 
 
-def refuse_open_access(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence[Desired] = ()) -> None:
+def refuse_open_access(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence[Desired]) -> None:
     """Raise ``PlanRefused`` if the plan leaves access open that the inventory does not explicitly leave open.
 
     A plan that recovers a cluster or a member is never refused.

@@ -30,6 +30,7 @@ GRPC: dict[str, t.Any] = {
     "proxy_ca_path": f"{FILES}/ca.crt",
     "proxy_client_cert": f"{FILES}/client.crt",
     "proxy_client_key": f"{FILES}/client.key",
+    "proxy_allow_anonymous_clients": True,
 }
 CTL = f"/opt/etcd/{VERSION}/etcdctl"
 THROUGH_GRPC = f"{CTL} --endpoints=http://127.0.0.1:12379"
@@ -110,6 +111,20 @@ def test_a_proxy_that_cannot_start_is_rolled_back(cluster: Cluster) -> None:
     assert run_gateway(cluster).changes
     pid = host.run("systemctl show etcd-proxy --property=MainPID --value").strip()
     assert "retry-delay=5s" in host.run(f"tr '\\0' ' ' </proc/{pid}/cmdline")
+
+
+def test_a_grpc_proxy_lends_neither_its_certificate_nor_its_cache(cluster: Cluster) -> None:
+    def refusal(**variables: t.Any) -> str:
+        run = cluster.play([role_play("proxy", "proxies", **{**GRPC, **variables})], fails=True)
+        assert not run.changes
+        return run.messages
+
+    assert "proxy_server_ca_path" in refusal(proxy_allow_anonymous_clients=False)
+    cluster.site(etcd_auth=True, etcd_auth_password="rather-secret")
+    assert "proxy_allow_shared_cache" in refusal()
+    assert not cluster.play([role_play("proxy", "proxies", **GRPC, proxy_allow_shared_cache=True)]).changes
+    cluster.play([grpc_play(cluster, user="proxy")], fails=True)
+    cluster.site(etcd_auth=False, etcd_auth_password="rather-secret")
 
 
 def test_a_proxy_can_be_removed(cluster: Cluster) -> None:

@@ -9,6 +9,7 @@
   vars:
     proxy_service: "{{ __etcd_plan.proxy_variables.service }}"
     proxy_kind: "{{ __etcd_plan.spec.proxy_kind }}"
+    proxy_allow_shared_cache: true  # the plan has checked etcd_proxy_allow_shared_cache
     proxy_endpoints: "{{ __etcd_plan.proxy_variables.endpoints }}"
     __proxy_certificates: "{{ __etcd_plan.proxy_variables.certificates }}"
     proxy_listen_address: "{{ __etcd_plan.proxy_variables.listen_address }}"

@@ -27,6 +27,7 @@ import yaml
 from ansible_collections.quorum.etcd.tests.system.harness import (
     DIE_WITH_PARENT,
     KEY,
+    LAB,
     PLAY_TIMEOUT_SECONDS,
     ROOT,
     Cluster,
@@ -136,6 +137,7 @@ class Controller:
             "ANSIBLE_SSH_COMMON_ARGS": "-oUserKnownHostsFile=/dev/null",
             "ANSIBLE_SSH_CONTROL_PATH_DIR": str(ssh_directory(lab)),
             "ANSIBLE_TIMEOUT": "60",
+            "ANSIBLE_VARS_PLUGINS": str(LAB / "vars_plugins"),
         }
         files = {
             "project/job.yml": f"- import_playbook: quorum.etcd.{playbook}\n",

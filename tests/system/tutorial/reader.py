@@ -22,7 +22,6 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     LAB,
     PLAY_TIMEOUT_SECONDS,
     ROOT,
-    VERSION,
     Host,
     ssh_directory,
 )
@@ -95,7 +94,7 @@ def prepare_controller(machine: Host, directory: Path) -> Reader:
         "PATH": os.pathsep.join([str(directory / "bin"), str(Path(sys.executable).parent), os.defpath]),
         "ANSIBLE_SSH_CONTROL_PATH_DIR": str(ssh_directory(machine.lab)),
         "ANSIBLE_TIMEOUT": "60",  # to connect; busy machines take more than the default of 10 s
-        "ANSIBLE_VARS_PLUGINS": str(Path(__file__).resolve().with_name("vars_plugins")),
+        "ANSIBLE_VARS_PLUGINS": f"{Path(__file__).resolve().with_name('vars_plugins')}:{LAB / 'vars_plugins'}",
         "TUTORIAL_MIRROR_VARIABLES": json.dumps(_mirror_variables(machine)),
     }
     return Reader({}, environment, project)
@@ -128,9 +127,5 @@ def _write_ssh_command(directory: Path, lab: str) -> None:
 
 
 def _mirror_variables(machine: Host) -> dict[str, t.Any]:
-    """Return the variables that select the lab's mirror, and pin its build."""
-    checksum = (ROOT / ".cache" / "mirror" / f"v{VERSION}" / "SHA256SUMS").read_text().split()[0]
-    return {
-        "etcd_release_sources": [f"http://{machine.address.rpartition('.')[0]}.2"],
-        "etcd_release_checksums": {VERSION: {"amd64": checksum}},
-    }
+    """Return the variables that select the lab's mirror."""
+    return {"etcd_release_sources": [f"http://{machine.address.rpartition('.')[0]}.2"]}

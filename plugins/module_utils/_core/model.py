@@ -25,6 +25,7 @@ from .firewall_rules import FirewallRule
 from .identity import Identity
 from .links import HostsEntry, ObservedLink, ObservedNameserver
 from .settings.data_directories import DataDirectories
+from .settings.numbers import read_quota_bytes
 from .version import Version
 
 
@@ -782,10 +783,11 @@ class ObservedHost:
 
     @property
     def space(self) -> t.Optional[Space]:
-        """The size and the quota of a running server's database, or ``None`` if the server has reported no size."""
+        """The size and the quota of a running server's database, or ``None`` if either is unknown."""
         if self.local is None or self.local.status is None or self.process is None:
             return None
-        return Space(self.local.status.db_size, int(self.running.get("ETCD_QUOTA_BACKEND_BYTES") or 0))
+        quota = read_quota_bytes(self.running)
+        return None if quota is None else Space(self.local.status.db_size, quota)
 
     @property
     def version(self) -> t.Optional[Version]:

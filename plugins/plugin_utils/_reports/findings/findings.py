@@ -34,6 +34,7 @@ from ....module_utils._core.finding import (
 )
 from ....module_utils._core.model import ObservedHost, format_size
 from ....module_utils._core.settings.environment import STANDS_BY
+from ....module_utils._core.settings.numbers import parse_integer
 from ..._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from ..._desired.settings.settings import effective_value, environment_variable
 
@@ -254,8 +255,8 @@ def _check_network(servers: t.Sequence[Server]) -> _Evidence:
     if not peers:
         return
     round_trip, server, peer = max(peers, key=lambda trip: trip[0])
-    heartbeat = int(server.setting("heartbeat-interval")) / 1000
-    if round_trip > heartbeat:
+    heartbeat = (parse_integer(server.setting("heartbeat-interval")) or 0) / 1000
+    if heartbeat and round_trip > heartbeat:
         way = f"from {server.name} to {names.get(peer.id, peer.id)} and back"
         yield (
             "network-slow",

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ..module_utils._core.errors import QuorumError
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import is_extra_variable, raw_variables
@@ -39,7 +41,7 @@ class ActionModule(Action):
         return {"changed": False}
 
 
-def _has_failed(host_variables: Result) -> bool:
+def _has_failed(host_variables: t.Mapping[str, t.Any]) -> bool:
     """Return whether a host's turn has failed. Such a host is still in the play if the user ignores errors."""
     result = host_variables.get(TURN_RESULT) or {}
     return bool(result.get("failed") or result.get("unreachable"))

@@ -11,11 +11,13 @@ several clusters may share.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import os
 import typing as t
 
 from .._ansible.inventory_dir import HIDDEN
+from .._ansible.team_access import make_secret_directory
 from .ownership import change_owner, is_default_directory, list_siblings, read_directory, unused_sibling_directory
 from .ownership_evidence import Directory, NamedCluster, belongs_to_other_inventory, is_record_of, merge_record
 
@@ -57,11 +59,12 @@ class ClusterRecords:
     def choose_directory(self, *, uses_tls_dir: bool) -> str:
         """Return the directory for the record of a cluster without a default CA directory, or else an empty string.
 
-        A custom directory comes first, because it may outlast the inventory's directory.
+        A custom directory comes first, because it may outlast the inventory's directory, unless it is read-only.
 
         :raises InvalidInput: a record is damaged.
         """
-        paths = list(filter(None, (self.tls_dir if uses_tls_dir else "", self.backup_fetch_dir)))
+        configured = filter(None, (self.tls_dir if uses_tls_dir else "", self.backup_fetch_dir))
+        paths = [path for path in configured if not os.path.exists(path) or os.access(path, os.W_OK)]
         if not paths:
             return ""
         default = self._locate_record(min(paths, key=self._is_default))
@@ -75,6 +78,8 @@ class ClusterRecords:
         :param complete: whether all members were observed. If not, an existing record is left unchanged.
         :raises InvalidInput: the record is damaged.
         """
+        with contextlib.suppress(OSError):
+            make_secret_directory(_parent_of_hidden(directory))  # a custom directory is about to get keys or snapshots
         cluster = self._identify_in(directory)
         change_owner(directory, lambda owner: merge_record(cluster, owner) if complete or owner is None else owner)
 

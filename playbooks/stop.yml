@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Stops the servers of the hosts selected with --limit. Without a limit it stops every cluster, and asks for
-# confirmation first unless etcd_stop is true. The playbook site starts them again.
+# Stops the servers of all clusters, or of the hosts selected with --limit. Unless etcd_stop is true, it first asks for
+# confirmation if there is no limit, or if a quorum would end. The playbook site starts the servers again.
 - name: Stop etcd servers
   hosts: "{{ lookup('quorum.etcd.required_group', etcd_inventory_group | default('etcd', true)) }}"
   gather_facts: false

@@ -17,12 +17,18 @@ DOCUMENTATION:
       description: The name of the variable that contains the result of M(quorum.etcd.status).
       type: str
       required: true
+    health:
+      description: The name of the variable that contains each host's result of M(quorum.etcd.cluster_info), if any.
+      type: str
+      required: true
+      version_added: 2.0.0
   author:
     - The quorum.etcd authors (@quorum-etcd)
 EXAMPLES: |
   - name: Plan the stop
     quorum.etcd.stop_plan:
       status: __etcd_status
+      health: __etcd_health
     run_once: true
 RETURN:
   leaders:
@@ -31,13 +37,13 @@ RETURN:
     type: list
     elements: str
     sample: [etcd2]
-  clusters:
-    description: The clusters and their hosts, as text for the question.
+  consequence:
+    description: Which clusters would stop or lose their quorum, as sentences for the question. Empty if none would.
     returned: success
     type: str
-    sample: cluster etcd (etcd1, etcd2, etcd3)
+    sample: This would stop all servers of cluster etcd (etcd1, etcd2, etcd3).
   needs_confirmation:
-    description: Whether the run would stop all clusters, although not all hosts have C(etcd_stop).
+    description: Whether there is such a consequence, although not all hosts have C(etcd_stop).
     returned: success
     type: bool
     sample: true

@@ -26,7 +26,7 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Update the records. Return errors as warnings, because the clusters are already gone."""
         if self._task.check_mode:
-            return {"changed": False}
+            return {"changed": False, "clusters": []}
         hostvars, planned = variables["hostvars"], list(variables[PLANS].get("records", ()))
         variables_of = make_variables_getter(self._task, self._templar, hostvars)
         is_chosen = is_extra_variable(self._loader, "etcd_tls_dir")
@@ -34,11 +34,14 @@ class ActionModule(Action):
             hosts = play_hosts(arguments["hosts"], variables, variables_of)
             hosts = with_excluded_hosts(hosts, planned, self._task, variables, variables_of)
             failed = {host.known.cluster for host in hosts if _has_failed(raw_variables(hostvars, host.known.host))}
-            for name in set(planned) - failed:
-                record_destruction(name, hosts, variables, is_tls_dir_chosen=is_chosen)
+            names = sorted(set(planned) - failed)
+            recorded = [
+                name for name in names if record_destruction(name, hosts, variables, is_tls_dir_chosen=is_chosen)
+            ]
         except QuorumError as error:
-            return {"changed": False, "warnings": [f"The destruction was not recorded on the controller: {error}"]}
-        return {"changed": False}
+            warning = f"The destruction was not recorded on the controller: {error}"
+            return {"changed": False, "clusters": [], "warnings": [warning]}
+        return {"changed": False, "clusters": recorded}
 
 
 def _has_failed(host_variables: t.Mapping[str, t.Any]) -> bool:

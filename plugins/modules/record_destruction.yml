@@ -12,7 +12,13 @@ DOCUMENTATION:
       used without it. The task needs C(run_once).
   extends_documentation_fragment:
     - quorum.etcd._attributes
-    - quorum.etcd._info_module
+  attributes:
+    check_mode:
+      support: full
+    diff_mode:
+      support: none
+    idempotent:
+      support: full
   options:
     hosts:
       description: The inventory hosts of all clusters.
@@ -26,4 +32,10 @@ EXAMPLES: |
     quorum.etcd.record_destruction:
       hosts: "{{ __etcd_hosts }}"
     run_once: true
-RETURN: {}
+RETURN:
+  clusters:
+    description: The names of the clusters whose records now allow a new bootstrap. Empty in check mode.
+    returned: success
+    type: list
+    elements: str
+    sample: [etcd]

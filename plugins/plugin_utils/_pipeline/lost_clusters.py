@@ -67,16 +67,18 @@ def update_record(cluster: Cluster) -> None:
 
 def record_destruction(
     name: str, hosts: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any], *, is_tls_dir_chosen: bool
-) -> None:
-    """Allow a new bootstrap of a cluster if etcd_destroy names it, and if all of its hosts took part.
+) -> bool:
+    """Record a destruction that etcd_destroy names and all hosts took part in, and return whether there was one.
 
     :raises InvalidInput: a record is damaged.
     """
     found = [read_spec(host) for host in hosts if host.known.cluster == name]
     specs = with_shared_directories([spec for spec in found if spec is not None])
-    if len(specs) == len(found) and all(name in spec.destroy for spec in specs) and not _is_exempt(specs):
-        records = _open_records(name, specs, hosts, variables)
-        dataclasses.replace(records, is_tls_dir_chosen=is_tls_dir_chosen).mark_destroyed()
+    if len(specs) < len(found) or not all(name in spec.destroy for spec in specs) or _is_exempt(specs):
+        return False
+    records = _open_records(name, specs, hosts, variables)
+    dataclasses.replace(records, is_tls_dir_chosen=is_tls_dir_chosen).mark_destroyed()
+    return True
 
 
 def _is_exempt(specs: Specs) -> bool:

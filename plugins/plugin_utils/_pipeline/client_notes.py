@@ -13,7 +13,12 @@ from ...module_utils._core.model import Desired
 from .._ansible.inventory_addresses import find_hosts_by_address
 from .._controller_state.tls.client_ca import ClientCaChange
 from .._desired.spec_fields import cluster_values
-from .._planner.clients.client_impact import Circumstances, warn_of_affected_clients, warn_of_dead_urls
+from .._planner.clients.client_impact import (
+    Circumstances,
+    note_new_endpoints,
+    warn_of_affected_clients,
+    warn_of_dead_urls,
+)
 from .._planner.plan import CONVERGE, Plan
 from .split_by_host import Cluster
 
@@ -42,5 +47,6 @@ def list_client_notes(
     members = [member for member in desired if member.host not in plan.proxies]
     return [
         *warn_of_affected_clients(plan, desired, cluster.observed, circumstances, names),
+        *note_new_endpoints(plan, desired, cluster.observed),
         *(warn_of_dead_urls(members, cluster.observed) if cluster.operation == CONVERGE else ()),
     ]

@@ -7,13 +7,15 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import typing as t
 
+from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.address import addresses_overlap, is_loopback, parse_ip, split_http_url, url_host
 from ....module_utils._core.model import Desired, ObservedHost
 from ....module_utils._core.settings.listen_addresses import listen_addresses
 from ....module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
-from ..plan import DESTROY, RESTORE, SWITCHOVER, Plan, Step
+from ..plan import CONVERGE, DESTROY, RESTORE, SWITCHOVER, Plan, Step
 from .connected import Client, NameAddresses, count_unlisted, describe_clients, list_clients, name_no_addresses
 
 _LISTEN = "ETCD_LISTEN_CLIENT_URLS"
@@ -80,6 +82,29 @@ def warn_of_affected_clients(
         names = describe_clients(clients, name_addresses, unlisted=unlisted)
         warnings.append(f"{effect.cause}. Connected clients: {names}. {effect.need}")
     return [*warnings, *_warn_of_dependents(observed, restarting, leaving)]
+
+
+def note_new_endpoints(plan: Plan, desired: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost]) -> list[str]:
+    """Return a note with all client URLs if the plan adds or removes members, even if no client is connected.
+
+    The clients of a dead member have no connection that could show them.
+    """
+    steps = [step for turn in plan.turns for step in turn.steps]
+    if plan.kind != CONVERGE or not any(step.add or step.remove for step in steps):
+        return []
+    leaving = {step.host for step in steps if _stops_server_permanently(step)} - {
+        step.host for step in steps if step.add
+    }
+    staying = [member for member in desired if member.host not in (*leaving, *plan.proxies)]
+    members = listed_members(observed.values(), with_quorum=True)
+    known_ids = {*(step.remove for step in steps), *(observed[member.host].member_id for member in staying)}
+    known_names = {member.name for member in staying}
+    unobserved = [member for member in members if member.id not in known_ids and member.name not in known_names]
+    url_lists = [member.client_urls for member in staying] + [member.client_urls for member in unobserved]
+    urls = dict.fromkeys(itertools.chain(*url_lists))
+    if urls.keys() == {url for member in members for url in member.client_urls}:
+        return []
+    return [f"the members change, so applications and monitoring need the new endpoints: {', '.join(urls)}"]
 
 
 def _stops_server_permanently(step: Step) -> bool:

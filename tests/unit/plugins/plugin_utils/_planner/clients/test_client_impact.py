@@ -13,6 +13,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.clients import ObservedClient, ObservedClients
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.clients.client_impact import (
     Circumstances,
+    note_new_endpoints,
     warn_of_affected_clients,
     warn_of_changed_users,
     warn_of_dead_urls,
@@ -309,3 +310,25 @@ def test_only_remote_addresses_are_looked_up_in_the_inventory() -> None:
 def test_the_hosts_of_an_application_are_counted_if_there_are_more_than_three(count: int, named: list[str]) -> None:
     clients = [Client("api", host_name(number), "etcd1", "", 2379, 1) for number in range(1, count + 1)]
     assert hosts_in(describe_clients(clients, name_no_addresses)) == named
+
+
+def list_new_endpoints(scene: Scene, **options: t.Any) -> list[list[str]]:
+    """Return the addresses in each note on new endpoints."""
+    absent = {host.host for host in scene.absent}
+    present = [member for member in scene.desired if member.host not in absent]
+    notes = note_new_endpoints(scene.plan(**options), present, scene.observed)
+    return [sorted(re.findall(r"//([\d.]+):2379", note)) for note in notes]
+
+
+def test_the_replacement_of_a_dead_member_names_the_new_endpoints() -> None:
+    scene = Scene().down(3).more(4).leave_out(3)
+    assert list_new_endpoints(scene, remove=("etcd3",)) == [["10.0.0.1", "10.0.0.2", "10.0.0.4"]]
+
+
+def test_the_new_endpoints_include_members_outside_the_run() -> None:
+    scene = Scene(4).leave_out(2, "was excluded from this run")
+    assert list_new_endpoints(scene, remove=("etcd4",)) == [["10.0.0.1", "10.0.0.2", "10.0.0.3"]]
+
+
+def test_a_replacement_at_the_same_url_has_no_new_endpoints() -> None:
+    assert not list_new_endpoints(Scene().down(3).wipe(3), replace=("etcd3",))

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import re
 import textwrap
@@ -135,7 +136,9 @@ def _hosts(progress: Progress) -> set[str]:
 
 
 def _format_work(label: str, work: t.Iterable[Work]) -> list[str]:
-    return _paragraphs(label, [join_phrases((each.phrase, each.host) for each in work)])
+    counts = collections.Counter((each.phrase, each.host) for each in work)
+    counted = [(phrase + (f" ({count} times)" if count > 1 else ""), host) for (phrase, host), count in counts.items()]
+    return _paragraphs(label, [join_phrases(counted)])
 
 
 def _describe_state(summary: Summary, *, has_changed: bool) -> str:

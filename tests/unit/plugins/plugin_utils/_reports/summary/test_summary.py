@@ -284,6 +284,13 @@ def test_the_plan_of_an_earlier_run_of_the_role_is_ignored() -> None:
     assert conclude(run) == ([], [], [UNKNOWN] * 3, None)
 
 
+def test_restarts_in_several_plans_are_counted() -> None:
+    run = Run(*RESTARTS)
+    records = continue_records({"etcd": encode(PlanRecord("converge", RESTARTS[:1]))}, {"etcd": encode(run.record)})
+    run.register("__etcd_plans", {"number": 1, "run": "r", "records": records}, *HOSTS)
+    assert "restart etcd1 (2 times); restart etcd2, etcd3" in run.text()
+
+
 def test_a_restore_keeps_its_source_and_its_reports_through_later_plans() -> None:
     first = PlanRecord("restore", RESTARTS, source="the repository", continues=True)
     run = Run()

@@ -119,6 +119,10 @@ def reports_full_disk(problem: str) -> bool:
 
 # --- Unpack, pack and verify the archives of releases ---
 
+_PINNED_ADVICE = (
+    "which is built into the collection or set in etcd_release_checksums. If the archive is your own build, set its "
+    "checksum in that variable"
+)
 SHA256 = re.compile(r"[0-9a-f]{64}\Z")
 _MAX_BINARY_BYTES = 1 << 29
 _CHUNK_BYTES = 1 << 20
@@ -178,14 +182,15 @@ def pack(files: t.Mapping[str, str], archive: str, top: str) -> None:
                 tar.addfile(member, file)
 
 
-def verify(archive: str, checksum: str) -> None:
+def verify(archive: str, checksum: str, *, is_pinned: bool = False) -> None:
     """Verify an archive against a SHA-256 ``checksum`` in lowercase hexadecimal, without a prefix.
 
     :raises ReleaseError: the checksum does not match.
     """
     got = file_sha256(archive)
     if got != checksum:
-        raise ReleaseError(f"{os.path.basename(archive)} has the sha256 {got}, expected {checksum}")
+        advice = f", {_PINNED_ADVICE}" if is_pinned else ""
+        raise ReleaseError(f"{os.path.basename(archive)} has the sha256 {got}, expected {checksum}{advice}")
 
 
 def file_sha256(path: str) -> str:

@@ -141,6 +141,10 @@ KINDS = {
         "the scheduled backups will not fit",
         "Enlarge that file system, or set etcd_backup_dir to a larger file system and run quorum.etcd.site.",
     ),
+    "backup-metrics-missing": Kind(
+        "its backups and certificates have no metrics",
+        "Install node_exporter on its host, as on the other members' hosts.",
+    ),
     "ca-key-locked": Kind(
         "no certificate can be issued or renewed",
         "Run ansible-vault rekey on these files while you still know the previous vault password.",

@@ -86,7 +86,7 @@ def test_a_moment_comes_from_the_host_with_the_least_log_to_read() -> None:
     ("revisions", "text"),
     [
         ((53_190, 53_190), "ago, revision 53,190, from"),
-        ((53_190, 53_201), "ago, revision 53,190 to 53,201, from"),
+        ((53_190, 53_201), "ago, a single revision between 53,190 and 53,201, from"),
         ((53_190, 0), "ago, revision 53,190 or later, from"),
         ((0, 0), "ago, from"),
     ],

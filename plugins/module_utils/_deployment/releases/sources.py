@@ -225,7 +225,7 @@ class SourceSearch:
         self._call_with_error_prefix(
             name, lambda: self._fetcher.save(f"{folder}/{name}", archive, limit=_MAX_ARCHIVE_BYTES)
         )
-        verify(archive, checksum)
+        verify(archive, checksum, is_pinned=bool(self._pinned_checksum()))
         unpacked = unpack(archive, os.path.join(workdir, "unpacked"), self._top, self._names)
         self._cache_archive(archive, checksum, self._desired.cache)
         self._warn_of_unpinned_mirror(source, checksum)

@@ -9,11 +9,15 @@ The host generates the private key, and the controller signs the certificate.
 
 from __future__ import annotations
 
+import contextlib
+import dataclasses
 import datetime as dt
+import posixpath
 import typing as t
 
 from ansible.module_utils.common.yaml import yaml_load
 
+from ..module_utils._core.errors import InvalidInput, QuorumError
 from ..module_utils._module_support.argspec import diff_entry
 from ..modules.client_certificate import DOCUMENTATION
 from ..plugin_utils._ansible.action import Action, Result
@@ -23,11 +27,22 @@ from ..plugin_utils._controller_state.tls.advice import advise_after_issuing
 from ..plugin_utils._controller_state.tls.application import (
     ClientCertificate,
     default_names,
+    is_revoked,
     issue_files,
     needs_new_key,
     refuse_replaced_ca,
 )
-from ..plugin_utils._controller_state.tls.directory import CLIENTS, open_ca_directory
+from ..plugin_utils._controller_state.tls.directory import CLIENTS, Directory, open_ca_directory
+from ..plugin_utils._controller_state.tls.record import (
+    IssuedCertificate,
+    describe_certificate,
+    read_application,
+    read_revocations,
+    record_certificate,
+    record_removal,
+)
+from ..plugin_utils._desired.parse import to_strings
+from ..plugin_utils._desired.serial_numbers import format_serial_number, parse_serial_numbers
 
 _FILE_OPTIONS = ("path", "owner", "group")
 _INTERNAL_RESULT_KEYS = ("texts", "public_keys")  # keys of the module's result that the user does not see
@@ -46,6 +61,10 @@ class ActionModule(Action):
         if arguments["state"] == "absent":
             names = [f"{arguments['file']}.crt", f"{arguments['file']}.key", arguments["ca_file"]]
             result = self.call("certificate_files", {**options, "absent": names}, variables)
+            if arguments["authority"] and not _has_failed(result) and not self._task.check_mode:
+                with contextlib.suppress(QuorumError):  # recording never fails a task
+                    directory = self._open_directory(arguments, variables)
+                    record_removal(directory, read_application(directory, *self._locate(arguments, variables)))
         else:
             result = self._ensure_present(options, arguments, variables)
         return {name: value for name, value in result.items() if name not in _INTERNAL_RESULT_KEYS}
@@ -63,28 +82,41 @@ class ActionModule(Action):
         key, file, ca_file = arguments["file"], f"{arguments['file']}.crt", arguments["ca_file"]
         names = arguments["names"] or default_names(variables["inventory_hostname"])
         wanted = ClientCertificate.validated(arguments["user"] or "", names, file, ca_file)
-        path = directory_of_play(self._loader.path_dwim(arguments["authority"] or ""), variables.get("hostvars", {}))
-        directory = open_ca_directory(self._loader, self._templar, variables, path)
+        directory, place = self._open_directory(arguments, variables), self._locate(arguments, variables)
         trusted = directory.for_clients()
+        revoked = read_revocations(directory) | self._read_listed_revocations(variables)
 
         result = self.call("certificate_files", {**options, "keys": [key], "read": [file, ca_file]}, variables)
         if _has_failed(result):
             return result
         before = result["texts"]
         refuse_replaced_ca(wanted, before, directory, trusted[0])
-        if f"create {key}.key" not in result["actions"] and needs_new_key(wanted, before, trusted[0]):
+        recorded = read_application(directory, *place)
+        was_revoked = is_revoked(wanted, before, result["public_keys"].get(key), trusted[0], recorded, revoked, now)
+        if was_revoked and not arguments["replace_revoked"]:
+            raise InvalidInput(
+                f"The certificate {':'.join(place)} has been revoked.",
+                remedy="If this host may have access again, set replace_revoked: true for one run, which also "
+                "replaces the key. Otherwise, set state: absent.",
+            )
+        is_key_new = f"create {key}.key" in result["actions"]
+        if not is_key_new and (was_revoked or needs_new_key(wanted, before, trusted[0])):
             directory.authority(CLIENTS, now)  # no key is staged if its certificate cannot be signed
             options = {**options, "keys": [key], "replace_keys": [key]}
             result = _merge(result, self.call("certificate_files", options, variables))
             if _has_failed(result):
                 return result
         after = issue_files(wanted, before, result["public_keys"].get(key), directory, trusted, now)
+        if was_revoked:
+            after = dataclasses.replace(after, reason=f"{file} was revoked")
         different = {name: text for name, text in after.texts.items() if text != before.get(name)}
         if different:
             result = _merge(result, self.call("certificate_files", {**options, "files": different}, variables))
         result["reason"] = after.reason
         present = certificates.read_certificates(after.texts[file])[0]
         result["expires"] = f"{certificates.not_after(present):%Y-%m-%dT%H:%M:%SZ}"
+        if file not in different or not self._task.check_mode:
+            result["serial_number"] = format_serial_number(present.serial_number)
         summary, path = certificates.describe_certificates, arguments["path"]
         result["diff"] = [
             diff_entry(f"{path}/{name}", summary(before.get(name, "")), summary(text))
@@ -92,7 +124,38 @@ class ActionModule(Action):
         ]
         is_issued = file in different and not _has_failed(result) and not self._task.check_mode
         warnings = list(filter(None, [*after.warnings, advise_after_issuing(directory) if is_issued else ""]))
+        if not _has_failed(result) and not self._task.check_mode:
+            texts = dict.fromkeys([before.get(file, ""), after.texts[file]])  # a replaced certificate stays valid
+            problem = _record(directory, [describe_certificate(*place, text, trusted) for text in texts])
+            warnings += [f"The new certificate was not recorded: {problem}"] if problem and is_issued else []
         return {**result, **({"warnings": warnings} if warnings else {})}
+
+    def _open_directory(self, arguments: t.Mapping[str, t.Any], variables: Result) -> Directory:
+        path = directory_of_play(self._loader.path_dwim(arguments["authority"] or ""), variables.get("hostvars", {}))
+        return open_ca_directory(self._loader, self._templar, variables, path)
+
+    def _locate(self, arguments: t.Mapping[str, t.Any], variables: Result) -> tuple[str, str]:
+        """Return the host and the path of the certificate, which identify an application in the record."""
+        path = posixpath.normpath(f"{arguments['path']}/{arguments['file']}.crt")
+        return str(self._task.delegate_to or variables["inventory_hostname"]), path
+
+    def _read_listed_revocations(self, variables: Result) -> frozenset[str]:
+        """Return the host's ``etcd_revoked_certificates``, the only source where the CA directory keeps no record."""
+        name = "etcd_revoked_certificates"
+        try:
+            return parse_serial_numbers(to_strings(self._templar.template({name: variables.get(name)})[name]))
+        except ValueError as error:
+            raise InvalidInput(f"{name}: {error}.", remedy="List quoted serial numbers.") from None
+
+
+def _record(directory: Directory, entries: t.Iterable[IssuedCertificate | None]) -> str:
+    """Record certificates if the directory outlasts the run, and return why that has failed, or an empty string."""
+    try:
+        for entry in filter(None, entries) if directory.is_kept else ():
+            record_certificate(directory, entry)
+    except QuorumError as error:
+        return error.message
+    return ""
 
 
 def _has_failed(result: Result) -> bool:

@@ -18,6 +18,10 @@ description:
     and keeps the private key.
   - If the CA has been replaced, the module replaces the private key together with the certificate, so that a copy of
     the previous key becomes useless.
+  - The module records each certificate in the directory C(issued) of O(authority), without any secret. Recording
+    neither fails the task nor counts as a change. It is skipped if the directory does not outlast the run, as with AWX.
+  - The task fails if the certificate has been revoked with O(quorum.etcd.etcd#role:main:etcd_revoked_certificates),
+    unless O(replace_revoked) is set.
   - The certificate is only valid for client authentication (mTLS). Members reject it on their peer port.
   - If the application only reads its certificate at startup, notify a handler that restarts the application.
 extends_documentation_fragment:
@@ -75,8 +79,17 @@ options:
       - The host names and IP addresses to include in the certificate. Defaults to the inventory name of the host.
     type: list
     elements: str
+  replace_revoked:
+    description:
+      - Whether to replace a revoked certificate, together with its private key.
+      - This gives the host access again, so set the option for one run only.
+    type: bool
+    default: false
+    version_added: 2.0.0
   state:
-    description: Whether the certificate should exist. V(absent) removes the certificate, its key and O(ca_file).
+    description:
+      - Whether the certificate should exist. V(absent) removes the certificate, its key and O(ca_file), and notes that
+        in the record if O(authority) is set. Copies of the certificate stay valid until you revoke it.
     type: str
     choices: [present, absent]
     default: present
@@ -113,6 +126,12 @@ expires:
   returned: success, for O(state=present)
   type: str
   sample: "2029-12-16T12:00:00Z"
+serial_number:
+  description: The serial number of the certificate, as C(openssl x509 -serial) prints it.
+  returned: success, for O(state=present), unless check mode only predicts the certificate
+  type: str
+  sample: 5D1F0C6B7A8E49D2B3C4E5F60718293A4B5C6D7E
+  version_added: 2.0.0
 actions:
   description: The actions taken, or in check mode the actions that would be taken.
   returned: success

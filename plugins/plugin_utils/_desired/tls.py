@@ -17,6 +17,7 @@ from ...module_utils._core.settings import certificate_names as _certificate_nam
 from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
 from .errors import make_validation_error
 from .parse import is_off
+from .serial_numbers import parse_serial_number
 from .spec_fields import cluster_values
 from .tls_settings import check_agreement_with_managed_tls, turns_managed_tls_off
 from .variables import (
@@ -203,12 +204,21 @@ def parse_member_lifetime(text: str) -> dt.timedelta | None:
 
 
 def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in one host's ``etcd_tls*`` and ``etcd_connect_*`` variables."""
+    """Yield the errors in one host's variables for TLS."""
     try:
         parse_member_lifetime(spec.tls_member_lifetime)
     except ValueError:
-        days = {"shortest": _MIN_MEMBER_LIFETIME.days, "longest": _MAX_MEMBER_LIFETIME.days}
-        yield make_validation_error("etcd_tls_member_lifetime", value=spec.tls_member_lifetime, **days)
+        yield make_validation_error(
+            "etcd_tls_member_lifetime",
+            value=spec.tls_member_lifetime,
+            shortest=_MIN_MEMBER_LIFETIME.days,
+            longest=_MAX_MEMBER_LIFETIME.days,
+        )
+    for text in spec.revoked_certificates:
+        try:
+            parse_serial_number(text)
+        except ValueError:
+            yield make_validation_error("etcd_revoked_certificates", text=text)
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
             yield make_validation_error("etcd_tls_names", name=name)

@@ -18,7 +18,7 @@ from .._planner.step_options import KeySource, PreparedSnapshot, StepOptions
 
 # A group is left out of the plain form if its first field is empty.
 _OPTIONAL_FIELD_GROUPS = (
-    ("certificate_files", "certificates", "certificate_names"),
+    ("certificate_files", "certificates", "certificate_names", "revoked"),
     ("operation", "local"),
 )
 # These fields of a step's options can hold one of several dataclasses, so their values need the key ``type`` too.

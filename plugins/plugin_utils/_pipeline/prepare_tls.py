@@ -28,6 +28,7 @@ from .._controller_state.tls.advice import (
 from .._controller_state.tls.cluster import trusted_by_members
 from .._controller_state.tls.directory import CLIENTS, Directory, Update
 from .._controller_state.tls.evidence import is_certified
+from .._controller_state.tls.lockout import describe_rejected_clients
 from .._controller_state.tls.operator import controller_client_urls, with_etcdctl_environment, write_operator_files
 from .._controller_state.tls.own import check_user_certificates
 from .._controller_state.tls.secure import Secured, plan_cluster_tls, with_connections
@@ -41,6 +42,7 @@ from .._planner.hosts.removal_targets import is_forgotten
 from .._planner.left_behind_members import find_left_behind_members, list_desired_addresses
 from .._planner.plan import CONVERGE, RESTORE, Plan
 from .._planner.refusals import Refusals
+from .client_access import list_unrecorded_revocations, plan_client_access, record_requested_revocations
 from .gather_clusters import is_fully_observed, list_unreached_members, raise_if_invalid
 from .inputs.plan_options import plan_options
 from .schedule_tasks import check_schedules
@@ -65,7 +67,7 @@ class PreparedTls:
     def choose_certificates(self) -> Secured:
         """Return the TLS settings for the CA directory as it is now, without writing anything."""
         cluster, common = self.cluster, cluster_values(self.cluster.specs)
-        return plan_cluster_tls(
+        secured = plan_cluster_tls(
             cluster.specs,
             cluster.observed,
             self.change,
@@ -76,6 +78,7 @@ class PreparedTls:
             has_left_behind_members=_has_fenced_left_behind_members(cluster),
             refusals=Refusals(cluster.name, again=cluster.round > 0),
         )
+        return plan_client_access(secured, cluster, self.directory, self.now)
 
     def write_cas(self, update: Update) -> None:
         """Write new CAs on the controller."""
@@ -186,6 +189,7 @@ class CaAdvice(t.NamedTuple):
     files: str = ""
     rotation: str = ""
     rotation_after_failure: str = ""
+    rejected_clients: str = ""
 
 
 def advise_on_cas(
@@ -200,9 +204,10 @@ def advise_on_cas(
         return CaAdvice(notes)
     serves_tls = any("https" in spec.connections.clients for spec in secured.specs)
     encrypts_keys = serves_tls and directory.is_kept and directory.has_keys_to_encrypt()
+    changes_files = writes_cas or encrypts_keys or list_unrecorded_revocations(cluster, directory)
     return CaAdvice(
         notes,
-        files=advise_on_changed_files(directory) if writes_cas or encrypts_keys else "",
+        files=advise_on_changed_files(directory) if changes_files else "",
         rotation=advise_on_rotation(
             secured,
             directory,
@@ -210,6 +215,7 @@ def advise_on_cas(
             has_left_behind_members=_has_fenced_left_behind_members(cluster),
         ),
         rotation_after_failure=advise_on_rotation(secured, directory, reaches_all_members=False),
+        rejected_clients=describe_rejected_clients(cluster.observed.values()) if cluster.round else "",
     )
 
 
@@ -237,6 +243,7 @@ def update_operator_files(
             f"the keys in {directory.path} were in clear text, and are now encrypted with the vault password. If "
             "they have been in a repository, replace them: -e etcd_tls_new_authority=true"
         )
+    record_requested_revocations(cluster, directory)
     ignores_further_keys = False
     with contextlib.suppress(Refused):  # a read-only directory must not stop a run
         ignores_further_keys = directory.ignore_plaintext_keys()

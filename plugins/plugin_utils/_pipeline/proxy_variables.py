@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.model import Desired
-from .._desired.variables import MemberSpec, listen_address
+from .._desired.variables import MemberSpec, listen_address, revocation_list_path
 
 
 def derive_proxy_variables(
@@ -23,10 +23,12 @@ def derive_proxy_variables(
     # A gateway passes TLS through to the members, whereas a gRPC proxy needs certificates.
     has_tls = spec.proxy_kind == "grpc-proxy" and spec.connections.files and spec.connections.clients == ("https",)
     scheme, _separator, address = desired.client_urls[0].partition("://")
+    # The members only see the proxy's certificate, so the proxy itself must reject revoked certificates.
+    revocation_list = {"revocation_list": revocation_list_path(spec)} if spec.connections.has_revocation_list else {}
     return {
         "service": f"{spec.service}-proxy",  # server_info expects this name
         "endpoints": _choose_endpoints(member_urls, scheme),
-        "certificates": dict(login) if has_tls else {},
+        "certificates": {**login, **revocation_list} if has_tls else {},
         "listen_address": listen_address(spec),
         "url": f"{'https' if has_tls else 'http'}://{address}",
         "tls_url": f"https://{address}",

@@ -15,7 +15,7 @@ import re
 import typing as t
 
 TLS = "tls"  # the directory of these certificates, see key_directory
-REVOCATION_LIST = "revoked.crl"
+REVOCATION_LIST = "quorum-revoked.crl"  # a user's own list may be in the same directory
 
 _CA_FILE = re.compile(r"(?:peer-)?ca-[0-9a-f]{12}\.crt")
 _MANAGED_FILE = re.compile(rf"(?:server|peer)\.(?:crt|key)|{re.escape(REVOCATION_LIST)}|{_CA_FILE.pattern}")

@@ -10,7 +10,7 @@ The directory of a member contains::
     CONFIG/tls/peer.key, peer.crt        for connections with other members
     CONFIG/tls/ca-DIGEST.crt             the CAs that are trusted for clients
     CONFIG/tls/peer-ca-DIGEST.crt        the CAs that are trusted for other members
-    CONFIG/tls/revoked.crl               the revoked certificates of clients, if there are any
+    CONFIG/tls/quorum-revoked.crl        the revoked certificates of clients, if there are any
 
 Keys are generated on the host and never leave it. Root owns the directory and the files, and the service reads the keys
 through its group. The directory of a client application may belong to that application's user, so root accesses it

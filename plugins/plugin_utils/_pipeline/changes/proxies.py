@@ -55,6 +55,8 @@ def _compare_proxy(plan: HostPlan, observed: ObservedHost, unit: str | None) -> 
         yield _make_settings_change(hosts, proxy.settings, settings)
     elif _loads_new_certificate(plan, unit):
         yield PlannedChange("proxy-restart", "proxy", hosts, "restarts with its new certificate")
+    elif plan.revoked is not None and "LoadCredential=client-crl-file:" in unit:
+        yield PlannedChange("proxy-restart", "proxy", hosts, "restarts with the new revocation list")
     elif proxy.outdated:
         yield PlannedChange("proxy-restart", "proxy", hosts, "restarts, because its files changed after its start")
     if proxy is not None and not proxy.enabled:

@@ -13,6 +13,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    InternalObservations,
     Member,
     ObservedCertificate,
     ObservedData,
@@ -20,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedFiles,
     ObservedHost,
     ObservedProcess,
+    ObservedRevocationList,
     ObservedService,
     ObservedSystem,
 )
@@ -34,6 +36,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change, parse_member_lifetime
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.client_access import (
+    plan_client_access,
+    record_requested_revocations,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import Refusals
 
 NOW = dt.datetime.now(dt.timezone.utc)
@@ -69,6 +77,7 @@ class Cluster:
         self.set(**variables)
         self.keys = {spec.host: {leaf: make_key()[1] for leaf in ("peer", "server")} for spec in self.specs}
         self.files: dict[str, dict[str, str]] = {spec.host: {} for spec in self.specs}
+        self.revocation_lists: dict[str, ObservedRevocationList] = {}
         self.environments: dict[str, dict[str, str]] = {spec.host: {} for spec in self.specs}
 
     def set(self, **variables: t.Any) -> None:
@@ -104,6 +113,7 @@ class Cluster:
                 local=endpoint if running and spec.host not in self.stopped_hosts else None,
                 certificates=tuple(certificates),
                 clock=self.now.timestamp() - self.behind,
+                internal=InternalObservations(revocation_list=self.revocation_lists.get(spec.host)),
             )
         return found
 
@@ -112,8 +122,12 @@ class Cluster:
         observed = {host: found for host, found in self.observe().items() if host not in absent}
         change = next_change(specs, observed, complete=not absent)
 
+        hosts = HostsOfCluster(
+            "etcd", tuple(specs), observed, tuple(AbsentHost(host, host, "is down") for host in absent), ()
+        )
+
         def secured() -> Secured:
-            return plan_cluster_tls(
+            planned = plan_cluster_tls(
                 specs,
                 observed,
                 change,
@@ -123,11 +137,13 @@ class Cluster:
                 new_authority=new_authority,
                 refusals=Refusals("etcd"),
             )
+            return plan_client_access(planned, hosts, self.directory, self.now)
 
         planned = secured()
         if planned.update is not None:
             self.directory.apply(planned.update, self.now)
             planned = secured()
+        record_requested_revocations(hosts, self.directory)
         self.unfinished = change.unfinished or planned.needed.unfinished
         return planned
 
@@ -166,6 +182,8 @@ class Cluster:
         ):
             del self.files[host][name]
         self.files[host].update(files)
+        if host in planned.needed.revocation_lists:
+            self.revocation_lists[host] = ObservedRevocationList(planned.needed.revocation_lists[host])
 
     def urls(self) -> builtins.set[tuple[str, str]]:
         """Return the pairs of client and peer URL schemes on which the members listen."""

@@ -695,6 +695,7 @@ class InternalObservations:
     access_marker: ObservedAccessMarker = dataclasses.field(default_factory=ObservedAccessMarker)
     firewall_rules: t.Tuple[FirewallRule, ...] = ()  # for the ports that the firewall must allow
     user_names: t.Tuple[str, ...] = ()  # only observed for the status, and with a login
+    has_metrics_directory: t.Optional[bool] = None  # None without scheduled backups that write metrics
     backup_login_rejection: str = ""  # etcd's reason for rejecting the login of scheduled backups
     history: t.Optional[ObservedHistory] = None  # only observed for a nearly full database
     data_difference: t.Optional[Comparison] = None  # what a backup on this host has found

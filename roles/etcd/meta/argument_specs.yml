@@ -776,6 +776,7 @@ argument_specs:
           - backup-disk-too-small
           - backup-failed
           - backup-login-rejected
+          - backup-metrics-missing
           - backup-not-stored
           - backup-overdue
           - backup-stopped

@@ -523,6 +523,7 @@ def _make_cluster_plan(
         ca_files_advice=ca_advice.files,
         ca_rotation_advice=ca_advice.rotation,
         ca_failure_advice=ca_advice.rotation_after_failure,
+        rejected_clients=ca_advice.rejected_clients,
         replaces_cluster=is_known_replacement(hosts),
         restored_peer_urls=list_restored_peer_urls(hosts),
         restores_copy=cluster.source.restore.declared == COPY,

@@ -385,7 +385,7 @@ def find_new_wal_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> 
 def certificate_options(
     spec: MemberSpec, desired: Desired, cluster: Cluster, needs: NeededCertificates
 ) -> dict[str, t.Any]:
-    """Return the ``HostPlan`` fields ``certificate_files``, ``certificates`` and ``certificate_names`` for a host."""
+    """Return the ``HostPlan`` fields for a host's certificates and revocation list."""
     observed = cluster.observed[desired.host]
     return {
         "certificate_files": certificate_files_options(
@@ -393,6 +393,7 @@ def certificate_options(
         ),
         "certificates": needs.leaves.get(desired.host, ()),
         "certificate_names": tuple(sorted(needs.names[desired.host].signed)) if desired.host in needs.leaves else (),
+        "revoked": needs.revocation_lists.get(desired.host),
     }
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import os
 import re
 import typing as t
 
@@ -27,11 +28,12 @@ _HISTORY_SERIES = re.compile(
 def with_warning_signs(
     observed: ObservedHost, config_dir: str, connection: Connection, connect: Connect, run: RunCommand
 ) -> ObservedHost:
-    """Return the observation with the recent crashes, a rejected login of backups, and what fills the database."""
+    """Return the observation with the recent crashes, obstacles to backups and their metrics, and the history."""
     internal = dataclasses.replace(
         observed.internal,
         recent_crashes=_count_crashes(observed, run),
         backup_login_rejection=_test_backup_login(observed, config_dir, connection, connect),
+        has_metrics_directory=_find_metrics_directory(observed),
         history=_observe_history(observed, connection, connect),
     )
     return dataclasses.replace(observed, internal=internal)
@@ -55,6 +57,11 @@ def _test_backup_login(observed: ObservedHost, config_dir: str, connection: Conn
     from .backup_login import find_login_rejection  # imported late: only hosts with a schedule need it
 
     return find_login_rejection(config_dir, local, connection, lambda scheduled: connect(scheduled, local.endpoint))
+
+
+def _find_metrics_directory(observed: ObservedHost) -> bool | None:
+    path = observed.schedule.metrics_dir if observed.schedule is not None else ""
+    return os.path.isdir(path) if path else None
 
 
 def _observe_history(observed: ObservedHost, connection: Connection, connect: Connect) -> ObservedHistory | None:

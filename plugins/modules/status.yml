@@ -204,6 +204,36 @@ RETURN:
         type: list
         elements: str
         sample: [etcd2 (a newer kernel is installed)]
+      applications:
+        description:
+          - The applications in the CA directory's record of issued certificates, as far as this controller has it.
+        type: list
+        elements: dict
+        version_added: 2.0.0
+        contains:
+          host:
+            description: The inventory host of the application.
+            type: str
+          path:
+            description: The path of the certificate on that host.
+            type: str
+          removed:
+            description: Whether a task has removed the certificate from the host.
+            type: bool
+          certificates:
+            description: The application's certificates that an observed member accepts, the oldest first.
+            type: list
+            elements: dict
+            contains:
+              serial_number:
+                description: The serial number, as OpenSSL prints it.
+                type: str
+              user:
+                description: The etcd user as which the certificate authenticates. Empty if there is no such user.
+                type: str
+              expires:
+                description: The end of the validity, in seconds since the epoch.
+                type: int
       clients:
         description:
           - A summary of the connected clients. Empty if the clients of no member are known.

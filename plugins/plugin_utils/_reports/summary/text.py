@@ -235,7 +235,7 @@ def _advise_applications(summary: Summary) -> list[str]:
 def _advise_on_ca_rotation(summary: Summary) -> list[str]:
     """Return the next step of a CA rotation, if a rotation is in progress."""
     advice = summary.record.ca_failure_advice if summary.failures else summary.record.ca_rotation_advice
-    return [advice] if advice else []
+    return list(filter(None, [summary.record.rejected_clients, advice])) if advice else []
 
 
 def _choose_next_step(summary: Summary) -> tuple[str, str]:

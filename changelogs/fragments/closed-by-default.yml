@@ -26,3 +26,10 @@ security_fixes:
 minor_changes:
   - auth, role, user - warn that open watches continue if a change takes read access away.
   - status - list the users that ``etcd_users`` does not have, also in ``unlisted_users``.
+  - status - the finding ``backup-metrics-missing`` reports a host without ``etcd_backup_metrics_dir`` if another member's
+    host has that directory. Install node_exporter there, or add the code to ``etcd_accepted_findings``.
+bugfixes:
+  - etcd role - a plan that changes the members names the new endpoints, even if no client is connected to a member that
+    leaves.
+  - etcd role - the summary says how often a member has restarted in a run with several plans.
+  - release - the error for a mismatch with a pinned checksum says how to accept your own build.

@@ -16,6 +16,8 @@ description:
     point-in-time recovery.
   - Run the module on the hosts of all members. In each interval, one of the hosts takes the snapshot.
   - If O(every) is not set, the timer and the service are removed. Existing snapshots are kept.
+  - When the schedule ends or loses its repository, the host keeps the variables of O(restic) in the file
+    C(backup.env.removed-TIME) in O(config_dir), because they may include the last copy of the password.
   - The role P(quorum.etcd.etcd#role) calls this module for its variable
     O(quorum.etcd.etcd#role:main:etcd_backup_every).
 extends_documentation_fragment:
@@ -239,7 +241,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
                 module.warn(f"Backups cannot be stored in the repository: {problem}")
             actions = schedule.write(files, check_mode=module.check_mode, service_user=params["owner"])
         else:
-            actions = schedule.remove(check_mode=module.check_mode)
+            actions = schedule.set_repository_aside(files, check_mode=module.check_mode)
+            actions += schedule.remove(check_mode=module.check_mode)
     return {"changed": bool(actions), "actions": actions, "diff": {"before": before, "after": after}}
 
 

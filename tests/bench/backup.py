@@ -36,7 +36,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.stagin
     move_into_place,
     stage_restored_data,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import pacing
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import pacing, verification
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import take_with_retention
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import take_verified_snapshot
@@ -91,7 +91,7 @@ def back_up_as_scheduled(programs: Binaries, directory: Path, step_bytes: int) -
         directory=str(directory), config_dir=str(directory), cluster="etcd", keep_seconds=1, every_seconds=1
     )
     with mock.patch.object(pacing, "STEP_BYTES", step_bytes):
-        snapshot = take_with_retention(config, programs, voters=3)
+        snapshot = take_with_retention(config, programs, verification.Cluster(programs))
     if not snapshot.proven:
         raise SystemExit(f"The snapshot is not verified: {snapshot.problem}")
 

@@ -7,22 +7,23 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import os
 import tempfile
-import time
 import typing as t
 
+from .._core.backup_config import BackupConfig
 from .fetch import copy_for_fetch
 from .point_in_time import plan_replay, write_snapshot_from_archive
 from .schedule import write_snapshot_metrics
 from .snapshot.binaries import Binaries
 from .snapshot.directory import lock_backup_directory, require_mounted, service_user_name, verify_directory
-from .snapshot.files import PARTIAL, Snapshot, SnapshotError, move_snapshot_into, prune, safe_file_name
+from .snapshot.files import PARTIAL, Snapshot, SnapshotError, list_local_snapshots, move_snapshot_into, safe_file_name
 from .snapshot.repository import record_stored_snapshot, verify_and_record_store
 from .snapshot.restic import Restic
-from .snapshot.scheduled import take_and_prune
+from .snapshot.room import count_stored_seconds, expire_snapshots
 from .snapshot.stored_note import note_path
-from .snapshot.verification import Cluster
+from .snapshot.verification import NO_SPACE_REMEDY, Cluster, take_verified_snapshot
 from .wal_archive.pieces import format_timestamp
 
 
@@ -39,6 +40,11 @@ class BackupRequest:
     restic: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict, repr=False)
     new_repository: bool = False
     fetch: str = ""
+
+    @property
+    def config(self) -> BackupConfig:
+        """The request as a schedule without an interval, for the rules of retention."""
+        return BackupConfig(self.cluster, "", self.config_dir, self.path, keep_seconds=self.keep_seconds)
 
 
 def build_point_in_time_snapshot(programs: Binaries, directory: str, cluster: str, moment: float) -> Snapshot:
@@ -66,12 +72,11 @@ def take_backup(request: BackupRequest, programs: Binaries, warn: t.Callable[[st
 
     If restic fails, the result is marked as failed, but the snapshot is still copied for the controller.
     """
-    path, cluster, keep = request.path, request.cluster, request.keep_seconds
     if request.moment:
-        snapshot = build_point_in_time_snapshot(programs, path, cluster, float(request.moment))
-        removed = prune(path, snapshot, keep, time.time()) if keep else []
+        snapshot = build_point_in_time_snapshot(programs, request.path, request.cluster, float(request.moment))
+        removed = _expire(request, snapshot)
     else:
-        snapshot, removed = take_and_prune(programs, path, cluster, keep, prove=request.prove)
+        snapshot, removed = take_and_prune(request, programs)
     problem = _store_in_repository(request, programs, snapshot, warn) if request.restic else ""
     if request.config_dir and not request.moment and not problem:
         try:
@@ -85,6 +90,33 @@ def take_backup(request: BackupRequest, programs: Binaries, warn: t.Callable[[st
     return result
 
 
+def take_and_prune(request: BackupRequest, programs: Binaries) -> tuple[Snapshot, list[str]]:
+    """Take a snapshot, and delete expired snapshots. Return the snapshot and the deleted paths.
+
+    If the snapshot fails for lack of space, snapshots expire before a second attempt. Otherwise a shorter retention
+    would never free any space.
+
+    :raises SnapshotError: the snapshot could not be taken.
+    """
+    removed: list[str] = []
+    take = functools.partial(take_verified_snapshot, programs, request.path, request.cluster, prove=request.prove)
+    try:
+        snapshot = take()
+    except SnapshotError as error:
+        if request.keep_seconds and error.remedy == NO_SPACE_REMEDY:
+            own_id, present = Cluster.known_ids(programs)[:1], list_local_snapshots(request.path, request.cluster)
+            previous = next((each for each in present if each.ids[:1] == own_id), None)
+            removed = _expire(request, previous) if previous else []
+        if not removed:
+            raise
+        snapshot = take()
+    return snapshot, removed + _expire(request, snapshot)
+
+
+def _expire(request: BackupRequest, newest: Snapshot) -> list[str]:
+    return expire_snapshots(request.config, newest) if request.keep_seconds else []
+
+
 def _store_in_repository(
     request: BackupRequest, programs: Binaries, snapshot: Snapshot, warn: t.Callable[[str], None]
 ) -> str:
@@ -93,7 +125,9 @@ def _store_in_repository(
     try:
         note = note_path(request.path, request.cluster, request.config_dir)
         with verify_and_record_store(repository, programs, note, new=request.new_repository):
-            unpruned = repository.store(snapshot, request.keep_seconds)
+            unpruned = repository.store(
+                snapshot, request.keep_seconds and count_stored_seconds(request.config, snapshot)
+            )
     except SnapshotError as error:
         return str(error)
     if not request.moment:

@@ -6,16 +6,24 @@
 
 from __future__ import annotations
 
-import json
 import os
 import sys
+import time
 import typing as t
 
 from .._core.backup_config import BackupConfig
-from .._core.backup_schedule import SECRETS_EXPOSED, compute_digests, describe_schedule, repository_location
+from .._core.backup_schedule import (
+    LOGIN_PASSWORD,
+    LOGIN_USER,
+    SECRETS_EXPOSED,
+    compute_digests,
+    describe_schedule,
+    repository_location,
+)
 from .._core.errors import Refused, ServiceError
+from .._core.settings.envfile import parse, render_quoted
 from .._deployment.host_tool.installer import stable_interpreter_path
-from .._machine.files import read_text, remove_file, write_atomically
+from .._machine.files import modification_time, read_text, remove_file, write_atomically
 from .._machine.pinned_paths import open_pinned
 from .._machine.systemd.jobs import blocking_units
 from .._machine.trust import reclaim_directory
@@ -72,11 +80,6 @@ def _secure_backup_directory(directory: str, service_user: str, *, check_mode: b
     return [f"make {directory} writable by root only"]
 
 
-def read_backup_config(config_dir: str) -> dict[str, t.Any]:
-    """Read an instance's ``backup.json``. Return an empty dictionary if the instance has no backup schedule."""
-    return t.cast("t.Dict[str, t.Any]", json.loads(read_text(os.path.join(config_dir, "backup.json")) or "{}"))
-
-
 class Schedule(InstalledSchedule):
     """The backup schedule of one instance, with the operations that change it."""
 
@@ -127,8 +130,11 @@ class Schedule(InstalledSchedule):
             actions.append(self._protect_secrets(check_mode=check_mode))
         if not set(differences) - {SECRETS_EXPOSED}:
             return actions
+        actions += self.set_repository_aside(files, check_mode=check_mode)
         if not check_mode:
-            has_new_repository = self._changes_repository(files)
+            # The timer is not enabled while a previous run is unfinished.
+            begins_default = config.is_default and not (previous.is_default and os.path.islink(self._enabled))
+            needs_snapshot = begins_default or self._changes_repository(files)
             self._install_tool(service_user)
             # The timer is enabled last, so that the next run completes an interrupted run.
             remove_file(self._enabled)
@@ -144,7 +150,7 @@ class Schedule(InstalledSchedule):
             for name in changed:
                 write_atomically(self._paths[name], files[name], 0o600 if name == _SECRET else 0o644)
             self._systemctl("daemon-reload")
-            self._start_backups(has_archiver="log_service" in files, has_new_repository=has_new_repository)
+            self._start_backups(has_archiver="log_service" in files, needs_snapshot=needs_snapshot)
             for path in self._former:  # only now, because the previous units ran these files
                 remove_file(path)
             if self._tool.is_requested:
@@ -152,6 +158,28 @@ class Schedule(InstalledSchedule):
             self._restart(f"{self._unit}.timer")
             self._systemctl("enable", f"{self._unit}.timer")
         return [*actions, f"schedule {self._unit}"]
+
+    def set_repository_aside(self, files: t.Mapping[str, str], *, check_mode: bool) -> list[str]:
+        """Keep restic's variables in a file of their own if the desired ``files`` have no repository.
+
+        Return the actions. The host may have the last copy of the repository's password.
+        """
+        installed = read_text(self._paths[_SECRET])
+        variables = {
+            name: value for name, value in parse(installed).items() if name not in (LOGIN_USER, LOGIN_PASSWORD)
+        }
+        if (
+            not self.has_files
+            or not repository_location(variables)
+            or repository_location(describe_schedule(files).variables)
+        ):
+            return []
+        # The name depends only on the installed file, so that a repeated run writes no second copy.
+        changed_at = time.gmtime(modification_time(self._paths[_SECRET]))
+        path = f"{self._paths[_SECRET]}.removed-{time.strftime('%Y%m%dT%H%M%SZ', changed_at)}"
+        if not check_mode:
+            write_atomically(path, render_quoted(variables), 0o600)
+        return [f"keep the variables of restic in {path}"]
 
     def _protect_secrets(self, *, check_mode: bool) -> str:
         """Correct the owner and mode of ``backup.env``, and return the action.
@@ -170,12 +198,12 @@ class Schedule(InstalledSchedule):
         location = repository_location(describe_schedule(files).variables)
         return self.exists and location not in ("", repository_location(self.describe().variables))
 
-    def _start_backups(self, *, has_archiver: bool, has_new_repository: bool) -> None:
+    def _start_backups(self, *, has_archiver: bool, needs_snapshot: bool) -> None:
         """Restart the WAL archiver, which gives a new repository a snapshot, or else start a snapshot if needed."""
         if has_archiver:
             self._restart(self._log_unit)
             self._systemctl("enable", self._log_unit)
-        elif has_new_repository:
+        elif needs_snapshot:
             self._systemctl("start", "--no-block", f"{self._unit}.service")
 
     def remove(self, *, check_mode: bool = False) -> list[str]:

@@ -26,6 +26,8 @@ LOGIN_USER, LOGIN_PASSWORD = "ETCDCTL_USER", "ETCDCTL_PASSWORD"
 STOPPED, HOST_TOOL, DIRECTORY_OWNER = "stopped", "host_tool", "directory_owner"
 SECRETS_EXPOSED = "secrets_exposed"
 
+_MAX_NAMED_SNAPSHOTS = 3
+
 # restic's back ends and rclone read many variables, so any variable that is not listed here counts as a secret.
 _PUBLIC_VARIABLES = (LOGIN_USER, "RESTIC_REPOSITORY_FILE", "RESTIC_PASSWORD_FILE", "RESTIC_CACERT", "SSL_CERT_FILE")
 _SFTP_WITHOUT_PASSWORD = re.compile(r"sftp:(//)?[\w.-]+@[^@]*")
@@ -63,11 +65,26 @@ class RepositoryProof:
 
 @dataclasses.dataclass(frozen=True)
 class ArchiveUsage:
-    """The space that a WAL archive takes, the age of its oldest piece, and its usual growth, which is 0 if unknown."""
+    """The space that a WAL archive takes, the time that its pieces span, and its usual growth, or 0 if unknown."""
 
     size_bytes: int = 0
     age_seconds: float = 0.0
     hourly_bytes: int = 0
+
+
+@dataclasses.dataclass(frozen=True)
+class KeptSnapshot:
+    """A snapshot in a host's backup directory, with its file name.
+
+    :ivar is_protected: whether a schedule keeps it at any age.
+    :ivar is_default: whether the default schedule has taken it.
+    """
+
+    name: str
+    age_seconds: int
+    size_bytes: int
+    is_protected: bool = False
+    is_default: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -77,17 +94,33 @@ class BackupUsage:
     :ivar snapshot_bytes: the cluster's snapshots, including the temporary files of a running backup.
     :ivar other_snapshot_bytes: the snapshots of other clusters, which the cluster's schedule never deletes.
     :ivar members: the members that have taken the cluster's snapshots. Several members may share the directory.
+    :ivar snapshots: the cluster's snapshots, newest first.
     """
 
     snapshot_bytes: int = 0
     other_snapshot_bytes: int = 0
     members: t.Tuple[str, ...] = ()
     archive: ArchiveUsage = dataclasses.field(default_factory=ArchiveUsage)
+    snapshots: t.Tuple[KeptSnapshot, ...] = ()
 
     @property
     def total_bytes(self) -> int:
         """The space of all snapshots and of the cluster's WAL archive."""
         return self.snapshot_bytes + self.other_snapshot_bytes + self.archive.size_bytes
+
+    def advise_deletion(self, directory: str, missing_bytes: int) -> str:
+        """Return a sentence that names the oldest snapshots that free this space, or as much of it as possible."""
+        chosen: list[KeptSnapshot] = []
+        for snapshot in reversed(self.snapshots):
+            if not snapshot.is_protected and missing_bytes > 0:
+                chosen.append(snapshot)
+                missing_bytes -= snapshot.size_bytes
+        if not chosen:
+            return ""
+        names = ", ".join(snapshot.name for snapshot in chosen[:_MAX_NAMED_SNAPSHOTS])
+        unnamed_count = len(chosen) - _MAX_NAMED_SNAPSHOTS
+        more = f", and {unnamed_count} more up to {chosen[-1].name}" if unnamed_count > 0 else ""
+        return f" If you do not need the oldest snapshots in {directory}, you can delete {names}{more}."
 
 
 def repository_location(variables: t.Mapping[str, str]) -> str:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .backup_schedule import BackupUsage
 from .errors import Problem
 from .finding import finding
 from .model import ObservedDisk, ObservedHost, format_size
@@ -32,7 +33,7 @@ class Storage:
     :ivar wal_bytes: the space that the member's WAL already takes on the disk ``wal``.
     :ivar named_files: the known disks of the files that settings name, each with the names of these settings.
     :ivar is_service: whether the server should outlast a reboot, unlike a server that runs from a Procfile.
-    :ivar backup_bytes: the space that backups take on the disk ``backups``.
+    :ivar backup_usage: the space that backups take on the disk ``backups``.
     """
 
     data: ObservedDisk | None
@@ -46,7 +47,7 @@ class Storage:
     named_files: t.Mapping[ObservedDisk, t.Sequence[str]] = dataclasses.field(default_factory=dict)
     is_service: bool = False
     backups: ObservedDisk | None = None
-    backup_bytes: int = 0
+    backup_usage: BackupUsage = dataclasses.field(default_factory=BackupUsage)
 
 
 class _Demand(t.NamedTuple):
@@ -80,7 +81,7 @@ def diagnose_storage(subject: str, storage: Storage) -> t.Iterator[Problem]:
             found = finding(
                 "disk-space-low", subject, f"{supply}, and needs {format_size(needed_bytes)} for {contents}"
             )
-            yield _with_backups(found, disk, storage)
+            yield _with_backups(found, disk, storage, needed_bytes - disk.free)
     if storage.is_service:
         yield from _diagnose_installation(subject, storage)
 
@@ -91,14 +92,21 @@ def count_needed_bytes(storage: Storage, device: str) -> int:
     return sum(demand.needed_bytes for demand in demands if demand.disk.device == device)
 
 
-def _with_backups(found: Problem, disk: ObservedDisk, storage: Storage) -> Problem:
+def count_wal_growth_bytes(storage: Storage, device: str) -> int:
+    """Return how much of the member's free space on a file system its WAL will take for good."""
+    return _bytes_for_wal(storage) - _WAL_FILE_BYTES if storage.wal is not None and storage.wal.device == device else 0
+
+
+def _with_backups(found: Problem, disk: ObservedDisk, storage: Storage, missing_bytes: int) -> Problem:
     """Add the space that backups take to a finding about a disk, if the backups are on that disk."""
-    if storage.backups is None or storage.backups.device != disk.device or not storage.backup_bytes:
+    backups, usage = storage.backups, storage.backup_usage
+    if backups is None or backups.device != disk.device or not usage.total_bytes:
         return found
+    deletion = usage.advise_deletion(backups.path, missing_bytes)
     return dataclasses.replace(
         found,
-        reason=f"{found.reason}; the backups in {storage.backups.path} hold {format_size(storage.backup_bytes)} of it",
-        remedy=f"{found.remedy} With a shorter etcd_backup_keep, the backups take less space.",
+        reason=f"{found.reason}; the backups in {backups.path} hold {format_size(usage.total_bytes)} of it",
+        remedy=f"{found.remedy} With a shorter etcd_backup_keep, the backups take less space.{deletion}",
     )
 
 

@@ -48,6 +48,7 @@ def _observe_disk(path: str, mounts: t.Sequence[Mount]) -> ObservedDisk | None:
         in_memory=is_in_memory(mount, mounts),
         free=space.f_bavail * space.f_frsize if space.f_blocks else None,  # a ramfs reports no size
         wal_size=_measure_wal_bytes(path),
+        size=space.f_blocks * space.f_frsize or None,
     )
 
 

@@ -11,9 +11,12 @@ import dataclasses
 import time
 import typing as t
 
+from .._backup.clock import Clock, Reading
 from .._backup.installed_schedule import InstalledSchedule
+from .._backup.retention import Occasion, Situation, list_expired
 from .._backup.snapshot.directory import verify_directory
-from .._backup.snapshot.files import count_expiring_snapshots
+from .._backup.snapshot.files import list_local_snapshots
+from .._core.backup_config import BackupConfig
 from .._core.backup_schedule import DIRECTORY_OWNER, ObservedSchedule
 from .._core.errors import Refused
 from .._machine.unresponsive import Unresponsive, read_in_child
@@ -46,7 +49,7 @@ def compare_schedule(schedule: InstalledSchedule, desired: DesiredSchedule, clus
         """Return whether the directory must be given to root, and how many snapshots expire if that is of interest."""
         expiring = None
         if is_shorter and cluster_id:
-            expiring = count_expiring_snapshots(desired.directory, cluster_id, desired.keep_seconds, time.time())
+            expiring = _count_expiring_snapshots(desired, cluster_id)
         with contextlib.suppress(Refused):  # the module backup_schedule and each backup report this
             return verify_directory(desired.directory, desired.owner), expiring
         return False, expiring
@@ -57,3 +60,13 @@ def compare_schedule(schedule: InstalledSchedule, desired: DesiredSchedule, clus
             has_wrong_owner, expiring = read_in_child(desired.directory, inspect_directory)
     differences += (DIRECTORY_OWNER,) if has_wrong_owner else ()
     return dataclasses.replace(installed, differences=differences, expiring=expiring)
+
+
+def _count_expiring_snapshots(desired: DesiredSchedule, cluster_id: str) -> int:
+    """Return how many of a cluster's snapshots are older than the desired retention."""
+    snapshots = list_local_snapshots(desired.directory)
+    newest = next((snapshot for snapshot in snapshots if snapshot.cluster_id == cluster_id), None)
+    if newest is None:
+        return 0
+    config, clock = BackupConfig(newest.cluster, keep_seconds=desired.keep_seconds), Clock.begin(Reading(time.time()))
+    return len(list_expired(Situation(config, Occasion.AFTER_SNAPSHOT, clock, newest.trace, snapshots)))

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.point_in_time 
     write_snapshot_from_archive,
     write_snapshot_from_repository,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import verification
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import back_up
@@ -85,7 +86,7 @@ class Machine:
         return moment
 
     def back_up(self) -> None:
-        back_up(self._config, self.programs, 1)
+        back_up(self._config, self.programs, verification.Cluster(self.programs))
 
     def copy_disks(self, *, to_image: bool) -> None:
         """Switch the machine off, copy its disks to the image or back, and start it."""

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.diffe
     read_difference,
     record_comparison,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError, prune
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import remove_metrics, write_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import verify_and_record_store
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
@@ -55,6 +55,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.decide import Attempt
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.inventory import Inventory
+from ansible_collections.quorum.etcd.tests.unit.support.expiry import prune
 from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY, write
 
 PAGE = Path(__file__).parents[3] / "docs" / "reference" / "files.md"

@@ -29,6 +29,10 @@ class NotMounted(SnapshotError):
     """The file system of the backup directory is not mounted."""
 
 
+class DirectoryBusy(SnapshotError):
+    """Another process holds the lock of the backup directory."""
+
+
 def require_mounted(path: str) -> None:
     """Verify that new backups would not be written below an empty mount point, where a later mount would hide them.
 
@@ -113,21 +117,22 @@ def service_user_name(owner: tuple[int, int] | None) -> str:
 
 
 @contextlib.contextmanager
-def lock_backup_directory(directory: str, service_user: str = "") -> t.Iterator[None]:
+def lock_backup_directory(directory: str, service_user: str = "", *, waits: bool = True) -> t.Iterator[None]:
     """Hold the lock of a backup directory for a ``with`` block, and remove the partial files of killed processes.
 
     The directory is first verified, and is given to root if ``service_user`` owns it.
 
-    :raises SnapshotError: the directory is missing, another user can change it, or the lock is not released in time.
+    :raises SnapshotError: the directory is missing, or another user can change it.
+    :raises DirectoryBusy: the lock is not released in time.
     """
     if not os.path.isdir(directory):
         raise SnapshotError(f"{directory} cannot be opened: No such file or directory.")
     make_directory(directory, service_user)
     with contextlib.ExitStack() as stack:
         try:
-            stack.enter_context(file_lock(os.path.join(directory, LOCK), limit=LOCK_TIMEOUT_SECONDS))
+            stack.enter_context(file_lock(os.path.join(directory, LOCK), limit=LOCK_TIMEOUT_SECONDS if waits else 0))
         except BlockingIOError:
-            raise SnapshotError(
+            raise DirectoryBusy(
                 f"Another process has been working in {directory} for more than {LOCK_TIMEOUT_SECONDS:.0f} s.",
                 remedy="Run again once it has ended.",
             ) from None

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""List, verify, store and prune the snapshots in a backup directory."""
+"""List, verify and store the snapshots in a backup directory."""
 
 from __future__ import annotations
 
@@ -17,11 +17,10 @@ import typing as t
 
 from ..._core.errors import QuorumError
 from ..._core.identity import Identity, peer_addresses
-from ..._core.lineage import History, Trace, is_in_future
+from ..._core.lineage import Trace
 from ..._core.settings.data_directories import DataDirectories
-from ..._machine.files import list_directory, move_atomically, remove_file, write_atomically
+from ..._machine.files import list_directory, move_atomically, write_atomically
 from ..._machine.owner_files import open_file, read_file
-from .pacing import remove_in_steps
 
 PARTIAL = ".partial-"
 CHECKSUM_SIZE = 32  # bytes at the end of a snapshot: the SHA-256 of the rest
@@ -145,11 +144,7 @@ def list_local_snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, .
 
 
 def list_deleted_snapshots(directory: str) -> tuple[Snapshot, ...]:
-    """List the snapshots of which only the description is left, newest first.
-
-    The description of a snapshot that was deleted before its time stays until the snapshot would have expired. It keeps
-    the WAL archive long enough for the copy in the repository, even if the clock jumps ahead.
-    """
+    """List the snapshots of which only the description is left, newest first."""
     return tuple(each for each in _read_descriptions(directory) if each.cluster_id and not os.path.lexists(each.path))
 
 
@@ -172,128 +167,6 @@ def _is_whole(snapshot: Snapshot) -> bool:
     with contextlib.suppress(OSError):
         return os.path.getsize(snapshot.path) == snapshot.size
     return False
-
-
-def prune(directory: str, newest: Snapshot, keep: float, now: float, least: int = 1) -> list[str]:
-    """Delete a cluster's snapshots older than ``keep`` seconds with their descriptions, and return their paths.
-
-    ``newest`` is a snapshot that identifies the cluster by its ID, so snapshots from before a rename are included, and
-    so are the snapshots of its past that ``History.prunable`` allows. The newest ``least`` snapshots stay, as do the
-    newest verified snapshot, and the verified snapshot with the highest revision and the current cluster ID.
-
-    If the clock has jumped far ahead, all snapshots look old. After an unusual gap between two snapshots (see
-    ``minimum_to_keep``), at most the oldest snapshot is therefore deleted.
-    """
-    prune_descriptions(directory, newest, keep, now, least)
-    newest_first = _prunable_snapshots(list_local_snapshots(directory), newest, keep, now)
-    least = minimum_to_keep([snapshot.time for snapshot in newest_first], keep, now, least)
-    verified = _select_newest_verified(newest_first, newest.cluster_id)
-    old = [snapshot for snapshot in newest_first[least:] if now - snapshot.time > keep and snapshot not in verified]
-    for snapshot in old:
-        remove_snapshot(snapshot)
-    return [snapshot.path for snapshot in old]
-
-
-def prune_descriptions(
-    directory: str, newest: Snapshot, keep: float, now: float, least: int = 1, steady_since: float | None = None
-) -> None:
-    """Delete the descriptions of ``list_deleted_snapshots`` at the time at which ``prune`` would delete the snapshots.
-
-    :param newest: identifies the cluster. It may be a snapshot that is about to be taken.
-    :param steady_since: see ``list_deletable_snapshots``. The default is the time of ``newest``.
-    """
-    deleted = {snapshot.path for snapshot in list_deleted_snapshots(directory)}
-    if not deleted:
-        return
-    others = [each for each in _read_descriptions(directory) if each.path != newest.path]
-    newest_first = _prunable_snapshots(others, newest, keep, now)
-    for snapshot in _select_expired(
-        newest_first, keep, now, newest.time if steady_since is None else steady_since, least
-    ):
-        if snapshot.path in deleted:
-            remove_file(f"{snapshot.path}.json")
-
-
-def list_deletable_snapshots(
-    directory: str, upcoming: Snapshot, keep: float, now: float, steady_since: float
-) -> tuple[list[Snapshot], list[Snapshot]]:
-    """Return the expired and the unexpired snapshots that may make room for ``upcoming``, each oldest first.
-
-    These are the snapshots that the cluster may ``prune``, except for its newest and its newest verified snapshot. A
-    snapshot that the guard against jumps of the clock protects counts as unexpired.
-
-    :param steady_since: a time since which the clock has not jumped, so that later gaps are real.
-    """
-    newest_first = _prunable_snapshots(list_local_snapshots(directory), upcoming, keep, now)
-    # Snapshots from a clock that was ahead, or of the cluster's past, must not stand in for the newest snapshots.
-    present = [each for each in newest_first if each.cluster_id == upcoming.cluster_id]
-    kept = [
-        snapshot
-        for group in (newest_first, [each for each in present if not is_in_future(each.time, now)])
-        for snapshot in (*group[:1], *_select_newest_verified(group, upcoming.cluster_id))
-    ]
-    expired = _select_expired(newest_first, keep, now, steady_since)
-    deletable = [snapshot for snapshot in reversed(newest_first) if snapshot not in kept]
-    return [each for each in deletable if each in expired], [each for each in deletable if each not in expired]
-
-
-def remove_snapshot(snapshot: Snapshot) -> None:
-    """Delete a snapshot with its description. Another process may have deleted these files already."""
-    remove_in_steps(snapshot.path)
-    remove_file(f"{snapshot.path}.json")
-
-
-def _select_expired(
-    newest_first: t.Sequence[Snapshot], keep: float, now: float, steady_since: float, least: int = 1
-) -> list[Snapshot]:
-    """Return the snapshots that have expired once one more snapshot is taken, which counts toward ``least``."""
-    times = [steady_since, *(snapshot.time for snapshot in newest_first if snapshot.time < steady_since)]
-    may_have_jumped = minimum_to_keep(times, keep, now, least=0) > 0
-    kept_count = max(least, len(newest_first) if may_have_jumped else 0) - 1
-    return [snapshot for snapshot in newest_first[kept_count:] if now - snapshot.time > keep]
-
-
-def _select_newest_verified(newest_first: t.Sequence[Snapshot], cluster_id: str) -> list[Snapshot]:
-    """Return the newest verified snapshot, and the verified snapshot with this cluster ID and the highest revision."""
-    proven = [snapshot for snapshot in newest_first if snapshot.proven]
-    # A clock that was wrong can make an older state look like the newest state.
-    of_same_id = [snapshot for snapshot in proven if snapshot.cluster_id == cluster_id]
-    furthest = sorted(of_same_id, key=lambda snapshot: snapshot.revision, reverse=True)
-    return [*proven[:1], *furthest[:1]]
-
-
-def count_expiring_snapshots(directory: str, cluster_id: str, keep: float, now: float) -> int:
-    """Return how many of a cluster's snapshots are older than ``keep`` seconds, so that later backups prune them."""
-    everything = list_local_snapshots(directory)
-    newest = next((snapshot for snapshot in everything if snapshot.cluster_id == cluster_id), None)
-    prunable = _prunable_snapshots(everything, newest, keep, now) if newest is not None else []
-    return sum(now - snapshot.time > keep for snapshot in prunable)
-
-
-def minimum_to_keep(newest_first: t.Sequence[float], keep: float, now: float, least: int) -> int:
-    """Return how many of the snapshots with these times must be kept: ``least``, or all but one after a clock jump.
-
-    All times are in seconds since the epoch.
-    """
-    gaps = [later - earlier for later, earlier in zip(newest_first, newest_first[1:])]
-    usual = sorted(gaps)[(len(gaps) - 1) // 2] if gaps else 0
-    longest = max(keep, 3 * usual)
-    has_new_gap = any(gap > longest and now - later <= keep for later, gap in zip(newest_first, gaps))
-    return max(least, len(newest_first) - 1) if has_new_gap else least
-
-
-def _prunable_snapshots(everything: t.Sequence[Snapshot], newest: Snapshot, keep: float, now: float) -> list[Snapshot]:
-    """List the snapshots that the cluster of ``newest`` may prune, newest first, including those from before a rename.
-
-    Another cluster name is still in use if it has snapshots from the last ``keep`` seconds. It belongs to a cluster
-    that was cloned with its IDs, and all its snapshots are omitted.
-    """
-    history = History((snapshot.trace for snapshot in (newest, *everything)), now)
-    own_ids = history.prunable(newest.trace.cluster_id, keep)
-    taken = [snapshot for snapshot in everything if snapshot.ids and snapshot.ids[0] in own_ids]
-    last_by_name = {snapshot.cluster: snapshot.time for snapshot in reversed(taken)}
-    names = {newest.cluster, *(name for name, last in last_by_name.items() if last < now - keep)}
-    return [snapshot for snapshot in taken if snapshot.cluster in names]
 
 
 def move_snapshot_into(snapshot: Snapshot, directory: str) -> Snapshot:

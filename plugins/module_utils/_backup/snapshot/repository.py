@@ -29,7 +29,7 @@ from .metrics import remove_metrics, write_gauges
 from .restic import Restic
 from .restic_cache import clean_cache
 from .restic_program import is_repository_configured
-from .stored_note import StoreOutcome, note_path, read_store_outcome, read_upkeep, update_upkeep, write_proof
+from .stored_note import StoreOutcome, read_store_outcome, read_upkeep, schedule_note_path, update_upkeep, write_proof
 
 if t.TYPE_CHECKING:
     from .binaries import Binaries
@@ -105,7 +105,7 @@ def check_new_variables(
     The repository is never created. Outside check mode, the test writes to the repository, and updates the host's
     recorded problem and repository metrics.
     """
-    note = note_path(config.directory, config.cluster, config.config_dir)
+    note = schedule_note_path(config)
     former, problem = read_store_outcome(note), ""
     if is_repository_configured(environment) and find_executable("restic", environment.get("PATH")):
         try:

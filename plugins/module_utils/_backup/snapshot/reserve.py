@@ -2,16 +2,20 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measure the free space that scheduled backups must leave for the members on their host."""
+"""Measure the free space that scheduled backups need, and that they must leave for the members on their host."""
 
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import os
 import re
+import shutil
 import typing as t
 
 from ..._core.backup_config import BackupConfig
+from ..._core.backup_space import Demand, count_margin_bytes, count_test_restore_bytes
+from ..._core.duration import HOUR_SECONDS
 from ..._core.model import ObservedDisk
 from ..._core.settings.data_directories import DataDirectories
 from ..._core.storage import Storage, count_needed_bytes
@@ -20,7 +24,8 @@ from ..._deployment.host_tool.launcher import list_linked_instances
 from ..._machine.files import require_free_space
 from .binaries import read_variables
 from .files import SnapshotError
-from .stored_note import note_path, read_largest_database
+from .stored_note import LastTurn, read_last_turn
+from .unprivileged import Ids, probe_scratch
 
 _UNKNOWN_DISK = ObservedDisk("", "", "", "")
 
@@ -44,17 +49,53 @@ def _read_managed_member(config_dir: str) -> LocalMember:
     return LocalMember(DataDirectories.from_environment(environment), environment)
 
 
+def measure_demand(config: BackupConfig, turn: LastTurn) -> Demand:
+    """Return what a schedule needs in its backup directory. The member's database may have grown since ``turn``."""
+    own, directory = read_member(config), config.directory
+    database_bytes = max(turn.database_bytes, _measure_database(own))
+    disks = observe_disks([directory, own.places.data])
+    return Demand(
+        database_bytes,
+        measure_reserve(config, directory, database_bytes),
+        holds_data=len({disk.device for disk in disks}) < 2,  # unknown file systems count as the same
+        archives_wal=bool(config.log_every_seconds),
+        download_bytes=turn.hourly_archive_bytes * config.every_seconds // HOUR_SECONDS,
+        margin_bytes=count_margin_bytes(shutil.disk_usage(directory).total) if config.is_default else 0,
+    )
+
+
+def adapt_to_test_restore(config: BackupConfig, demand: Demand, owner: Ids | None) -> Demand:
+    """Return a demand with what the file system means for a test restore, which runs as ``owner``."""
+    scratch = probe_scratch(config.directory, owner)
+    if scratch.parent == config.directory:
+        return dataclasses.replace(demand, is_copied=scratch.copies_snapshots)
+    needed_bytes = count_test_restore_bytes(demand.database_bytes, is_copied=scratch.copies_snapshots)
+    needed_bytes += measure_reserve(config, scratch.parent, demand.database_bytes)
+    return dataclasses.replace(demand, can_test=shutil.disk_usage(scratch.parent).free >= needed_bytes)
+
+
+def is_on_same_file_system(directory: str, location: str) -> bool:
+    """Return whether the location of a repository is known to be on the file system of a directory."""
+    path = _local_path(location)
+    devices = [disk.device for disk in observe_disks([directory, path])] if os.path.isdir(path) else []
+    return len(set(devices)) < len(devices)
+
+
 def require_room_for_upload(config: BackupConfig, location: str, size_bytes: int) -> None:
     """Verify that an upload leaves the member its space, if the repository is a directory on the member's disk.
 
     :raises SnapshotError: there is too little free space.
     """
-    directory = re.sub(r"\Alocal:", "", location)
+    directory = _local_path(location)
     reserved_bytes = measure_reserve(config, directory) if os.path.isdir(directory) else 0
     if reserved_bytes:
         purpose = "the upload, with the space that stays free for etcd,"
         remedy = "Free space there, or set etcd_backup_restic to a repository on another disk."
         require_free_space(directory, size_bytes + reserved_bytes, purpose, SnapshotError, remedy)
+
+
+def _local_path(location: str) -> str:
+    return re.sub(r"\Alocal:", "", location)
 
 
 def measure_reserve(config: BackupConfig, directory: str, database_bytes: int = 0) -> int:
@@ -65,8 +106,7 @@ def measure_reserve(config: BackupConfig, directory: str, database_bytes: int = 
     """
     own = read_member(config)
     if not database_bytes:
-        note = note_path(config.directory, config.cluster, config.config_dir)
-        database_bytes = max(read_largest_database(note), _measure_database(own))
+        database_bytes = max(read_last_turn(config).database_bytes, _measure_database(own))
     managed = (_read_managed_member(other_dir) for other_dir in list_linked_instances().values())
     others = [member for member in managed if member.places.data != own.places.data and _measure_database(member)]
     other_bytes = sum(_measure_member_reserve(member, directory, _measure_database(member)) for member in others)

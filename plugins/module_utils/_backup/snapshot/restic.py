@@ -9,13 +9,15 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import json
+import os
 import time
 import typing as t
 
 from ..._core.duration import DAY_SECONDS, parse_time
 from ..._core.identity import Identity
 from ..._core.lineage import CLOCK_SKEW_SECONDS, History, Trace, is_in_future
-from .files import Snapshot, SnapshotError, minimum_to_keep
+from ..retention import minimum_to_keep
+from .files import Snapshot, SnapshotError
 from .order import read_position
 from .restic_entries import (
     LOG_TAG,
@@ -27,6 +29,7 @@ from .restic_entries import (
     history_options,
     member_name,
     numbers_option,
+    parse_file_sizes,
     parse_unread,
     snapshot_time,
     stored_numbers,
@@ -77,9 +80,26 @@ class Restic(ResticProgram):
         if not keep:
             return None
         try:
-            return self._prune_snapshots(snapshot, keep, least)
+            return self.prune_snapshots(snapshot, keep, least)
         except SnapshotError as error:
             return f"Old snapshots stay in the repository: {error}"
+
+    def holds(self, entry: Entry, snapshot: Snapshot) -> bool:
+        """Return whether an entry has the file of this snapshot, and not of a namesake, with its size.
+
+        The list of entries does not prove that: restic also creates an entry if it cannot read a file, and a repair
+        shortens the files whose data is lost.
+        """
+        paths = [path for path in entry["paths"] if os.path.basename(path) == os.path.basename(snapshot.path)]
+        if not paths or tagged_cluster_ids(entry)[:1] != snapshot.ids[:1]:
+            return False
+        if stored_numbers(entry) not in ((), tuple(read_position(snapshot).numbers)):
+            return False
+        with contextlib.suppress(SnapshotError):
+            # The cache may still have the directories of a repository that has lost its data.
+            sizes = parse_file_sizes(self._read("ls", "--json", "--no-cache", entry["id"]))
+            return sizes.get(paths[0]) == snapshot.size
+        return False
 
     def store_log(
         self,
@@ -108,11 +128,12 @@ class Restic(ResticProgram):
         parent_option = ("--parent", parent) if parent else ("--force",)
         self._run_with_lock_retries("backup", *parent_option, "--host", self._cluster, "--tag", tag, *words)
 
-    def _prune_snapshots(self, newest: Snapshot, keep: float, least: int) -> str | None:
+    def prune_snapshots(self, newest: Snapshot, keep: float, least: int, *, is_urgent: bool = False) -> str | None:
         """Remove the cluster's snapshots from more than ``keep`` seconds before ``newest``, if that is due.
 
         Return ``""`` if pruning was due, even if nothing was removed, and otherwise ``None``.
 
+        :param is_urgent: whether to prune even if the snapshot is not the first of a day.
         :raises SnapshotError: restic failed, could not read all entries, or did not remove all of the old snapshots.
         """
         listing = self.list_entries()
@@ -127,13 +148,13 @@ class Restic(ResticProgram):
             own_ids = History(traces, newest.time).prunable(newest.cluster_id, keep)
         # Entries of early releases have no tags. They may be the cluster's, so they count until they are read.
         own = [each for each in map(self._snapshot_from_tags, entries) if own_ids.issuperset(each.ids[:1])]
-        if len({int(stored.time // DAY_SECONDS) for stored in own[:2]}) < 2:
+        if len({int(stored.time // DAY_SECONDS) for stored in own[:2]}) < 2 and not is_urgent:
             return None
         described = (self._snapshot_with_ids(entry, snapshot_time(entry) < until) for entry in entries)
         own = [each for each in described if not own_ids.isdisjoint(each.ids[:1])]
         least = minimum_to_keep([stored.time for stored in own], keep, newest.time, least)
         old = [stored.path for stored in own[least:] if stored.time < until]
-        if old or self.has_too_many_index_files():
+        if old or (not is_urgent and self.has_too_many_index_files()):
             self.forget([*old, *(entry["id"] for entry in listing.probes)] or self._add_probe(newest))
             self.prune()
         return ""

@@ -10,6 +10,7 @@ To avoid confusion with etcd's snapshots, a restic snapshot is called an *entry*
 from __future__ import annotations
 
 import calendar
+import json
 import re
 import time
 import typing as t
@@ -66,6 +67,12 @@ def parse_unread(warnings: str) -> Unread:
     entries, failures = _UNREAD_ENTRY.findall(warnings), _UNREAD_LIST.findall(warnings)
     reason = next(iter([*failures, *(reason for _id, reason in entries)]), "")
     return Unread(tuple(sorted({entry_id for entry_id, _reason in entries})), bool(failures), reason.rstrip(". "))
+
+
+def parse_file_sizes(output: str) -> dict[str, int]:
+    """Return the size of each file in the output of ``restic ls --json``, by path."""
+    nodes = (json.loads(line) for line in output.splitlines() if line.startswith("{"))
+    return {node["path"]: node.get("size", 0) for node in nodes if node.get("type") == "file"}
 
 
 class Listing(t.NamedTuple):

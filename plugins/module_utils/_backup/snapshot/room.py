@@ -2,12 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make room for a scheduled snapshot, by deleting local snapshots that have expired or that the repository holds."""
+"""List, measure and delete a host's backups for the rules in ``retention``."""
 
 from __future__ import annotations
 
 import contextlib
-import math
+import dataclasses
+import functools
 import os
 import shutil
 import sys
@@ -15,167 +16,236 @@ import time
 import typing as t
 
 from ..._core.backup_config import BackupConfig
-from ..._core.backup_space import (
-    SnapshotNeeds,
-    calculate_archive_need,
-    calculate_snapshot_needs,
-    count_deletions,
-    count_test_restore_bytes,
-)
-from ..._core.duration import HOUR_SECONDS
-from ..disk_usage import measure_archive, measure_file
-from .files import Snapshot, SnapshotError, list_deletable_snapshots, prune_descriptions, remove_snapshot
-from .order import read_position
+from ..._core.backup_space import SnapshotNeeds
+from ..._core.identity import Identity, peer_addresses
+from ..._core.lineage import Trace
+from ..._machine.files import remove_file
+from ..._machine.mounts import unmounted_parent
+from ..disk_usage import FreedSpace, measure_archive, measure_file
+from ..retention import Action, Decision, Occasion, Repository, Situation, count_share, decide
+from ..wal_archive.pieces import Chain, Piece, chains_before_rename, list_chains, read_applied_index, replaced_pieces
+from .directory import DirectoryBusy, is_safe, lock_backup_directory
+from .enforcement import apply_rules
+from .files import Snapshot, SnapshotError, list_deleted_snapshots, list_local_snapshots
 from .pacing import remove_in_steps
-from .reserve import measure_reserve
+from .reserve import adapt_to_test_restore, is_on_same_file_system, measure_demand
 from .restic import Restic
-from .restic_entries import Entry, stored_numbers, tagged_cluster_ids
 from .restic_program import is_repository_configured
-from .stored_note import note_path, record_attempt, write_largest_database
-from .unprivileged import Ids, probe_scratch
+from .stored_note import (
+    LastTurn,
+    read_clock,
+    read_last_turn,
+    read_store_outcome,
+    schedule_note_path,
+    update_clock,
+    write_last_turn,
+)
+from .unprivileged import Ids
 from .verification import Cluster
 
-_LISTING_STALL_SECONDS = 60.0  # the backup directory is locked in the meantime
-_MAX_MISSED_TURNS = 3
-CLOCK_REMEDY = "Check the clock. If it is right, delete the oldest snapshots there, or wait for etcd_backup_keep."
+_STALL_SECONDS = 60.0  # a snapshot waits for the repository's answer
+_KEEP_REPLACED_SECONDS = 3600.0  # how long a replaced piece stays, because a restore may still be reading it
+
+Upload = t.Callable[[Snapshot], None]
 
 
-def make_room(config: BackupConfig, owner: Ids | None, seen: Cluster) -> SnapshotNeeds:
-    """Delete old snapshots if the next snapshot lacks room, and return the free space that the next snapshot needs.
+def uses_repository(config: BackupConfig) -> bool:
+    """Return whether the schedule uploads. The default schedule must ignore variables from ``/etc/environment``."""
+    return not config.is_default and is_repository_configured(os.environ)
 
-    The caller must hold the lock of the backup directory.
+
+def make_room_for_snapshot(config: BackupConfig, owner: Ids | None, seen: Cluster, upload: Upload) -> SnapshotNeeds:
+    """Apply the rules before a scheduled snapshot, and return the free space that the snapshot needs.
 
     :param owner: the user with which the test restore runs.
-    :raises SnapshotError: only the guard against jumps of the clock keeps the snapshot from getting room.
     """
-    directory, database_bytes = config.directory, seen.find_largest_database_bytes()
-    note, now = note_path(directory, config.cluster, config.config_dir), time.time()
+    hourly_bytes = measure_archive(config, read_clock(config)).hourly_bytes if uses_repository(config) else 0
+    turn = LastTurn(seen.ids[0], seen.voters, seen.find_largest_database_bytes(), hourly_bytes)
     with contextlib.suppress(OSError):  # the disk may be full
-        write_largest_database(note, database_bytes)
-    steady_since = record_attempt(
-        note, now, max(config.keep_seconds, _MAX_MISSED_TURNS * config.every_seconds * seen.voters)
-    )
-    reserved_bytes = measure_reserve(config, directory, database_bytes)
-    needs = _calculate_needs(config, owner, database_bytes, reserved_bytes)
-    if seen.voters == 1:  # there is no second snapshot to compare with
-        needs = needs._replace(verified=needs.restored)
-    # The archiver deletes no snapshots, so the room must last until this member's next turn.
-    with_archive = database_bytes + _calculate_archive_room(config, reserved_bytes, seen.voters)
-    goals = sorted({*needs, max(with_archive, needs.unverified)} - {sys.maxsize}, reverse=True)
-    upcoming = Snapshot(
-        path="",
-        cluster=config.cluster,
-        cluster_id=seen.ids[0],
-        member=seen.member,
-        version=seen.version,
-        revision=0,
-        time=now,
-        size=seen.size,
-        former_ids=seen.ids[1:],
-        members=seen.urls,
-        branches=seen.branches,
-    )
-    if not _delete_for_first_goal(config, upcoming, goals, steady_since):
-        # Otherwise the WAL archive could never shrink, because only new snapshots make these descriptions expire.
-        prune_descriptions(directory, upcoming, config.keep_seconds, now, steady_since=steady_since)
-        _refuse_if_clock_is_in_doubt(config, upcoming, needs.unverified)
-    return needs
+        write_last_turn(config, turn)
+    demand = dataclasses.replace(measure_demand(config, turn), is_only_voter=seen.is_only_voter)
+    with lock_backup_directory(config.directory):  # another process would remove the probe
+        demand = adapt_to_test_restore(config, demand, owner)
+    now, addresses = time.time(), peer_addresses(url for urls in seen.urls.values() for url in urls)
+    own = Trace(Identity(seen.ids, addresses, tuple(seen.urls)), tuple(seen.branches), now, now, name=config.cluster)
+    situation = _observe(config, Occasion.BEFORE_SNAPSHOT, own, turn)
+    apply_rules(dataclasses.replace(situation, demand=demand), _LocalHost(config, upload))
+    return demand.snapshot_needs
 
 
-def _refuse_if_clock_is_in_doubt(config: BackupConfig, upcoming: Snapshot, needed_bytes: int) -> None:
-    """Raise ``SnapshotError`` if only the guard against jumps of the clock prevents deleting enough snapshots."""
+def make_room_between_turns(config: BackupConfig, upload: Upload) -> None:
+    """Apply the rules without asking the member, which may be down because its disk is full."""
     directory = config.directory
-    old = list_deletable_snapshots(directory, upcoming, config.keep_seconds, upcoming.time, steady_since=-math.inf)[0]
-    if shutil.disk_usage(directory).free + sum(measure_file(snapshot.path) for snapshot in old) >= needed_bytes:
-        raise SnapshotError(
-            f"{directory} has no room for a snapshot. Its old snapshots are not deleted yet, because the clock may "
-            "have jumped: for longer than etcd_backup_keep, no snapshot was attempted.",
-            remedy=CLOCK_REMEDY,
-        )
+    if not os.path.isdir(directory) or unmounted_parent(directory) or not is_safe(directory):
+        return
+    if config.log_every_seconds:
+        _remove_pieces(replaced_pieces(directory, config.cluster, time.time() - _KEEP_REPLACED_SECONDS))
+    turn = read_last_turn(config)
+    situation = _observe(config, Occasion.BETWEEN_TURNS, Trace(Identity((turn.cluster_id,))), turn)
+    situation = dataclasses.replace(situation, demand=measure_demand(config, turn))
+    with contextlib.suppress(DirectoryBusy):  # a running backup or restore only takes its space for a while
+        apply_rules(situation, _LocalHost(config, upload, waits=False))
 
 
-def _calculate_needs(
-    config: BackupConfig, owner: Ids | None, database_bytes: int, reserved_bytes: int
-) -> SnapshotNeeds:
-    """Return the needs of a snapshot. A test restore needs ``sys.maxsize`` if it lacks room on another file system."""
-    scratch = probe_scratch(config.directory, owner)
-    if scratch.parent == config.directory:
-        return calculate_snapshot_needs(database_bytes, reserved_bytes, is_copied=scratch.copies_snapshots)
-    needs = calculate_snapshot_needs(database_bytes, reserved_bytes)
-    restore_bytes = count_test_restore_bytes(database_bytes, is_copied=scratch.copies_snapshots)
-    reserved_there_bytes = measure_reserve(config, scratch.parent, database_bytes)
-    if shutil.disk_usage(scratch.parent).free < restore_bytes + reserved_there_bytes:
-        return needs._replace(restored=sys.maxsize, verified=sys.maxsize)
-    return needs
+def expire_snapshots(config: BackupConfig, newest: Snapshot, voter_count: int = 1) -> list[str]:
+    """Apply the rules after a snapshot, and return the paths of the deleted snapshots.
 
-
-def _calculate_archive_room(config: BackupConfig, reserved_bytes: int, voters: int) -> int:
-    """Return the free bytes with which the WAL archive can grow as usual until this member's next snapshot."""
-    if not config.log_every_seconds:
-        return 0
-    hours: float = config.every_seconds * voters / HOUR_SECONDS
-    growth_bytes = math.ceil(hours * measure_archive(config.directory, config.cluster).hourly_bytes)
-    return calculate_archive_need(reserved_bytes) + growth_bytes
-
-
-def _delete_for_first_goal(
-    config: BackupConfig, upcoming: Snapshot, goals: t.Sequence[int], steady_since: float
-) -> bool:
-    """Delete the fewest snapshots that reach the first reachable goal, and return whether any goal is reached.
-
-    :param goals: amounts of free space in bytes, the largest first.
+    :param config: without an interval for a backup on request.
     """
-    directory = config.directory
-    if shutil.disk_usage(directory).free >= goals[0]:
-        return True
-    expired, unexpired = list_deletable_snapshots(directory, upcoming, config.keep_seconds, upcoming.time, steady_since)
-    candidates = expired
-    if sum(measure_file(snapshot.path) for snapshot in expired) < goals[0] - shutil.disk_usage(directory).free:
-        candidates = [*expired, *_select_stored(config.cluster, unexpired)]
-    sizes, free_bytes = [measure_file(snapshot.path) for snapshot in candidates], shutil.disk_usage(directory).free
-    counts = (count_deletions(sizes, goal - free_bytes) for goal in goals)
-    count = next((count for count in counts if count is not None), None)
-    for snapshot, size in zip(candidates[: count or 0], sizes):
-        if not size:
-            continue
-        if snapshot in expired:
-            remove_snapshot(snapshot)
-        else:
-            remove_in_steps(snapshot.path)  # the description stays, see ``list_deleted_snapshots``
-        reason = "it has expired" if snapshot in expired else "the repository holds it"
-        sys.stderr.write(f"{snapshot.path} is deleted to make room, because {reason}.\n")
-    return count is not None
-
-
-def _select_stored(cluster: str, snapshots: t.Sequence[Snapshot]) -> list[Snapshot]:
-    """Return the snapshots that a new, complete listing finds in the repository."""
-    if not snapshots or not is_repository_configured(os.environ):
-        return []
-    try:
-        listing = Restic(cluster, os.environ, silence=_LISTING_STALL_SECONDS).list_entries()
-    except SnapshotError as error:
-        sys.stderr.write(f"No snapshot is deleted before its time, because the repository is not listed: {error}\n")
-        return []
-    if listing.unread:
-        sys.stderr.write(f"No snapshot is deleted before its time, because {listing.unread}.\n")
-        return []
-    entries_by_name: dict[str, list[Entry]] = {}
-    for entry in listing.snapshots:
-        for path in entry["paths"]:
-            entries_by_name.setdefault(os.path.basename(path), []).append(entry)
-    return [
-        snapshot
-        for snapshot in snapshots
-        if any(_holds(entry, snapshot) for entry in entries_by_name.get(os.path.basename(snapshot.path), ()))
-    ]
-
-
-def _holds(entry: Entry, snapshot: Snapshot) -> bool:
-    """Return whether an entry with the snapshot's file name is that snapshot, and not the snapshot of a namesake."""
-    # restic also creates an entry if it cannot read a file. Since version 0.17, the listing shows that.
-    stored_bytes = (entry.get("summary") or {}).get("total_bytes_processed", snapshot.size)
-    return (
-        tagged_cluster_ids(entry)[:1] == snapshot.ids[:1]
-        and stored_bytes >= snapshot.size
-        and stored_numbers(entry) in ((), tuple(read_position(snapshot).numbers))
+    snapshots, descriptions = list_local_snapshots(config.directory), list_deleted_snapshots(config.directory)
+    clock = update_clock(config, [snapshot.time for snapshot in snapshots])
+    decision = decide(
+        Situation(
+            config, Occasion.AFTER_SNAPSHOT, clock, newest.trace, snapshots, descriptions, voter_count=voter_count
+        )
     )
+    _delete_files(decision)
+    return [snapshot.path for snapshot in decision.snapshots if snapshot not in descriptions]
+
+
+def count_stored_seconds(config: BackupConfig, newest: Snapshot) -> float:
+    """Return how far before a snapshot the repository keeps entries: the retention, or more after a clock jump."""
+    return max(config.keep_seconds, newest.time - read_clock(config).find_time_before(config.keep_seconds))
+
+
+def _observe(config: BackupConfig, occasion: Occasion, own: Trace, turn: LastTurn) -> Situation:
+    """List the directory of a schedule. Only a schedule with a WAL archive ever deletes pieces."""
+    directory = config.directory
+    snapshots = list_local_snapshots(directory)
+    chains: tuple[Chain, ...] = ()
+    if config.log_every_seconds:
+        chains = list_chains(directory, config.cluster)
+        chains += chains_before_rename(directory, config.cluster, {chain.cluster_id for chain in chains})
+    latest_starts = {
+        chain.cluster_id: chain.pieces[0].until for chain in sorted(chains, key=lambda chain: chain.pieces[0].until)
+    }
+    return Situation(
+        config,
+        occasion,
+        update_clock(config, [snapshot.time for snapshot in snapshots]),
+        own,
+        snapshots,
+        list_deleted_snapshots(directory),
+        chains,
+        {
+            each.path: read_applied_index(each.path)
+            for each in snapshots
+            if each.time < latest_starts.get(each.cluster_id, 0)
+        },
+        turn.voter_count,
+        free_bytes=shutil.disk_usage(directory).free,
+        repository=_describe_repository(config),
+    )
+
+
+def _describe_repository(config: BackupConfig) -> Repository | None:
+    """Return what is known about the repository without asking it."""
+    if uses_repository(config):
+        with contextlib.suppress(SnapshotError):  # the upload reports a location that cannot be read
+            location = Restic(config.cluster, os.environ).place
+            return Repository(may_free_space=is_on_same_file_system(config.directory, location))
+    return None
+
+
+class _LocalHost:
+    """The real ``enforcement.Host``. It only logs the failures of the repository, so that a snapshot is still tried."""
+
+    def __init__(self, config: BackupConfig, upload: Upload, *, waits: bool = True) -> None:
+        self._config, self._upload, self._waits = config, upload, waits
+        self._entries: list[dict[str, t.Any]] = []
+
+    @functools.cached_property
+    def _restic(self) -> Restic:
+        return Restic(self._config.cluster, os.environ, silence=_STALL_SECONDS)
+
+    def lock(self) -> t.ContextManager[None]:
+        return lock_backup_directory(self._config.directory, waits=self._waits)
+
+    def measure_free_bytes(self) -> int:
+        return shutil.disk_usage(self._config.directory).free
+
+    def measure_files(self, paths: t.Iterable[str]) -> dict[str, int]:
+        return {path: measure_file(path) for path in paths}
+
+    def delete(self, decision: Decision) -> bool:
+        if not decision.is_short:
+            _delete_files(decision)
+            return True
+        files: tuple[Snapshot | Piece, ...] = (*decision.snapshots, *decision.pieces)
+        expected_bytes = sum(measure_file(file.path) for file in files)
+        freed = FreedSpace(self._config.directory)
+        _delete_files(decision)
+        reason = "the repository holds it" if decision.action is Action.DELETE_HELD else "it has expired"
+        for snapshot in decision.snapshots if decision.action is not Action.EXPIRE else ():
+            _log(f"{snapshot.path} is deleted to make room, because {reason}.")
+        if decision.pieces and decision.action is not Action.EXPIRE:
+            _log("The expired part of the WAL archive is deleted to make room.")
+        has_freed = freed.wait(expected_bytes)
+        if not has_freed and decision.action is Action.DELETE_HELD:
+            _log("The deletion has freed no space, so no further snapshot is deleted before its time.")
+        return has_freed
+
+    def list_stored(self, snapshots: t.Sequence[Snapshot]) -> frozenset[str] | None:
+        try:
+            self._list_entries()
+        except SnapshotError as error:
+            if not read_store_outcome(schedule_note_path(self._config)).time:
+                return frozenset()  # the first upload creates a new repository
+            _log(f"No snapshot is deleted before its time, because the repository is not listed: {error}")
+            return None
+        names = {os.path.basename(path) for entry in self._entries for path in entry["paths"]}
+        return frozenset(snapshot.path for snapshot in snapshots if os.path.basename(snapshot.path) in names)
+
+    def is_held(self, snapshot: Snapshot) -> bool:
+        return any(self._restic.holds(entry, snapshot) for entry in self._entries)
+
+    def upload(self, snapshot: Snapshot) -> bool:
+        try:
+            self._upload(snapshot)
+            self._list_entries()
+        except (SnapshotError, OSError) as error:
+            _log(f"{snapshot.path} stays, because it cannot be stored in the repository: {error}")
+            return False
+        _log(f"{snapshot.path} is stored in the repository, because its room is needed.")
+        return True
+
+    def prune_repository(self, situation: Situation) -> None:
+        newest = next((each for each in situation.snapshots if each.cluster_id == situation.own.cluster_id), None)
+        if newest is not None:
+            prune_repository(self._config, self._restic, dataclasses.replace(newest, time=situation.clock.now))
+
+    def _list_entries(self) -> None:
+        listing = self._restic.list_entries()
+        if listing.unread:
+            raise SnapshotError(f"{listing.unread}.")
+        self._entries = listing.snapshots
+
+
+def prune_repository(config: BackupConfig, repository: Restic, newest: Snapshot) -> None:
+    """Remove the expired snapshots from a repository whose room is needed, even if pruning is not due."""
+    try:
+        repository.prune_snapshots(newest, count_stored_seconds(config, newest), count_share(config), is_urgent=True)
+    except SnapshotError as error:
+        _log(f"Old snapshots stay in the repository: {error}")
+
+
+def _delete_files(decision: Decision) -> None:
+    """Delete the files of a decision. Another process may have deleted them already."""
+    for snapshot in decision.snapshots:
+        remove_in_steps(snapshot.path)
+        remove_file(f"{snapshot.path}.json")
+    _remove_pieces(decision.pieces)
+
+
+def _remove_pieces(pieces: t.Iterable[Piece]) -> None:
+    """Delete the files of these pieces, and their directories if those become empty."""
+    for piece in pieces:
+        hour = os.path.dirname(piece.path)
+        remove_file(piece.path)
+        for directory in (hour, os.path.dirname(hour)):
+            with contextlib.suppress(OSError):  # the directory is not empty
+                os.rmdir(directory)
+
+
+def _log(text: str) -> None:
+    sys.stderr.write(f"{text}\n")

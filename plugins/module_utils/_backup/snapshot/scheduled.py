@@ -19,18 +19,27 @@ import time
 from ..._core.backup_config import BackupConfig
 from ..._core.backup_schedule import LOGIN_PASSWORD, LOGIN_USER
 from ..._machine.files import modification_time, read_text
+from ..retention import DEFAULT_SUFFIX, count_share, is_from_default_schedule
 from .binaries import Binaries, instance_binaries
-from .files import Snapshot, SnapshotError, list_local_snapshots, prune
+from .directory import make_directory, require_mounted, service_user_name
+from .files import Snapshot, SnapshotError, list_local_snapshots
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
 from .repository import record_stored_snapshot, verify_and_record_store
 from .reserve import require_room_for_upload
 from .restic import Restic
-from .restic_program import is_repository_configured
-from .room import CLOCK_REMEDY, make_room
-from .stored_note import note_path
+from .room import (
+    count_stored_seconds,
+    expire_snapshots,
+    make_room_between_turns,
+    make_room_for_snapshot,
+    prune_repository,
+    uses_repository,
+)
+from .stored_note import schedule_note_path
 from .unprivileged import set_user_and_parent_death_signal
-from .verification import NO_SPACE_REMEDY, Cluster, MakeRoom, take_verified_snapshot
+from .verification import Cluster, take_verified_snapshot
 
+_SLOW_BACKUP_BYTES_PER_SECOND = 32 << 20  # half the speed of a verified snapshot in the benchmark
 _LATE = "late"  # marks a snapshot that is stored after a newer snapshot
 _WATCHED_FILES = (
     "backup.env",
@@ -48,6 +57,8 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
     :param mark: ``late`` if a newer snapshot than ``taken`` is already stored.
     """
     config = load_config(path)
+    if not taken:
+        tidy_directory(config)
     programs = scheduled_binaries(config)
     if taken:
         snapshot = next((file for file in list_local_snapshots(config.directory) if file.path == taken), None)
@@ -59,7 +70,7 @@ def main(path: str, taken: str = "", mark: str = "") -> str:
     snapshot = take_snapshot_if_own_turn(config, programs)
     if snapshot is None:
         return "another member takes this snapshot"
-    if is_repository_configured(os.environ):
+    if uses_repository(config):
         _upload_and_keep_schedule(path, config, programs, snapshot)
     else:
         store(config, programs, snapshot)
@@ -148,18 +159,33 @@ def take_snapshot_if_own_turn(config: BackupConfig, programs: Binaries) -> Snaps
     # Metrics with a cluster ID from before a restore would look overdue until it is this member's turn.
     remove_metrics(config, "backup", except_of=seen.ids[0])
     # The timer fires ``offset`` seconds after the start of a period. Rounding allows for clocks that differ a little.
-    if not seen.is_own_turn(round((time.time() - config.offset_seconds) / config.every_seconds)):
+    period = round((time.time() - config.offset_seconds) / config.every_seconds)
+    if _lacks_first_snapshot(config, seen):
+        # All voters start at once, and must not all load their disks at the same time.
+        time.sleep(seen.turn_position() * seen.size / _SLOW_BACKUP_BYTES_PER_SECOND)
+    elif not seen.is_own_turn(period):
         return None
-    return take_with_retention(config, programs, seen.voters)
+    return take_with_retention(config, programs, seen)
 
 
-def back_up(config: BackupConfig, programs: Binaries, voters: int) -> str:
+def _lacks_first_snapshot(config: BackupConfig, seen: Cluster) -> bool:
+    """Return whether a voter has no snapshot of the default schedule yet. Its first turn may be days away."""
+    return (
+        config.is_default
+        and seen.is_voter
+        and not any(
+            is_from_default_schedule(snapshot) and (snapshot.cluster_id, snapshot.member) == (seen.ids[0], seen.member)
+            for snapshot in list_local_snapshots(config.directory)
+        )
+    )
+
+
+def back_up(config: BackupConfig, programs: Binaries, seen: Cluster) -> str:
     """Take a snapshot, prune old snapshots, ``store`` the new snapshot with its metrics, and return a message.
 
-    :param voters: the number of voters, which share the snapshots that must be kept whatever their age.
     :raises SnapshotError: the snapshot could not be taken or stored.
     """
-    snapshot = take_with_retention(config, programs, voters)
+    snapshot = take_with_retention(config, programs, seen)
     store(config, programs, snapshot)
     return _describe_snapshot(snapshot)
 
@@ -172,13 +198,12 @@ def store(config: BackupConfig, programs: Binaries, snapshot: Snapshot, *, is_la
     :param is_late: whether a newer snapshot was already reported. If so, pruning and the backup metrics are skipped.
     :raises SnapshotError: the snapshot could not be stored.
     """
-    cluster, keep = config.cluster, 0 if is_late else config.keep_seconds
-    if is_repository_configured(os.environ):
-        repository = Restic(cluster, os.environ)
-        note = note_path(config.directory, cluster, config.config_dir)
+    if uses_repository(config):
+        repository, note = Restic(config.cluster, os.environ), schedule_note_path(config)
         with verify_and_record_store(repository, programs, note, metrics=config):
-            require_room_for_upload(config, repository.place, snapshot.size)
-            unpruned = repository.store(snapshot, keep, _retained_periods(config))
+            _require_room_after_pruning(config, repository, snapshot)
+            keep_seconds = 0 if is_late else count_stored_seconds(config, snapshot)
+            unpruned = repository.store(snapshot, keep_seconds, count_share(config))
         if not is_late:
             record_stored_snapshot(repository, note, snapshot)
         if unpruned is not None:
@@ -189,58 +214,37 @@ def store(config: BackupConfig, programs: Binaries, snapshot: Snapshot, *, is_la
         write_metrics(config, snapshot)
 
 
-def take_with_retention(config: BackupConfig, programs: Binaries, voters: int) -> Snapshot:
-    """Take a snapshot, and prune old snapshots by the schedule's retention.
+def take_with_retention(config: BackupConfig, programs: Binaries, seen: Cluster) -> Snapshot:
+    """Take a snapshot, and apply the rules of retention before and after that."""
+    require_mounted(config.directory)
+    make_directory(config.directory, service_user_name(programs.owner))
+    needs = make_room_for_snapshot(config, programs.owner, seen, functools.partial(_store_late, config))
+    suffix = DEFAULT_SUFFIX if config.is_default else ""
+    snapshot = take_verified_snapshot(
+        programs, config.directory, config.cluster, room=lambda _seen: needs, name_suffix=suffix
+    )
+    expire_snapshots(config, snapshot, seen.voters)
+    return snapshot
 
-    Whatever the clock shows, this member keeps at least its share, among ``voters`` members, of the snapshots that are
-    due within the retention time, unless the new snapshot needs their room.
-    """
-    least = max(_retained_periods(config) // voters, 1)
-    room = functools.partial(make_room, config, programs.owner)
-    return take_and_prune(programs, config.directory, config.cluster, config.keep_seconds, least, room=room)[0]
+
+def tidy_directory(config: BackupConfig) -> None:
+    """Apply the rules of retention between two turns."""
+    make_room_between_turns(config, functools.partial(_store_late, config))
 
 
-def take_and_prune(
-    programs: Binaries,
-    directory: str,
-    cluster: str,
-    keep: float,
-    least: int = 1,
-    *,
-    prove: bool = True,
-    room: MakeRoom | None = None,
-) -> tuple[Snapshot, list[str]]:
-    """Take a snapshot, and ``prune`` old snapshots unless ``keep`` is 0. Return the snapshot and the removed paths.
+def _store_late(config: BackupConfig, snapshot: Snapshot) -> None:
+    store(config, scheduled_binaries(config), snapshot, is_late=True)
 
-    If the snapshot fails for lack of space, old snapshots are pruned before a second attempt. Otherwise a shorter
-    ``keep`` would never free any space.
 
-    :param keep: the retention time in seconds.
-    :param least: how many snapshots are kept whatever their age.
-    :param prove: whether to verify the snapshot against the members.
-    :param room: see ``take_verified_snapshot``.
-    :raises SnapshotError: the snapshot could not be taken.
-    """
-    removed: list[str] = []
-    take = functools.partial(take_verified_snapshot, programs, directory, cluster, prove=prove, room=room)
+def _require_room_after_pruning(config: BackupConfig, repository: Restic, snapshot: Snapshot) -> None:
+    """Verify that an upload has room. Usually only an upload prunes, so a full repository is pruned first."""
     try:
-        snapshot = take()
-    except SnapshotError as error:
-        if keep and error.remedy in (NO_SPACE_REMEDY, CLOCK_REMEDY):
-            own_id = Cluster.known_ids(programs)[:1]
-            previous = next((each for each in list_local_snapshots(directory, cluster) if each.ids[:1] == own_id), None)
-            removed = prune(directory, previous, keep, time.time(), least) if previous else []
-        if not removed:
-            raise
-        snapshot = take()
-    return snapshot, removed + (prune(directory, snapshot, keep, time.time(), least) if keep else [])
-
-
-def _retained_periods(config: BackupConfig) -> int:
-    """Return how many snapshot periods fit into the retention time, at least 1."""
-    return max(int(config.keep_seconds // config.every_seconds), 1)
+        require_room_for_upload(config, repository.place, snapshot.size)
+    except SnapshotError:
+        prune_repository(config, repository, snapshot)
+        require_room_for_upload(config, repository.place, snapshot.size)
 
 
 def _describe_snapshot(snapshot: Snapshot) -> str:
     """Return a journal line such as ``PATH: revision 42, RESULT``, with the result of the snapshot's verification."""
-    return f"{snapshot.path}: revision {snapshot.revision}, {snapshot.problem or 'the same content as the cluster'}"
+    return f"{snapshot.path}: revision {snapshot.revision}, {snapshot.problem or 'verified'}"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Keep the notes in which a host records its last upload, and what the restic repository holds."""
+"""Keep the notes in which a host records its last turn and upload, its clock, and what the repository holds."""
 
 from __future__ import annotations
 
@@ -10,11 +10,16 @@ import contextlib
 import dataclasses
 import json
 import os
+import time
 import typing as t
 
+from ..._core.backup_config import BackupConfig
 from ..._core.backup_schedule import RepositoryProof
+from ..._core.duration import DAY_SECONDS
 from ..._core.model import decode, encode
 from ..._machine.files import read_text, write_atomically
+from ..._machine.reboot import boot_id
+from ..clock import Clock, Reading
 from .files import safe_file_name
 
 
@@ -45,12 +50,31 @@ class Upkeep:
     pruning_failed_at: float = 0.0
 
 
+@dataclasses.dataclass(frozen=True)
+class LastTurn:
+    """What a member has seen at its last scheduled snapshot. Between its turns, the host does not ask the members.
+
+    :ivar database_bytes: the size of the voters' largest database.
+    :ivar hourly_archive_bytes: the usual growth of the WAL archive if the schedule has a repository.
+    """
+
+    cluster_id: str = ""
+    voter_count: int = 1
+    database_bytes: int = 0
+    hourly_archive_bytes: int = 0
+
+
 def note_path(directory: str, cluster: str, config_dir: str) -> str:
     """Return the path of an instance's note in the backup directory.
 
     The file name includes the instance, because another instance may belong to a cluster with the same name.
     """
     return os.path.join(directory, f"{safe_file_name(cluster)}-{safe_file_name(os.path.basename(config_dir))}.stored")
+
+
+def schedule_note_path(config: BackupConfig) -> str:
+    """Return the ``note_path`` of a schedule."""
+    return note_path(config.directory, config.cluster, config.config_dir)
 
 
 def read_store_outcome(note: str) -> StoreOutcome:
@@ -85,30 +109,37 @@ def update_upkeep(note: str, **changes: t.Any) -> None:
     write_atomically(_hidden_path(note, "upkeep"), json.dumps(encode(upkeep)), 0o600)
 
 
-def read_largest_database(note: str) -> int:
-    """Return the bytes of the cluster's largest database at the host's last scheduled snapshot, or 0 if unknown."""
-    text = read_text(_hidden_path(note, "size"))
-    return int(text) if text.isdecimal() else 0
-
-
-def write_largest_database(note: str, size_bytes: int) -> None:
-    """Record the size of the cluster's largest database for the WAL archiver, which does not ask the members."""
-    write_atomically(_hidden_path(note, "size"), str(size_bytes), 0o600)
-
-
-def record_attempt(note: str, now: float, max_gap_seconds: float) -> float:
-    """Record a scheduled snapshot, which may fail, and return since when the attempts have followed without a gap.
-
-    The clock has not jumped far since that time, even if no snapshot has succeeded.
-    """
-    path, steady_since = _hidden_path(note, "attempts"), now
+def read_last_turn(config: BackupConfig) -> LastTurn:
+    """Read what the schedule's last turn has seen; empty if missing or not valid."""
     with contextlib.suppress(ValueError, TypeError):
-        first, last = map(float, json.loads(read_text(path)))
-        if first <= last <= now <= last + max_gap_seconds:
-            steady_since = first
+        return decode(LastTurn, json.loads(read_text(_hidden_path(schedule_note_path(config), "turn"))))
+    return LastTurn()
+
+
+def write_last_turn(config: BackupConfig, turn: LastTurn) -> None:
+    """Replace the record of the schedule's last turn."""
+    write_atomically(_hidden_path(schedule_note_path(config), "turn"), json.dumps(encode(turn)), 0o600)
+
+
+def read_clock(config: BackupConfig, snapshot_times: t.Sequence[float] = ()) -> Clock:
+    """Return the record of the host's clock, continued up to now.
+
+    :param snapshot_times: the dates of the snapshots in the directory. A new record begins with the latest past date.
+    """
+    reading = Reading(time.time(), time.monotonic(), boot_id())
+    clock = Clock.begin(Reading(max((each for each in snapshot_times if each < reading.now), default=reading.now)))
+    with contextlib.suppress(KeyError, ValueError, TypeError):
+        recorded = decode(Clock, json.loads(read_text(_hidden_path(schedule_note_path(config), "clock"))))
+        clock = recorded if recorded.spans else clock
+    return clock.advance(reading, config.every_seconds or DAY_SECONDS)
+
+
+def update_clock(config: BackupConfig, snapshot_times: t.Sequence[float]) -> Clock:
+    """Store and return the result of ``read_clock``."""
+    clock = read_clock(config, snapshot_times).pin(snapshot_times)
     with contextlib.suppress(OSError):  # the disk may be full
-        write_atomically(path, json.dumps([steady_since, now]), 0o600)
-    return steady_since
+        write_atomically(_hidden_path(schedule_note_path(config), "clock"), json.dumps(encode(clock)), 0o600)
+    return clock
 
 
 def _hidden_path(note: str, suffix: str) -> str:

@@ -31,7 +31,7 @@ import time
 import typing as t
 
 from ..._core.backup_config import BackupConfig
-from ..._core.backup_space import PIECE_BYTES, calculate_archive_need
+from ..._core.backup_space import PIECE_BYTES
 from ..._core.errors import DataError
 from ..._data_directory.bolt import Database
 from ..._data_directory.wal_record import as_integer, decode_fields, is_whole_raft_snapshot
@@ -44,19 +44,27 @@ from ..._data_directory.wal_tail import (
     newest_raft_snapshot,
     read_new_records,
 )
-from ..._machine.files import list_directory, modification_time, remove_file, require_free_space, write_atomically
+from ..._machine.files import list_directory, modification_time, require_free_space, write_atomically
 from ..._machine.owner_files import read_file
+from ..disk_usage import measure_temporary_files
 from ..snapshot.binaries import Binaries
 from ..snapshot.directory import NotMounted, make_directory, require_mounted
-from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, list_deleted_snapshots, list_local_snapshots
+from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, list_local_snapshots
 from ..snapshot.metrics import write_gauges
 from ..snapshot.repository import verify_and_record_store
-from ..snapshot.reserve import measure_reserve, read_member, require_room_for_upload
+from ..snapshot.reserve import measure_demand, read_member, require_room_for_upload
 from ..snapshot.restic import Restic
 from ..snapshot.restic_program import is_repository_configured
-from ..snapshot.scheduled import back_up, host_tool_command, load_config, scheduled_binaries, take_with_retention
+from ..snapshot.scheduled import (
+    back_up,
+    host_tool_command,
+    load_config,
+    scheduled_binaries,
+    take_with_retention,
+    tidy_directory,
+)
 from ..snapshot.scheduled import main as take_snapshot
-from ..snapshot.stored_note import note_path
+from ..snapshot.stored_note import read_clock, read_last_turn, schedule_note_path
 from ..snapshot.verification import NO_SPACE_REMEDY, Cluster
 from .journal import Journal, Observation, add_observation
 from .log_pruning import Uploader, prune_logs_if_due
@@ -67,14 +75,10 @@ from .pieces import (
     Piece,
     archive_directory,
     chain_name,
-    chains_before_rename,
     is_base,
     is_replayable,
     list_chains,
-    outdated_pieces,
-    pieces_before,
     read_content,
-    replaced_pieces,
     restorable_spans,
     write_piece,
 )
@@ -90,7 +94,6 @@ _MAX_RETRY_SECONDS = 5.0  # the longest pause between attempts while the WAL can
 _MAX_SPACE_WAIT_SECONDS = 120.0
 _INITIAL_PERIOD_SECONDS = 60.0  # the longest archiving period while a chain has no base snapshot
 _PRUNE_INTERVAL_SECONDS = 3600.0  # how often old pieces are removed
-_KEEP_REPLACED_SECONDS = 3600.0  # how long a replaced piece stays, because a restore may still be reading it
 _NICE = 10
 # of a member's marker file, which is rewritten whenever its WAL archive was stored in the repository
 _STORED_MARKER_PREFIX = "stored-"
@@ -391,11 +394,11 @@ def archive(config: BackupConfig, stopping: threading.Event) -> None:
     current = Archive(backups, cluster, log, data, time.time)
     _remove_partial_files(archive_directory(backups, cluster), current.member_id)
     write_archive_metrics(config, current)  # otherwise no alert would fire if the first piece cannot be written
-    helper: subprocess.Popen[bytes] | None = None
+    helper = _Helper(config, current.member_id)
     due, every, running = 0.0, _INITIAL_PERIOD_SECONDS, True
     journal_written = time.monotonic()
     chain_without_base: Chain | None = None
-    space = _SpaceWatch(config)
+    space = _SpaceWatch(config, helper)
 
     def write() -> list[Chain]:
         """Check the free space, write a piece and the metrics, and return the member's chains."""
@@ -416,7 +419,7 @@ def archive(config: BackupConfig, stopping: threading.Event) -> None:
             journal_written = time.monotonic()
             current.read_during(current.write_journal)
         now = time.time()
-        if chain_without_base is not None and helper is not None and helper.poll() is not None:
+        if chain_without_base is not None and not helper.is_running:
             if not _needs_base(config, chain_without_base):
                 due = min(due, now + 1)  # the names of pieces have whole seconds
             chain_without_base = None
@@ -430,8 +433,8 @@ def archive(config: BackupConfig, stopping: threading.Event) -> None:
                 raise Gap("pieces of the archive are missing")
             every = archiving_period_seconds(config, own[-1])
             due = next_period(now, every, config.offset_seconds)
-            if (helper is None or helper.poll() is not None) and _needs_maintenance(config, own[-1], now, every):
-                helper = subprocess.Popen(["nice", *host_tool_command("keep", config.path, current.member_id)])
+            if not helper.is_running and _needs_maintenance(config, own[-1], now, every):
+                helper.start()
                 chain_without_base = own[-1] if _needs_base(config, own[-1]) else None
 
 
@@ -485,30 +488,53 @@ def next_period(now: float, every: float, offset: float) -> float:
 
 
 def _verify_space(config: BackupConfig) -> None:
-    """Create or verify the backup directory, and check that a piece leaves the member the space that it needs."""
+    """Create or verify the backup directory, and check that a piece leaves the space for the member and a restore."""
     directory = config.directory
     make_directory(directory)
-    needed_bytes = calculate_archive_need(measure_reserve(config, directory))
+    needed_bytes = measure_demand(config, read_last_turn(config)).count_piece_bytes(measure_temporary_files(directory))
     require_free_space(directory, needed_bytes, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
+
+
+class _Helper:
+    """The subcommand ``keep``, which does the slow work in a child process."""
+
+    def __init__(self, config: BackupConfig, member_id: str) -> None:
+        """Store the command. Nothing is started yet."""
+        self._command = ["nice", *host_tool_command("keep", config.path, member_id)]
+        self._process: subprocess.Popen[bytes] | None = None
+
+    @property
+    def is_running(self) -> bool:
+        """Whether the last process has yet to end."""
+        return self._process is not None and self._process.poll() is None
+
+    def start(self) -> None:
+        """Start a new process."""
+        self._process = subprocess.Popen(self._command)
 
 
 class _SpaceWatch:
     """Tells whether the next piece lacks space, and measures a full disk only every few seconds."""
 
-    def __init__(self, config: BackupConfig) -> None:
-        """Store the configuration. Nothing is measured yet."""
-        self._config = config
+    def __init__(self, config: BackupConfig, helper: _Helper) -> None:
+        """Store the configuration, and the helper that makes room. Nothing is measured yet."""
+        self._config, self._helper = config, helper
         self._lacked_at = -math.inf
+        self._has_started_helper = False
 
     def is_lacking(self) -> bool:
-        """Return whether ``_verify_space`` fails, or has just failed."""
+        """Return whether ``_verify_space`` fails, or has just failed. Start the helper once for each shortage."""
         if time.monotonic() - self._lacked_at < _MAX_RETRY_SECONDS:
             return True
         try:
             _verify_space(self._config)
         except SnapshotError:
             self._lacked_at = time.monotonic()
+            if not self._has_started_helper and not self._helper.is_running:
+                self._helper.start()
+                self._has_started_helper = True
             return True
+        self._has_started_helper = False
         return False
 
 
@@ -551,8 +577,9 @@ def maintain_archive(config: BackupConfig, member_id: str) -> str:
     """
     cluster, backups = config.cluster, config.directory
     make_directory(backups)
+    tidy_directory(config)
     now = time.time()
-    own = [chain for chain in remove_outdated(config, now) if chain.member_id == member_id]
+    own = [chain for chain in list_chains(backups, cluster) if chain.member_id == member_id]
     if not own:
         return ""
     with contextlib.suppress(SnapshotError):  # the member has lost its data
@@ -567,7 +594,7 @@ def maintain_archive(config: BackupConfig, member_id: str) -> str:
     seen = Cluster(programs)
     if not seen.is_own_turn(rotate_turn(turn, seen.voters)):
         return ""
-    done = back_up(config, programs, seen.voters) if needs_base else ""
+    done = back_up(config, programs, seen) if needs_base else ""
     if repository:
         done = "\n".join(filter(None, (done, _upload(config, repository, programs, seen, own))))
     return done
@@ -581,9 +608,9 @@ def _upload(config: BackupConfig, repository: Restic, programs: Binaries, seen: 
     :param own: the chains of the member, with the current chain last.
     """
     cluster, backups, chain = config.cluster, config.directory, own[-1]
-    directory, note = archive_directory(backups, cluster), note_path(backups, cluster, config.config_dir)
+    directory, note = archive_directory(backups, cluster), schedule_note_path(config)
     list_local = functools.partial(list_local_snapshots, backups, cluster)
-    take = functools.partial(take_with_retention, config, programs, seen.voters)
+    take = functools.partial(take_with_retention, config, programs, seen)
     with verify_and_record_store(repository, programs, note, metrics=config):
         require_room_for_upload(config, repository.place, PIECE_BYTES)
         listing = repository.list_entries()
@@ -595,54 +622,12 @@ def _upload(config: BackupConfig, repository: Restic, programs: Binaries, seen: 
     # The metrics report the modification time of this file.
     write_atomically(os.path.join(directory, _STORED_MARKER_PREFIX + chain.member_id), "", 0o644)
     unread = f"The repository is neither checked nor pruned, because {listing.unread}." if listing.unread else ""
-    uploader, expired_before = Uploader(chain.member_id, seen.ids[0]), _expired_before(config, time.time())
+    uploader, expired_before = (
+        Uploader(chain.member_id, seen.ids[0]),
+        read_clock(config).find_time_before(config.keep_seconds),
+    )
     unpruned = prune_logs_if_due(repository, listing, uploader, expired_before, note, config)
     return "\n".join(filter(None, (message, unread, unpruned)))
-
-
-def _expired_before(config: BackupConfig, now: float) -> float:
-    """Return the time before which no backups are kept: ``keep`` seconds ago, or the oldest snapshot's time if earlier.
-
-    The oldest snapshot guards against a clock that is ahead.
-    """
-    cluster, backups = config.cluster, config.directory
-    deleted = (snapshot for snapshot in list_deleted_snapshots(backups) if snapshot.cluster == cluster)
-    taken = (*list_local_snapshots(backups, cluster), *deleted)
-    return float(min([now - config.keep_seconds, *(snapshot.time for snapshot in taken)]))
-
-
-def remove_outdated(config: BackupConfig, now: float) -> tuple[Chain, ...]:
-    """Remove replaced pieces and pieces that no snapshot needs. Return the cluster's chains from before the removal.
-
-    Pieces that no snapshot needs are also removed from the chains that the cluster archived under another name, but
-    those chains are not returned.
-
-    The repository can hold older snapshots than the host, and each upload of the archive replaces the previous upload.
-    The pieces therefore stay for the whole retention time, and for the snapshot that precedes that time.
-    """
-    cluster, backups = config.cluster, config.directory
-    taken = list_local_snapshots(
-        backups
-    )  # of all clusters, because different cluster names can map to the same file name
-    all_chains = list_chains(backups, cluster)
-    cluster_ids = {chain.cluster_id for chain in all_chains}
-    deleted, retained_since = list_deleted_snapshots(backups), now - config.keep_seconds - config.every_seconds
-    for chain in (*all_chains, *chains_before_rename(backups, cluster, cluster_ids)):
-        since = min([retained_since, *(each.time for each in deleted if each.cluster_id == chain.cluster_id)])
-        expired = set(pieces_before(chain, since))
-        remove(piece for piece in outdated_pieces(chain, taken, now) if piece in expired)
-    remove(replaced_pieces(backups, cluster, now - _KEEP_REPLACED_SECONDS))
-    return all_chains
-
-
-def remove(pieces: t.Iterable[Piece]) -> None:
-    """Delete the files of these pieces, and their directories if those become empty."""
-    for piece in pieces:
-        hour = os.path.dirname(piece.path)
-        remove_file(piece.path)
-        for directory in (hour, os.path.dirname(hour)):
-            with contextlib.suppress(OSError):  # the directory is not empty
-                os.rmdir(directory)
 
 
 def main(arguments: t.Sequence[str]) -> None:
@@ -688,8 +673,8 @@ def archive_with_retries(config: BackupConfig, stopping: threading.Event) -> Non
                 and error.remedy == NO_SPACE_REMEDY
                 and began - cleaned > _INITIAL_PERIOD_SECONDS
             ):
-                cleaned = began  # otherwise only `keep` removes pieces, and it only runs after a piece was written
-                remove_outdated(config, time.time())
+                cleaned = began  # otherwise only `keep` makes room, and it only runs after a piece was written
+                tidy_directory(config)
             text = (
                 f"The WAL archive has a gap and starts again, because {error}."
                 if isinstance(error, Gap)

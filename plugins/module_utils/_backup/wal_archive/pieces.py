@@ -34,7 +34,7 @@ import time
 import typing as t
 import zlib
 
-from ..._core.duration import DAY_SECONDS, time_text
+from ..._core.duration import time_text
 from ..._core.errors import DataError
 from ..._data_directory.bolt import Database
 from ..._machine.files import list_directory, replacing
@@ -46,7 +46,6 @@ _ARCHIVE_SUFFIX = ".log"
 _TIMESTAMP_FORMAT = "%Y%m%dT%H%M%SZ"
 _CHAIN = re.compile(r"(\d{8}T\d{6}Z)-([0-9a-f]+)-([0-9a-f]+)\Z")
 _PIECE = re.compile(r"(\d{8})-(\d{8}T\d{6}Z)-([0-9a-f]+)(?:-([0-9a-f]+))?\.gz\Z")
-_CHAIN_IDLE_SECONDS = DAY_SECONDS  # a chain without a new piece for this long has ended
 _HOUR_PREFIX_LENGTH = len("20261221T14")
 _MAX_UNCOMMITTED_SECONDS = 120.0  # a leader without a quorum accepts entries for one election timeout, at most 50 s
 
@@ -343,48 +342,15 @@ def restorable_text(spans: t.Iterable[tuple[float, float]]) -> str:
     return f"Any point in time can be restored {kept}, unless the archiver was interrupted at that time."
 
 
-def pieces_before(chain: Chain, moment: float) -> tuple[Piece, ...]:
-    """Return the pieces of a chain that are not needed for a replay on any snapshot from ``moment`` or later."""
-    if max(piece.until for piece in chain.pieces) < moment:
-        return chain.pieces
-    index = index_at(chain.pieces, moment)
-    if index is None or not pieces_to_replay(chain.pieces, index):
+def pieces_before(chain: Chain, index: int) -> tuple[Piece, ...]:
+    """Return the pieces of a chain that no replay on a snapshot with this raft index, or a higher index, needs."""
+    replayed, with_raft_snapshot = pieces_to_replay(chain.pieces, index), find_raft_snapshot_piece(chain.pieces, index)
+    if not replayed or with_raft_snapshot is None:
         return ()
-    first = _first_kept(chain, index)
+    # Keep one more piece, because its last index shows where the next piece begins. If the cluster was idle after its
+    # raft snapshot, the piece with that raft snapshot comes even earlier.
+    first = min(replayed[0].number - 1, with_raft_snapshot.number)
     return tuple(piece for piece in chain.pieces if piece.number < first)
-
-
-def outdated_pieces(chain: Chain, taken: t.Sequence[Snapshot], now: float) -> tuple[Piece, ...]:
-    """Return the pieces of a chain that are not needed for a replay on any of the snapshots in ``taken``.
-
-    A chain without a base snapshot may be waiting for its first snapshot. It is kept completely until it has not grown
-    for a day.
-    """
-    if chain.is_whole and now - chain.pieces[0].until < _CHAIN_IDLE_SECONDS:
-        return ()
-    base = first_base(chain, taken)
-    if base is None:
-        return () if now - chain.pieces[-1].until < _CHAIN_IDLE_SECONDS else chain.pieces
-    # A snapshot from a clock that was behind looks like the oldest snapshot, so the lowest revision counts, too.
-    until = chain.pieces[-1].until
-    by_revision = sorted(
-        (each for each in taken if each.revision and each.time <= until), key=lambda each: each.revision
-    )
-    lowest = next((snapshot for snapshot in by_revision if is_base(snapshot, chain)), base)
-    first = min(_first_kept(chain, _index_of_base(snapshot, chain)) for snapshot in (base, lowest))
-    return tuple(piece for piece in chain.pieces if piece.number < first)
-
-
-def _first_kept(chain: Chain, index: int) -> int:
-    """Return the number of the first piece that must be kept for a replay on a snapshot with this raft index.
-
-    The chain must reach back far enough for that replay.
-    """
-    # Keep one more piece, because its last index shows where the next piece begins.
-    first = pieces_to_replay(chain.pieces, index)[0].number - 1
-    # If the cluster was idle after its raft snapshot, the piece with that raft snapshot comes even earlier.
-    with_raft_snapshot = find_raft_snapshot_piece(chain.pieces, index)
-    return first if with_raft_snapshot is None else min(first, with_raft_snapshot.number)
 
 
 def intact_chains(all_chains: t.Iterable[Chain], taken: t.Sequence[Snapshot], moment: float) -> tuple[Chain, ...]:

@@ -57,7 +57,7 @@ def _forecast_storage(desired: Desired, observed: ObservedHost, database_bytes: 
         named_files=locate_named_files(observed, desired.environment, desired.unit),
         is_service=desired.deployment != "procfile",
         backups=observed.internal.backup_disk,
-        backup_bytes=observed.internal.backup_usage.total_bytes,
+        backup_usage=observed.internal.backup_usage,
     )
 
 

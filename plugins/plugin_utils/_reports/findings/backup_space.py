@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Forecast whether a backup schedule fits on the members' disks, from the present sizes. This module does no I/O."""
+"""Forecast whether a backup schedule fits on the members' disks, from the present sizes. This module does no I/O.
+
+The forecast counts the backups that the rules in ``module_utils._backup.retention`` do not let a host delete.
+"""
 
 from __future__ import annotations
 
@@ -10,13 +13,13 @@ import dataclasses
 import math
 import typing as t
 
-from ....module_utils._core.backup_schedule import ArchiveUsage
-from ....module_utils._core.backup_space import calculate_archive_need, calculate_snapshot_needs
+from ....module_utils._core.backup_schedule import BackupUsage, KeptSnapshot
+from ....module_utils._core.backup_space import Demand, count_margin_bytes
 from ....module_utils._core.duration import DAY_SECONDS, HOUR_SECONDS, format_duration
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost, format_size
-from ....module_utils._core.storage import count_needed_bytes
+from ....module_utils._core.storage import count_needed_bytes, count_wal_growth_bytes
 from .hosts import describe_present_storage
 
 CODE = "backup-disk-too-small"
@@ -33,47 +36,77 @@ class ScheduledHost(t.NamedTuple):
     keep_seconds: int
     archives_wal: bool
     has_repository: bool
+    is_default: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
 class Forecast:
     """The demand of one host's schedule on the file system of its backup directory.
 
-    :ivar available_bytes: the free space, and the space that the cluster's backups already take.
+    :ivar free_bytes: the present free space.
     :ivar turn_seconds: the time between two snapshots in the directory.
-    :ivar working_bytes: the space for the next snapshot with its verification, and for etcd.
+    :ivar working_bytes: the space for the next snapshot with its verification, for etcd, and for a restore.
     """
 
     host: ScheduledHost
     directory: str
-    available_bytes: int
+    free_bytes: int
     database_bytes: int
     turn_seconds: float
     working_bytes: int
-    archive: ArchiveUsage
+    usage: BackupUsage
+
+    @property
+    def snapshots(self) -> list[KeptSnapshot]:
+        """The present snapshots that the schedule will delete some day, newest first."""
+        return [snapshot for snapshot in self.usage.snapshots if snapshot.is_default or not self.host.is_default]
+
+    @property
+    def available_bytes(self) -> int:
+        """The free space, and the space that the schedule's backups already take."""
+        others = (snapshot for snapshot in self.usage.snapshots if self.host.is_default and not snapshot.is_default)
+        reusable_bytes = self.usage.snapshot_bytes - sum(snapshot.size_bytes for snapshot in others)
+        return self.free_bytes + reusable_bytes + (self.usage.archive.size_bytes if self.host.archives_wal else 0)
 
     def count_snapshots(self, keep_seconds: int) -> int:
         """Return how many snapshots the directory holds with this retention."""
         return math.ceil(keep_seconds / self.turn_seconds)
 
     def count_kept_snapshots(self, keep_seconds: int, *, has_repository: bool) -> int:
-        """Return how many snapshots cannot be deleted to make room."""
-        count = self.count_snapshots(keep_seconds)
-        return min(count, _UNDELETABLE_SNAPSHOTS) if has_repository else count
+        """Return how many snapshots cannot be deleted to make room, including a verified snapshot beyond its time."""
+        return max(0 if has_repository else int(keep_seconds // self.turn_seconds) + 1, _UNDELETABLE_SNAPSHOTS)
+
+    def predict_snapshot_bytes(self, keep_seconds: int, *, has_repository: bool) -> int:
+        """Return the most space that undeletable snapshots will take at a turn.
+
+        The present snapshots can need more than the usual number: they may be larger, or taken out of turn.
+        """
+        snapshots, full_count = self.snapshots, int(keep_seconds // self.turn_seconds)
+        wait_seconds = max(self.turn_seconds - min((each.age_seconds for each in snapshots), default=0), 0)
+        peaks = [self.count_kept_snapshots(keep_seconds, has_repository=has_repository) * self.database_bytes]
+        unexpired_bytes = protected_bytes = 0
+        for snapshot in snapshots:
+            later_turns = int((keep_seconds - snapshot.age_seconds - wait_seconds) // self.turn_seconds)
+            if later_turns >= 0 and not has_repository:
+                unexpired_bytes += snapshot.size_bytes
+                peaks.append(unexpired_bytes + min(later_turns, full_count) * self.database_bytes)
+            elif snapshot.is_protected:
+                protected_bytes += snapshot.size_bytes
+        return max(*peaks, unexpired_bytes + protected_bytes)
 
     def predict_archive_bytes(self, keep_seconds: int) -> int:
-        """Return the size of the WAL archive with this retention."""
-        size_bytes, age_seconds = self.archive.size_bytes, self.archive.age_seconds
-        if not self.host.archives_wal:  # only the archiver removes pieces
-            return size_bytes
-        if age_seconds > keep_seconds:
-            return round(size_bytes * keep_seconds / age_seconds)
-        return size_bytes + round(self.archive.hourly_bytes * (keep_seconds - age_seconds) / HOUR_SECONDS)
+        """Return the size of the WAL archive, which reaches back to the last snapshot before the retention."""
+        archive, seconds = self.usage.archive, keep_seconds + self.host.every_seconds
+        if not self.host.archives_wal:
+            return 0
+        if archive.age_seconds > seconds:
+            return round(archive.size_bytes * seconds / archive.age_seconds)
+        return archive.size_bytes + round(archive.hourly_bytes * (seconds - archive.age_seconds) / HOUR_SECONDS)
 
     def count_needed_bytes(self, keep_seconds: int, *, has_repository: bool) -> int:
         """Return the space that the schedule needs."""
-        count = self.count_kept_snapshots(keep_seconds, has_repository=has_repository)
-        return count * self.database_bytes + self.predict_archive_bytes(keep_seconds) + self.working_bytes
+        snapshot_bytes = self.predict_snapshot_bytes(keep_seconds, has_repository=has_repository)
+        return snapshot_bytes + self.predict_archive_bytes(keep_seconds) + self.working_bytes
 
     def fits(self, keep_seconds: int, *, has_repository: bool) -> bool:
         """Return whether the schedule would fit with these settings."""
@@ -93,21 +126,22 @@ def forecast_schedules(hosts: t.Sequence[ScheduledHost], absent_count: int) -> l
         disk, usage = host.observed.internal.backup_disk, host.observed.internal.backup_usage
         if disk is None or disk.free is None or not host.every_seconds or not host.keep_seconds:
             continue
-        reserved_bytes = count_needed_bytes(describe_present_storage(host.observed, database_bytes), disk.device)
-        needs = calculate_snapshot_needs(database_bytes, reserved_bytes)
-        with_archive_bytes = database_bytes + calculate_archive_need(reserved_bytes) if host.archives_wal else 0
-        sharing_count = len(names.intersection(usage.members) | {host.name})
-        forecasts.append(
-            Forecast(
-                host,
-                disk.path,
-                available_bytes=disk.free + usage.snapshot_bytes + usage.archive.size_bytes,
-                database_bytes=database_bytes,
-                turn_seconds=host.every_seconds * turn_count / sharing_count,
-                working_bytes=max(needs.verified if turn_count > 1 else needs.restored, with_archive_bytes),
-                archive=usage.archive,
-            )
+        storage = describe_present_storage(host.observed, database_bytes)
+        # A restore may use the member's free space, but not the part of it that the WAL is going to fill.
+        growth_bytes = count_wal_growth_bytes(storage, disk.device)
+        hourly_bytes = usage.archive.hourly_bytes if host.has_repository and host.archives_wal else 0
+        demand = Demand(
+            database_bytes,
+            count_needed_bytes(storage, disk.device) - growth_bytes,
+            holds_data=storage.data is not None and storage.data.device == disk.device,
+            archives_wal=host.archives_wal,
+            download_bytes=hourly_bytes * host.every_seconds // HOUR_SECONDS,
+            margin_bytes=count_margin_bytes(disk.size or 0) if host.is_default else 0,
+            is_only_voter=turn_count == 1,
         )
+        turn_seconds = host.every_seconds * turn_count / len(names.intersection(usage.members) | {host.name})
+        working_bytes = demand.snapshot_needs.verified + growth_bytes
+        forecasts.append(Forecast(host, disk.path, disk.free, database_bytes, turn_seconds, working_bytes, usage))
     return forecasts
 
 
@@ -117,7 +151,8 @@ def diagnose_forecasts(forecasts: t.Sequence[Forecast]) -> t.Iterator[Problem]:
         host = forecast.host
         if not forecast.fits(host.keep_seconds, has_repository=host.has_repository):
             found = finding(CODE, host.name, _describe_demand(forecast))
-            yield dataclasses.replace(found, remedy=f"{found.remedy}{_describe_alternatives(forecast, forecasts)}")
+            alternatives, deletion = _describe_alternatives(forecast, forecasts), _advise_deletion(forecast)
+            yield dataclasses.replace(found, remedy=f"{found.remedy}{alternatives}{deletion}")
 
 
 def note_early_deletions(forecasts: t.Iterable[Forecast]) -> t.Iterator[str]:
@@ -152,12 +187,16 @@ def _describe_demand(forecast: Forecast) -> str:
     """Return the available and the needed space, with the parts of the needed space."""
     host = forecast.host
     count = forecast.count_kept_snapshots(host.keep_seconds, has_repository=host.has_repository)
+    snapshot_bytes = forecast.predict_snapshot_bytes(host.keep_seconds, has_repository=host.has_repository)
     archive_bytes = forecast.predict_archive_bytes(host.keep_seconds)
     needed_bytes = forecast.count_needed_bytes(host.keep_seconds, has_repository=host.has_repository)
+    users = "etcd, other programs" if host.is_default else "etcd"
     parts = [
-        f"{count} snapshot{'' if count == 1 else 's'} of {format_size(forecast.database_bytes)}",
+        f"{count} snapshots of {format_size(forecast.database_bytes)}"
+        if snapshot_bytes == count * forecast.database_bytes
+        else f"{format_size(snapshot_bytes)} for snapshots, until the present snapshots have expired",
         *([f"{format_size(archive_bytes)} for the WAL archive"] if archive_bytes else []),
-        f"and {format_size(forecast.working_bytes)} to stay free for etcd and the next backup",
+        f"and {format_size(forecast.working_bytes)} to stay free for {users}, the next backup and a restore",
     ]
     return (
         f"{forecast.directory} has room for {format_size(forecast.available_bytes)}, and needs "
@@ -181,5 +220,11 @@ def _describe_alternatives(forecast: Forecast, everyone: t.Sequence[Forecast]) -
     longest_seconds = next(fitting, 0)
     ways = [f"shorten etcd_backup_keep to {format_duration(longest_seconds)}"] if longest_seconds else []
     if all(each.fits(each.host.keep_seconds, has_repository=True) for each in everyone):
-        ways.append("set etcd_backup_restic, so that a repository keeps the older snapshots")
+        variables = "etcd_backup_restic and etcd_backup_every" if forecast.host.is_default else "etcd_backup_restic"
+        ways.append(f"set {variables}, so that a repository keeps the older snapshots")
     return f" You can also {', or '.join(ways)}." if ways else ""
+
+
+def _advise_deletion(forecast: Forecast) -> str:
+    """Return a sentence that names the files to delete if the next snapshot lacks room, or an empty string."""
+    return forecast.usage.advise_deletion(forecast.directory, forecast.working_bytes - forecast.free_bytes)

@@ -92,5 +92,5 @@ def describe_present_storage(host: ObservedHost, database_bytes: int) -> Storage
         named_files=locate_named_files(host, host.environment or {}, host.files.unit or ""),
         is_service=unit is not None,
         backups=host.internal.backup_disk,
-        backup_bytes=host.internal.backup_usage.total_bytes,
+        backup_usage=host.internal.backup_usage,
     )

@@ -15,6 +15,8 @@ class FakeDisk:
     """The result of ``shutil.disk_usage`` for every path."""
 
     free: int = 1 << 40
+    total: int = 1 << 40
+    used: int = 0
 
 
 def write_script(path: Path, body: str) -> Path:

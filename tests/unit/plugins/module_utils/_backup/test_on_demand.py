@@ -10,30 +10,36 @@ import dataclasses
 import json
 import os
 import tempfile
+import time
 import typing as t
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup import on_demand
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.on_demand import (
     BackupRequest,
+    take_and_prune,
     take_backup,
     verify_backup_is_possible,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import NotMounted
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
+    Snapshot,
     SnapshotError,
     list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import FakeStore
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import ENVIRONMENT, PlainRestic
-from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY
+from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY, FakePrograms, write
 
 
 @pytest.fixture
@@ -121,3 +127,34 @@ def test_check_mode_reports_what_prevents_a_backup(
     os.chmod(os.path.dirname(asked.path), 0o777)
     with pytest.raises(Refused, match="chmod go-w"):
         check(moment="115")
+
+
+def test_a_shorter_time_to_keep_frees_a_full_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    now = time.time()
+    for days in range(1, 6):
+        write(tmp_path, now - days * DAY, cluster_id="ff")
+
+    def take_snapshot(*_arguments: object, **_options: t.Any) -> Snapshot:
+        if len(list_local_snapshots(str(tmp_path))) >= 5:
+            raise SnapshotError("The disk is full.", remedy=NO_SPACE_REMEDY)
+        return write(tmp_path, now, cluster_id="ff")
+
+    monkeypatch.setattr(on_demand, "take_verified_snapshot", take_snapshot)
+    with pytest.raises(SnapshotError, match="etcd_backup_keep"):
+        take_and_prune(BackupRequest(str(tmp_path), "etcd", keep_seconds=int(7 * DAY)), FakePrograms(1, {}))
+    assert len(list_local_snapshots(str(tmp_path))) == 5
+    take_and_prune(BackupRequest(str(tmp_path), "etcd", keep_seconds=int(2.5 * DAY)), FakePrograms(1, {}))
+    assert [round((now - each.time) / DAY) for each in list_local_snapshots(str(tmp_path))] == [0, 1, 2]
+
+
+@pytest.mark.parametrize(("keep", "remedy"), [(0, NO_SPACE_REMEDY), (60, "")], ids=["no retention", "other failure"])
+def test_a_failed_snapshot_removes_nothing_unless_pruning_can_help(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, keep: int, remedy: str
+) -> None:
+    for day in range(3):
+        write(tmp_path, day * DAY, cluster_id="ff")
+    take_snapshot = mock.Mock(side_effect=SnapshotError("failure", remedy=remedy))
+    monkeypatch.setattr(on_demand, "take_verified_snapshot", take_snapshot)
+    with pytest.raises(SnapshotError):
+        take_and_prune(BackupRequest(str(tmp_path), "etcd", keep_seconds=keep), FakePrograms(1, {}))
+    assert (len(list_local_snapshots(str(tmp_path))), take_snapshot.call_count) == (3, 1)

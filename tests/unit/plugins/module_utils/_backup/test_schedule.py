@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
 import os
@@ -32,6 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule 
     compute_digests,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import parse
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import (
     DEFAULT_PYTHON,
     VERSION,
@@ -488,3 +490,45 @@ def test_a_new_repository_gets_a_snapshot_without_an_archiver(
     environment = f"RESTIC_REPOSITORY={location}\nRESTIC_PASSWORD=other\n"
     schedule.write({**FILES, **archiver, "environment": environment}, check_mode=False)
     assert systemd.verbs.count("start") == starts
+
+
+DEFAULT = {**FILES, "config": BackupConfig("etcd", is_default=True).render()}
+WITH_REPOSITORY = {
+    **FILES,
+    "environment": f'{UNIT}RESTIC_REPOSITORY="/srv"\nRESTIC_PASSWORD="a $b"\nETCDCTL_PASSWORD="c"\n',
+}
+
+
+@pytest.mark.parametrize("kill_at", [0, 1, 2])
+def test_a_new_default_schedule_takes_a_snapshot_at_once(tmp_path: Path, systemd: FakeSystemd, kill_at: int) -> None:
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+    systemd.kill_at = kill_at
+    with contextlib.suppress(Killed):
+        schedule.write(DEFAULT, check_mode=False)
+    systemd.kill_at = 0
+    schedule.write(DEFAULT, check_mode=False)
+    assert "start" in systemd.verbs
+    systemd.verbs.clear()
+    assert schedule.write({**DEFAULT, "environment": "new login"}, check_mode=False)
+    assert "start" not in systemd.verbs
+
+
+@pytest.mark.parametrize("files", [{}, DEFAULT, FILES], ids=["ended", "default", "no repository"])
+def test_the_password_of_a_dropped_repository_is_kept(
+    tmp_path: Path, systemd: FakeSystemd, files: dict[str, str]
+) -> None:
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+    schedule.write(WITH_REPOSITORY, check_mode=False)
+    schedule.write({**WITH_REPOSITORY, "config": "other"}, check_mode=False)
+    assert schedule.set_repository_aside(files, check_mode=True)
+    assert not list(tmp_path.glob("backup.env.*"))
+    if files:
+        schedule.write(files, check_mode=False)
+    else:
+        for _interrupted_run in range(2):
+            schedule.set_repository_aside(files, check_mode=False)
+        schedule.remove()
+    (kept,) = tmp_path.glob("backup.env.removed-*")
+    assert parse(kept.read_text()) == {"RESTIC_REPOSITORY": "/srv", "RESTIC_PASSWORD": "a $b"}
+    assert stat.S_IMODE(kept.stat().st_mode) == 0o600
+    assert schedule.set_repository_aside(files, check_mode=False) == []

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import disks
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.disks import observe_disks
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import parse_mountinfo
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.mounts import Mount, parse_mountinfo
 
 ROOT_MOUNT = "1 0 0:999 / / rw shared:1 - ext4 /dev/sda1 rw"
 
@@ -83,3 +83,14 @@ def test_a_file_system_that_is_not_mounted_is_unknown(tmp_path: Path, monkeypatc
 def test_a_directory_that_cannot_be_examined_is_unknown(tmp_path: Path) -> None:
     (tmp_path / "loop").symlink_to("loop")
     assert observe_disks([str(tmp_path / "loop" / "data"), "relative"]) == ()
+
+
+def test_the_datasets_of_a_zfs_pool_share_their_space(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    sources = {"data": "tank/etcd", "backups": "tank/backups/etcd", "other": "tank2"}
+    mounts = []
+    for number, (name, source) in enumerate(sources.items()):
+        (tmp_path / name).mkdir()
+        mounts.append(Mount(f"0:{number}", "/", str(tmp_path / name), "zfs", source))
+    monkeypatch.setattr(f"{observe_disks.__module__}.read_mounts", lambda: mounts)
+    data, backups, other = observe_disks(str(tmp_path / name) for name in sources)
+    assert data.device == backups.device != other.device

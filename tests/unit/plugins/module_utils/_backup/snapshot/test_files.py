@@ -18,16 +18,15 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.retention import minimum_to_keep
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.database import measure_database
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import LOCK, lock_backup_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     DamagedBackup,
     SnapshotError,
     list_local_snapshots,
-    minimum_to_keep,
     move_snapshot_into,
     pack_snapshot,
-    prune,
     safe_file_name,
     verify,
 )
@@ -38,6 +37,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fak
     ArchivedMember,
     write_data_dir,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.expiry import prune
 from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY, write
 
 
@@ -51,7 +51,7 @@ def test_old_snapshots_are_removed_but_never_the_newest_nor_the_last_proven(tmp_
 
 def test_a_clock_that_is_far_ahead_removes_no_more_than_usual(tmp_path: Path) -> None:
     taken = [write(tmp_path, day * DAY) for day in range(9)]
-    assert prune(str(tmp_path), taken[-1], 7 * DAY, 9000 * DAY, 7) == [
+    assert prune(str(tmp_path), taken[-1], 7 * DAY, 9000 * DAY, DAY) == [
         snapshot.path for snapshot in reversed(taken[:2])
     ]
 

@@ -10,13 +10,17 @@ import dataclasses
 import json
 import os
 import shutil
+import time
 import typing as t
+from pathlib import Path
 from unittest import mock
 
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.disk_usage import measure_backups, measure_file
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.on_demand import BackupRequest, take_and_prune
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import reserve, room, scheduled
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import lock_backup_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     PARTIAL,
     Snapshot,
@@ -25,9 +29,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import LastTurn, write_last_turn
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.unprivileged import Scratch
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive import archiver
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import pieces_to_replay
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig, UnmanagedServer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, Branch, Position
@@ -58,15 +62,19 @@ class Host:
         self.config = BackupConfig("etcd", "", str(self.config_dir), self.directory, "", DAY, 7 * DAY)
         (self.config_dir / "etcd.env").write_text(f'ETCD_DATA_DIR="{self.config_dir}/data"\n')
         clock.now = NOW
+        self.clock_error_seconds = 0
+        patch.setattr(time, "time", lambda: clock.now + self.clock_error_seconds)
+        patch.setattr(scheduled, "scheduled_binaries", lambda _config: etcd.binaries)
         self.capacity_bytes = 1 << 40
         self.snapshot_bytes = 0
+        self.counted_files = "*.db"
         patch.setattr(shutil, "disk_usage", lambda _path: FakeDisk(self.capacity_bytes - self._count_used_bytes()))
 
     def configure(self, **settings: t.Any) -> None:
         self.config = dataclasses.replace(self.config, **settings)
 
     def _count_used_bytes(self) -> int:
-        return sum(measure_file(str(path)) for path in self.archived.backups.glob("*.db"))
+        return sum(measure_file(str(path)) for path in self.archived.backups.glob(self.counted_files))
 
     def add(self, *ages_in_days: float, is_stored: bool = False, **description: t.Any) -> list[Snapshot]:
         """Add verified snapshots with these ages."""
@@ -82,7 +90,14 @@ class Host:
 
     def take(self) -> Snapshot:
         """Take a scheduled snapshot as the only member with a turn, which keeps seven snapshots whatever their age."""
-        return scheduled.take_with_retention(self.config, self.etcd.binaries, 1)
+        seen = Cluster(self.etcd.binaries)
+        seen.voters = 1
+        return scheduled.take_with_retention(self.config, self.etcd.binaries, seen)
+
+    def tidy(self) -> None:
+        """Apply the rules between two turns."""
+        write_last_turn(self.config, LastTurn("c1", 1, DATABASE))
+        scheduled.tidy_directory(self.config)
 
     def try_to_take(self) -> Snapshot | None:
         try:
@@ -153,9 +168,9 @@ def test_a_backup_that_a_user_starts_keeps_its_limits_and_deletes_nothing_early(
     host.add(3, 2, 1, is_stored=True)
     host.leave_free(DATABASE + 160 * MIB, less_snapshots=1)
     with pytest.raises(SnapshotError):
-        scheduled.take_and_prune(host.etcd.binaries, host.directory, "etcd", 7 * DAY)
+        take_and_prune(BackupRequest(host.directory, "etcd", keep_seconds=7 * DAY), host.etcd.binaries)
     host.leave_free(2 * DATABASE + 160 * MIB + 1)
-    assert scheduled.take_and_prune(host.etcd.binaries, host.directory, "etcd", 7 * DAY)[0].proven
+    assert take_and_prune(BackupRequest(host.directory, "etcd", keep_seconds=7 * DAY), host.etcd.binaries)[0].proven
     assert host.ages == [0, 1, 2, 3]
 
 
@@ -219,7 +234,7 @@ def test_the_largest_database_of_the_cluster_counts_for_the_archiver_too(host: H
     statuses = [{"Status": {"dbSize": size}} for size in (DATABASE, 9 * MIB)]
     seen = Cluster(host.etcd.binaries)
     with mock.patch.object(host.etcd.binaries, "run_etcdctl", return_value=statuses):
-        needs = room.make_room(host.config, None, seen)
+        needs = room.make_room_for_snapshot(host.config, None, seen, mock.Mock())
     assert needs.unverified == UNVERIFIED + 16 * MIB
     assert reserve.measure_reserve(host.config, host.directory) == RESERVE + 8 * MIB
 
@@ -238,7 +253,7 @@ def test_a_test_restore_outside_a_share_leaves_the_space_of_etcd(
     host: Host, monkeypatch: pytest.MonkeyPatch, spare_bytes: int, is_verified: bool
 ) -> None:
     use_devices(monkeypatch, backups="share", scratch="a", data="a", wal="a")
-    monkeypatch.setattr(room, "probe_scratch", lambda *_arguments: Scratch("/scratch", copies_snapshots=True))
+    monkeypatch.setattr(reserve, "probe_scratch", lambda *_arguments: Scratch("/scratch", copies_snapshots=True))
     scratch = FakeDisk(2 * DATABASE + 160 * MIB + RESERVE + spare_bytes)
     monkeypatch.setattr(shutil, "disk_usage", lambda path: scratch if path == "/scratch" else FakeDisk())
     assert host.take().proven == is_verified
@@ -248,7 +263,7 @@ def test_a_test_restore_outside_a_share_leaves_the_space_of_etcd(
 def test_the_copy_for_a_test_restore_without_acls_leaves_the_space_of_etcd(
     host: Host, monkeypatch: pytest.MonkeyPatch, spare_bytes: int, is_verified: bool
 ) -> None:
-    monkeypatch.setattr(room, "probe_scratch", lambda *_arguments: Scratch(host.directory, copies_snapshots=True))
+    monkeypatch.setattr(reserve, "probe_scratch", lambda *_arguments: Scratch(host.directory, copies_snapshots=True))
     host.leave_free(VERIFIED + DATABASE + spare_bytes)
     assert host.take().proven == is_verified
 
@@ -274,7 +289,7 @@ def test_a_repository_on_the_disk_of_the_member_leaves_the_space_of_etcd(
     assert len(repository.entries) == 2
 
 
-def test_the_configuration_of_an_earlier_release_works(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_configuration_of_an_earlier_release_works(host: Host) -> None:
     """The tool only relies on the settings that it has always needed."""
     released = {
         "cluster": "etcd",
@@ -285,7 +300,6 @@ def test_the_configuration_of_an_earlier_release_works(host: Host, monkeypatch: 
         "offset": 0,
     }
     (host.config_dir / "backup.json").write_text(json.dumps(released))
-    monkeypatch.setattr(scheduled, "scheduled_binaries", lambda *_arguments: host.etcd.binaries)
     host.add(9, 8, 1)
     host.leave_free(VERIFIED, less_snapshots=1)
     host.clock.now = NOW + 2 * DAY  # the turn of this member
@@ -314,7 +328,7 @@ def test_expired_snapshots_are_deleted_without_a_repository(host: Host) -> None:
     assert (host.ages, list_deleted_snapshots(host.directory)) == ([0, 5, 6, 7.5], ())
 
 
-def test_a_snapshot_that_is_not_stored_stays_until_it_expires(host: Host, repository: PlainRestic) -> None:
+def test_stored_snapshots_are_deleted_before_any_snapshot_is_uploaded(host: Host, repository: PlainRestic) -> None:
     host.add(8, 5, 3)
     host.add(4, 2, 1, is_stored=True)
     host.leave_free(VERIFIED, less_snapshots=3)
@@ -337,11 +351,11 @@ def test_room_is_made_for_the_snapshot_alone_if_no_verification_can_fit(host: Ho
 
 
 def test_room_is_left_for_the_wal_archive(host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch) -> None:
-    """On a disk of its own, the archiver needs more free space than the verification of a small snapshot."""
+    """On a disk of its own, a piece and a replay need more free space than the verification of a small snapshot."""
     use_devices(monkeypatch, backups="a", data="b", wal="b")
     host.configure(log_every_seconds=60)
     host.add(3, 2, 1, is_stored=True)
-    host.leave_free(DATABASE + 256 * MIB, less_snapshots=1)
+    host.leave_free(2 * DATABASE + 336 * MIB, less_snapshots=1)
     host.take()
     assert host.ages == [0, 1, 2]
 
@@ -385,6 +399,15 @@ def change_entries(**fields: t.Any) -> t.Callable[[PlainRestic, pytest.MonkeyPat
     return change
 
 
+def change_stored_files(repository: PlainRestic, change: t.Callable[[Path], None]) -> None:
+    for path in repository._directory.rglob("*.db"):
+        change(path)
+
+
+def reject_uploads(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Restic, "_add_entry", mock.Mock(side_effect=SnapshotError("no space left on device")))
+
+
 DOUBTS: dict[str, t.Callable[[PlainRestic, pytest.MonkeyPatch], None]] = {
     "no answer": fail_to_list,
     "unreadable entry": lambda restic, _patch: setattr(restic, "warnings", "could not load snapshot 0123abcd: damaged"),
@@ -395,7 +418,8 @@ DOUBTS: dict[str, t.Callable[[PlainRestic, pytest.MonkeyPatch], None]] = {
     "a copy of the cluster": change_entries(tags=["quorum.etcd", "cluster=c2", "cluster=c1"]),
     "a clone with other data": change_entries(excludes=["quorum.etcd.state=99_0_99"]),
     "an early release": change_entries(tags=["quorum.etcd"]),
-    "only the description": change_entries(summary={"total_bytes_processed": 300}),
+    "only the description": lambda restic, _patch: change_stored_files(restic, os.unlink),
+    "shortened by a repair": lambda restic, _patch: change_stored_files(restic, lambda path: os.truncate(path, 0)),
 }
 
 
@@ -406,7 +430,142 @@ def test_nothing_is_deleted_early_without_proof_from_the_repository(
     host.add(3, 2, 1, is_stored=True)
     host.leave_free(UNVERIFIED, less_snapshots=1)
     DOUBTS[doubt](repository, monkeypatch)
+    reject_uploads(monkeypatch)
     assert (host.try_to_take(), host.ages) == (None, [1, 2, 3])
+
+
+@pytest.mark.parametrize("doubt", ["emptied since the upload", "only the description", "shortened by a repair"])
+def test_a_snapshot_that_the_repository_lacks_is_uploaded_when_its_room_is_needed(
+    host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch, doubt: str
+) -> None:
+    oldest = host.add(4, 3, 2, 1, is_stored=True)[:2]
+    contents = [Path(snapshot.path).read_bytes() for snapshot in oldest]
+    DOUBTS[doubt](repository, monkeypatch)
+    host.leave_free(VERIFIED, less_snapshots=2)
+    assert (host.take().proven, host.ages) == (True, [0, 1, 2])
+    stored = [repository._list_files(entry["id"])[entry["paths"][0]] for entry in repository.entries[-2:]]
+    assert sorted(file.read_bytes() for file in stored) == sorted(contents)
+
+
+def test_a_new_repository_is_created_although_no_snapshot_has_room(
+    host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    list_entries = Restic.list_entries
+
+    def list_if_created(restic: Restic) -> object:
+        if not repository.entries:
+            raise SnapshotError("unable to open config file")
+        return list_entries(restic)
+
+    monkeypatch.setattr(Restic, "list_entries", list_if_created)
+    host.add(3, 2, 1)
+    host.leave_free(UNVERIFIED, less_snapshots=1)
+    host.take()
+    assert (host.ages, len(repository.entries)) == ([0, 1, 2], 1)
+
+
+def test_no_restore_waits_for_an_upload(host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch) -> None:
+    add_entry = Restic._add_entry
+
+    def add_during_restore(restic: Restic, *words: str) -> None:
+        with lock_backup_directory(host.directory, waits=False):
+            add_entry(restic, *words)
+
+    monkeypatch.setattr(Restic, "_add_entry", add_during_restore)
+    host.add(3, 2, 1)
+    host.leave_free(VERIFIED, less_snapshots=1)
+    assert (host.take().proven, len(repository.entries)) == (True, 1)
+
+
+@pytest.mark.parametrize(("missing_count", "ages"), [(0, [1, 2, 3, 9]), (2, [1, 2]), (50, [1])])
+def test_a_member_that_is_short_of_space_does_not_wait_for_its_turn(
+    host: Host, repository: PlainRestic, missing_count: int, ages: list[int]
+) -> None:
+    host.add(9, 3, 2, 1, is_stored=True)
+    host.leave_free(RESERVE, less_snapshots=missing_count)
+    write_last_turn(host.config, LastTurn("c1", 1, DATABASE))
+    Path(host.config.path).write_text(host.config.render())
+    host.etcd.has_quorum = False
+    with pytest.raises(SnapshotError):
+        scheduled.main(host.config.path)
+    assert host.ages == ages
+
+
+def test_the_files_of_a_running_backup_cause_no_deletion(host: Host, repository: PlainRestic) -> None:
+    host.add(3, 2, 1, is_stored=True)
+    host.leave_free(0)
+    with lock_backup_directory(host.directory):
+        host.tidy()
+    assert host.ages == [1, 2, 3]
+
+
+def test_a_snapshot_leaves_room_for_a_restore(host: Host) -> None:
+    host.etcd.database_bytes = size = 500 * MIB
+    host.leave_free(3 * size + 320 * MIB - 1)
+    assert host.try_to_take() is None
+    host.leave_free(3 * size + 320 * MIB)
+    assert host.try_to_take()
+
+
+@pytest.mark.parametrize(
+    ("delay_seconds", "is_verified", "ages"),
+    [(8, True, [0, 1, 2]), (DAY, False, [0, 1, 2, 3])],
+    ids=["late", "never"],
+)
+def test_the_space_is_measured_after_each_deletion(
+    host: Host,
+    repository: PlainRestic,
+    monkeypatch: pytest.MonkeyPatch,
+    delay_seconds: int,
+    is_verified: bool,
+    ages: list[int],
+) -> None:
+    """ZFS shows free space late. A snapshot of the file system keeps the space of deleted files."""
+    host.add(4, 3, 2, 1, is_stored=True)
+    deleted_at: list[float] = []
+
+    def measure(_path: str) -> FakeDisk:
+        deleted_at.extend([host.clock.now] * (4 - len(deleted_at) - sum(age > 0.5 for age in host.ages)))
+        freed_count = sum(host.clock.now - moment >= delay_seconds for moment in deleted_at)
+        return FakeDisk(VERIFIED - (2 - freed_count) * host.snapshot_bytes)
+
+    monkeypatch.setattr(shutil, "disk_usage", measure)
+    assert (host.take().proven, [round(age) for age in host.ages]) == (is_verified, ages)
+
+
+def test_a_deletion_that_refills_the_reserved_blocks_has_freed_space(
+    host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    host.add(4, 3, 2, 1, is_stored=True)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: FakeDisk(0, used=host._count_used_bytes()))
+    host.tidy()
+    assert host.ages == [1]
+
+
+def test_a_snapshot_with_another_hard_link_is_not_deleted_for_room_but_counts_as_used(
+    host: Host, repository: PlainRestic
+) -> None:
+    os.link(host.add(3, 2, 1, is_stored=True)[0].path, host.config_dir / "link")
+    assert measure_backups(host.directory, "etcd", ["c1"]).snapshot_bytes == 3 * host.snapshot_bytes
+    host.leave_free(VERIFIED, less_snapshots=1)
+    assert (host.take().proven, host.ages) == (True, [0, 1, 3])
+
+
+@pytest.mark.parametrize("step", ["snapshot", "upload"])
+def test_a_full_repository_on_the_disk_of_the_member_is_pruned(
+    host: Host, repository: PlainRestic, monkeypatch: pytest.MonkeyPatch, step: str
+) -> None:
+    monkeypatch.setenv("RESTIC_REPOSITORY", str(host.config_dir))
+    for snapshot in host.add(4.5, 3.5, 2.5, is_stored=True):
+        os.unlink(snapshot.path)
+    (newest,) = host.add(1.5 if step == "snapshot" else 0)
+    host.configure(keep_seconds=DAY)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: FakeDisk(0 if repository.entries[1:] else VERIFIED))
+    if step == "snapshot":
+        assert host.take().proven
+    else:
+        scheduled.store(host.config, host.etcd.binaries, newest)
+        assert repository.entries[-1]["paths"][0] == newest.path
 
 
 def test_expired_snapshots_make_room_while_the_repository_is_down(
@@ -419,23 +578,52 @@ def test_expired_snapshots_make_room_while_the_repository_is_down(
     assert host.ages == [0, 2, 3]
 
 
-def test_after_a_jump_of_the_clock_only_the_oldest_snapshot_counts_as_expired(host: Host) -> None:
+@pytest.mark.parametrize("jump_days", [5, 365])
+def test_a_jump_of_the_clock_expires_no_snapshot_on_a_full_disk(host: Host, jump_days: int) -> None:
     host.add(4, 3, 2, 1)
-    host.leave_free(0)
-    assert host.try_to_take() is None  # an attempt before the jump does not cover the gap
-    host.clock.now = NOW + 365 * DAY
-    host.leave_free(UNVERIFIED, less_snapshots=2)
-    assert (host.try_to_take(), host.ages) == (None, [1, 2, 3, 4])
+    host.tidy()
+    host.clock_error_seconds = jump_days * DAY
     host.leave_free(UNVERIFIED, less_snapshots=1)
+    assert (host.try_to_take(), host.ages) == (None, [1, 2, 3, 4])
+    host.clock.now += 3.5 * DAY
     host.take()
-    assert host.ages == [-365, 1, 2, 3]
+    assert host.ages[1:] == [1, 2, 3]
+
+
+@pytest.mark.parametrize("jump_days", [-365, -3, 5, 365])
+def test_a_snapshot_from_a_wrong_clock_expires_on_time(host: Host, jump_days: int) -> None:
+    host.configure(every_seconds=7 * DAY)
+    host.tidy()
+    host.clock_error_seconds = jump_days * DAY
+    wrong = host.take()
+    host.clock_error_seconds, existed = 0, []
+    for _turn in range(4):
+        host.clock.now += 2 * DAY + 1000
+        host.take()
+        existed.append(os.path.exists(wrong.path))
+    assert existed == [True, True, True, False]
+
+
+def test_a_backup_on_request_does_not_trust_a_jump_of_the_clock(host: Host) -> None:
+    host.add(6, 5, 4, 1)
+    host.tidy()
+    host.clock_error_seconds = 5 * DAY
+    request = BackupRequest(host.directory, "etcd", str(host.config_dir), keep_seconds=7 * DAY)
+    assert take_and_prune(request, host.etcd.binaries)[1] == []
+
+
+def test_a_host_that_was_stuck_without_a_record_of_its_clock_recovers(host: Host) -> None:
+    host.add(24, 23, 22, 21)
+    host.leave_free(UNVERIFIED, less_snapshots=2)
+    host.take()
+    assert host.ages == [0, 21, 22]
 
 
 @pytest.mark.parametrize("keep_days", [7, 1], ids=["same retention", "shortened retention"])
 def test_snapshots_that_have_failed_for_long_are_no_jump_of_the_clock(host: Host, keep_days: int) -> None:
     host.configure(every_seconds=HOUR)
     host.add(0.4, 0.3, 0.2, 0.1)
-    host.leave_free(0)
+    host.leave_free(RESERVE)
     for day in range(keep_days + 2):
         host.clock.now = NOW + day * DAY
         assert host.try_to_take() is None
@@ -443,27 +631,6 @@ def test_snapshots_that_have_failed_for_long_are_no_jump_of_the_clock(host: Host
     host.leave_free(UNVERIFIED, less_snapshots=2)
     host.take()
     assert host.ages == [-keep_days - 1, 0.1, 0.2]
-
-
-@pytest.mark.parametrize("way", ["delete", "wait"])
-def test_a_host_that_was_stuck_without_a_record_says_why_and_recovers(host: Host, way: str) -> None:
-    oldest = host.add(24, 23, 22, 21)[:2]
-    host.leave_free(UNVERIFIED, less_snapshots=2)
-
-    def delete() -> None:
-        for snapshot in oldest:
-            os.unlink(snapshot.path)
-        host.take()
-
-    def wait() -> None:
-        for _day in range(7):
-            host.clock.now += DAY
-            assert host.try_to_take() is None
-        host.clock.now += DAY
-        host.take()
-
-    tried(host.take, {"delete": delete, "wait": wait}[way], mentions=["clock", "etcd_backup_keep"])
-    assert host.ages[1:] == [21, 22]
 
 
 @pytest.mark.parametrize(
@@ -505,6 +672,7 @@ def test_a_copy_does_not_delete_the_snapshots_of_its_original(host: Host, reposi
 
 def archive_days(host: Host, day_count: int) -> None:
     """Archive a piece with a raft snapshot, and take a stored snapshot, on each of the last days."""
+    host.configure(log_every_seconds=60)
     for age in range(day_count, 0, -1):
         for moment in (NOW - age * DAY - 20, NOW - age * DAY - 10):
             host.archived.put_times(moment - 1)
@@ -514,7 +682,7 @@ def archive_days(host: Host, day_count: int) -> None:
 
 def list_replayable_ages(host: Host) -> list[int]:
     """Prune the WAL archive, and return the ages of the snapshots of ``archive_days`` on which it can be replayed."""
-    archiver.remove_outdated(host.config, host.clock.now)
+    host.tidy()
     last_index, pieces = len(host.archived.entries), host.archived.chain.pieces
     return [age for age in range(1, 20) if pieces_to_replay(pieces, last_index - 2 * (age - 1))]
 
@@ -530,28 +698,50 @@ def test_the_wal_archive_stays_for_the_whole_retention_without_local_snapshots(
 
 
 @pytest.mark.parametrize("jump_days", [0, 5, 365])
-def test_a_jump_of_the_clock_does_not_shorten_the_wal_archive_for_deleted_snapshots(
+def test_a_jump_of_the_clock_shortens_neither_the_wal_archive_nor_the_repository(
     host: Host, repository: PlainRestic, jump_days: int
 ) -> None:
     archive_days(host, 6)
     host.leave_free(VERIFIED, less_snapshots=5)
-    host.take()
+    newest = host.take()
     assert host.ages == [0, 1]
-    host.clock.now += jump_days * DAY
+    host.clock_error_seconds = jump_days * DAY
+    host.leave_free(0)
+    assert host.try_to_take() is None
     assert list_replayable_ages(host) == [1, 2, 3, 4, 5, 6]
-    assert archiver._expired_before(host.config, host.clock.now) <= NOW - 6 * DAY
+    later = dataclasses.replace(newest, time=time.time())
+    assert later.time - room.count_stored_seconds(host.config, later) == NOW - 7 * DAY
 
 
-def test_the_descriptions_of_deleted_snapshots_expire_like_snapshots(host: Host, repository: PlainRestic) -> None:
-    archive_days(host, 6)
-    host.leave_free(VERIFIED, less_snapshots=5)
+def test_a_snapshot_that_stays_only_because_it_is_verified_does_not_hold_the_wal_archive(
+    host: Host, repository: PlainRestic
+) -> None:
+    archive_days(host, 12)
+    for snapshot in list_local_snapshots(host.directory)[:-1]:
+        os.unlink(snapshot.path)
+    host.add(2, 1, proven=False)
+    host.configure(keep_seconds=2 * DAY)
+    assert (list_replayable_ages(host), host.ages) == ([1, 2, 3], [1, 2, 12])
+
+
+def test_the_newest_snapshot_holds_the_wal_archive_until_the_next_snapshot_needs_the_room(
+    host: Host, repository: PlainRestic
+) -> None:
+    archive_days(host, 12)
+    for snapshot in list_local_snapshots(host.directory)[:-1]:
+        os.unlink(snapshot.path)
+    assert list_replayable_ages(host)[-1] == 12
+    host.counted_files = "**/*.gz"
+    host.leave_free(VERIFIED - 2)
+    assert host.take().proven
+    assert list_replayable_ages(host)[-1] == 8
+
+
+def test_a_description_without_its_snapshot_expires(host: Host) -> None:
+    for snapshot in host.add(8, 6):
+        os.unlink(snapshot.path)
     host.take()
-    host.leave_free(1 << 40)
-    for day in (1, 2, 3):
-        host.clock.now = NOW + day * DAY
-        host.take()
-    assert [(NOW - each.time) / DAY for each in list_deleted_snapshots(host.directory)] == [2, 3, 4]
-    assert list_replayable_ages(host) == [1, 2, 3, 4, 5]
+    assert [(NOW - each.time) / DAY for each in list_deleted_snapshots(host.directory)] == [6]
 
 
 def test_a_wal_archive_that_fills_the_disk_still_expires(host: Host, repository: PlainRestic) -> None:
@@ -562,6 +752,65 @@ def test_a_wal_archive_that_fills_the_disk_still_expires(host: Host, repository:
     host.clock.now += 4 * DAY
     assert host.try_to_take() is None
     assert list_replayable_ages(host) == [1, 2, 3, 4]
+
+
+# The default schedule
+
+
+@pytest.fixture
+def default(host: Host, monkeypatch: pytest.MonkeyPatch) -> Host:
+    """Return a host with the default schedule, whose member has the first turn in every third period."""
+    host.configure(is_default=True)
+    Path(host.config.path).write_text(host.config.render())
+    monkeypatch.setattr(time, "sleep", lambda _seconds: None)
+    return host
+
+
+def test_each_voter_takes_a_first_snapshot_and_then_waits_for_its_turn(default: Host) -> None:
+    default.add(0.5)
+    for day in range(6):
+        default.clock.now = NOW + day * DAY
+        scheduled.main(default.config.path)
+    assert default.ages == [-5, -2, 0, 0.5]
+
+
+def test_the_default_schedule_expires_only_its_own_snapshots(default: Host) -> None:
+    (taken,) = default.add(30)
+    for suffix in ("", ".json"):  # etcd's default name for a member
+        os.rename(taken.path + suffix, taken.path.replace("-n1.db", "-default.db") + suffix)
+    default.add(20, 10)
+    for day in range(10):
+        default.clock.now = NOW + day * DAY
+        default.take()
+    assert default.ages == [-9, -8, -7, -6, -5, -4, -3, -2, 10, 20, 30]
+    default.leave_free(0)
+    default.clock.now += 30 * DAY
+    default.tidy()
+    assert default.ages == [-9, 10, 20, 30]
+
+
+def test_the_default_schedule_never_uploads(default: Host, repository: PlainRestic) -> None:
+    for day in range(0, 9, 2):
+        default.clock.now = NOW + day * DAY
+        scheduled.main(default.config.path)
+    default.leave_free(0)
+    default.tidy()
+    assert (bool(default.ages), repository.calls) == (True, [])
+
+
+@pytest.mark.parametrize(("size_gib", "margin_gib"), [(10, 2), (100, 5)])
+def test_the_margin_of_the_default_schedule_prevents_a_snapshot_but_deletes_none(
+    default: Host, monkeypatch: pytest.MonkeyPatch, size_gib: int, margin_gib: int
+) -> None:
+    for day in range(3):
+        default.clock.now = NOW + day * DAY
+        default.take()
+    default.clock.now += 30 * DAY
+    disk = FakeDisk(UNVERIFIED + (margin_gib << 30) - 1, total=size_gib << 30)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: disk)
+    assert (default.try_to_take(), default.ages) == (None, [-2, -1, 0])
+    disk.free += 1
+    assert default.try_to_take()
 
 
 # Measurements
@@ -576,14 +825,20 @@ def test_the_usage_separates_clusters_and_includes_a_running_backup(host: Host) 
     assert dataclasses.astuple(usage)[:3] == (2 * host.snapshot_bytes, 2 * host.snapshot_bytes, ("n2",))
 
 
-@pytest.mark.parametrize(("blocks_by_hour", "hourly_blocks"), [([9, 9, 9], 0), ([1, 50, 2, 2], 2), ([1, 50, 0, 0], 0)])
+@pytest.mark.parametrize(
+    ("blocks_by_hour", "hourly_blocks"), [([9, 9, 9, 9], 0), ([1, 50, 2, 2, 1], 2), ([1, 50, 0, 0, 1], 0)]
+)
 def test_the_growth_of_the_wal_archive_ignores_a_single_import(
     host: Host, blocks_by_hour: list[int], hourly_blocks: int
 ) -> None:
     archive, block_bytes = host.archived.backups / "etcd.log", 65536
     archive.mkdir()
     for age, blocks in enumerate(reversed(blocks_by_hour), 1):
-        (archive / str(age)).write_bytes(os.urandom(blocks * block_bytes))
-        os.utime(archive / str(age), (NOW - age * HOUR, NOW - age * HOUR))
+        (archive / f"{age}.gz").write_bytes(os.urandom(blocks * block_bytes))
+        os.utime(archive / f"{age}.gz", (NOW - age * HOUR, NOW - age * HOUR))
     measured = dataclasses.astuple(measure_backups(host.directory, "etcd", []).archive)
-    assert measured == (sum(blocks_by_hour) * block_bytes, len(blocks_by_hour) * HOUR, hourly_blocks * block_bytes)
+    assert measured == (
+        sum(blocks_by_hour) * block_bytes,
+        (len(blocks_by_hour) - 1) * HOUR,
+        hourly_blocks * block_bytes,
+    )

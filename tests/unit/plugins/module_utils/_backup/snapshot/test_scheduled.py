@@ -7,11 +7,9 @@
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import json
 import re
 import subprocess
-import time
 import typing as t
 from pathlib import Path
 from unittest import mock
@@ -24,7 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     SnapshotError,
     list_local_snapshots,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_SPACE_REMEDY
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
@@ -115,25 +113,6 @@ def test_slow_uploads_do_not_keep_an_old_schedule_running(
     assert len(taken) == 2
 
 
-def test_a_shorter_time_to_keep_frees_a_full_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    now = time.time()
-    for days in range(1, 6):
-        write(tmp_path, now - days * DAY, cluster_id="ff")
-
-    def take(*_arguments: object, **_options: t.Any) -> Snapshot:
-        if len(list_local_snapshots(str(tmp_path))) >= 5:
-            raise SnapshotError("The disk is full.", remedy=NO_SPACE_REMEDY)
-        return write(tmp_path, now, cluster_id="ff")
-
-    monkeypatch.setattr(scheduled, "take_verified_snapshot", take)
-    config = BackupConfig(cluster="etcd", metrics_dir="", directory=str(tmp_path), every_seconds=DAY)
-    with pytest.raises(SnapshotError, match="etcd_backup_keep"):
-        scheduled.back_up(dataclasses.replace(config, keep_seconds=7 * DAY), FakePrograms(1, {}), 1)
-    assert len(list_local_snapshots(str(tmp_path))) == 5
-    scheduled.back_up(dataclasses.replace(config, keep_seconds=5 * DAY // 2), FakePrograms(1, {}), 1)
-    assert [round((now - each.time) / DAY) for each in list_local_snapshots(str(tmp_path))] == [0, 1, 2]
-
-
 def test_an_upload_that_ends_within_the_next_period_is_no_backlog(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], uploads: Uploads
 ) -> None:
@@ -203,22 +182,9 @@ def test_an_upload_ends_if_its_snapshot_was_removed(config_path: str, archived: 
     assert not list(tmp_path.glob("*.prom"))
 
 
-@pytest.mark.parametrize(("keep", "remedy"), [(0, NO_SPACE_REMEDY), (DAY, "")], ids=["no retention", "other failure"])
-def test_a_failed_snapshot_removes_nothing_unless_pruning_can_help(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, keep: float, remedy: str
-) -> None:
-    for day in range(3):
-        write(tmp_path, day * DAY, cluster_id="ff")
-    take = mock.Mock(side_effect=SnapshotError("failure", remedy=remedy))
-    monkeypatch.setattr(scheduled, "take_verified_snapshot", take)
-    with pytest.raises(SnapshotError):
-        scheduled.take_and_prune(FakePrograms(1, {}), str(tmp_path), "etcd", keep)
-    assert (len(list_local_snapshots(str(tmp_path))), take.call_count) == (3, 1)
-
-
 def test_a_base_snapshot_is_stored_in_the_repository_at_once(
     config_path: str, etcd: FakeEtcd, restic: PlainRestic, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("RESTIC_REPOSITORY", "plain")
-    scheduled.back_up(scheduled.load_config(config_path), etcd.binaries, 3)
+    scheduled.back_up(scheduled.load_config(config_path), etcd.binaries, Cluster(etcd.binaries))
     assert len(restic.entries) == 1

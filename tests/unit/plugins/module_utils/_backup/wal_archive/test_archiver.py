@@ -34,6 +34,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     list_local_snapshots,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import tidy_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import (
     note_path,
     read_proof,
@@ -49,8 +50,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.ar
     maintain_archive,
     next_period,
     read_applied,
-    remove,
-    remove_outdated,
     rotate_turn,
     write_archive_metrics,
 )
@@ -324,7 +323,8 @@ def test_a_cluster_without_writes_has_few_pieces(member: Member) -> None:
     former = replaced_pieces(str(member.backups), "etcd", 1100.0)
     assert {piece.number for piece in former} == {1}
     assert all(piece.until < 1100.0 for piece in former)
-    remove(former)
+    for piece in former:
+        os.unlink(piece.path)
     assert member.chains() == (chain,)
 
 
@@ -453,8 +453,8 @@ def test_old_pieces_are_removed_while_there_is_no_space(
         stopping.set()
         return True
 
-    def disk_usage(_path: str) -> mock.Mock:
-        return mock.Mock(free=added[0] + ((100 if os.path.exists(old.path) else 500) << 20))
+    def disk_usage(_path: str) -> FakeDisk:
+        return FakeDisk(free=added[0] + ((100 if os.path.exists(old.path) else 500) << 20))
 
     def without_old_snapshots() -> None:
         stopping.clear()
@@ -831,7 +831,8 @@ def test_pieces_that_are_removed_while_the_archiver_runs_are_a_gap(
     member: Member, tmp_path: Path, clock: FakeClock
 ) -> None:
     def remove_pieces() -> None:
-        remove(member.chains()[0].pieces)
+        for piece in member.chains()[0].pieces:
+            os.unlink(piece.path)
         clock.now += 60
 
     with pytest.raises(Gap):
@@ -856,8 +857,8 @@ def test_the_directories_of_a_member_come_from_the_configuration_or_else_from_it
         (tmp_path / name).mkdir(parents=True)
     (tmp_path / "etcd.env").write_text(f"ETCD_DATA_DIR={tmp_path}/set\n")
 
-    def directories(**names: str) -> list[str]:
-        server = UnmanagedServer(*(str(tmp_path / name) for name in names.values())) if names else None
+    def directories(data_dir: str = "", wal_dir: str = "") -> list[str]:
+        server = UnmanagedServer(str(tmp_path / data_dir), wal_dir and str(tmp_path / wal_dir)) if data_dir else None
         configured = BackupConfig(config_dir=str(tmp_path), server=server)
         return [os.path.relpath(path, tmp_path) for path in find_wal_and_snap_directories(configured)]
 
@@ -1096,16 +1097,20 @@ def test_a_stored_snapshot_from_before_the_archive_is_no_base(
     assert (proof, len(restic.entries)) == (RepositoryProof("plain", "c1", 300, 150, 150), 3)
 
 
-def test_maintenance_removes_outdated_and_replaced_pieces_with_their_directories(member: Member) -> None:
+def test_maintenance_removes_outdated_and_replaced_pieces_with_their_directories(
+    member: Member, clock: FakeClock
+) -> None:
     own = member.open()
     for _period in range(4):
         member.archive(own)
     configured = BackupConfig(
         "etcd", directory=str(member.backups), every_seconds=60, keep_seconds=3600, log_every_seconds=60
     )
-    remove_outdated(configured, 5000)
+    clock.now = 5000
+    tidy_directory(configured)
     assert len(list(member.backups.rglob("*.gz"))) == 2
-    remove_outdated(configured, 2 * DAY)
+    clock.now = 2 * DAY
+    tidy_directory(configured)
     assert os.listdir(member.backups / "etcd.log") == []
 
 
@@ -1153,7 +1158,7 @@ def test_only_a_full_disk_starts_a_cleanup_and_at_most_once_a_minute(
     monkeypatch: pytest.MonkeyPatch, clock: FakeClock
 ) -> None:
     cleanups: list[float] = []
-    monkeypatch.setattr(archiver, "remove_outdated", lambda _config, now: cleanups.append(now - 10_000))
+    monkeypatch.setattr(archiver, "tidy_directory", lambda _config: cleanups.append(clock.now - 10_000))
     full = SnapshotError("full", remedy=NO_SPACE_REMEDY)
     retry(monkeypatch, clock, (1, Gap()), (1, SnapshotError("other")), (60, full), (1, full), (1, full))
     assert cleanups == [62, 64]

@@ -15,6 +15,8 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.clock import Clock, Reading
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.retention import Occasion, Situation, decide
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.spans import merge_spans
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pieces import (
@@ -29,7 +31,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     intact_chains,
     last_index_at,
     list_chains,
-    outdated_pieces,
     pieces_to_replay,
     read_content,
     read_piece,
@@ -39,6 +40,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.pi
     revisions_at,
     write_piece,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Trace
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import put
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
 from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import DAY
@@ -83,6 +87,20 @@ def test_moments_are_restorable_from_the_first_snapshot_on() -> None:
     assert restorable_spans([chain(*LOG[:3]), chain(*LOG[4:])], [snapshot(12.0), snapshot(55.0)]) == ((12.0, 20.0),)
 
 
+def outdated_pieces(pieces: Chain, snapshots: t.Sequence[Snapshot], now: float) -> tuple[Piece, ...]:
+    """Return the pieces that are deleted without any retention. A snapshot from before the chain has the index 190."""
+    situation = Situation(
+        BackupConfig(),
+        Occasion.BETWEEN_TURNS,
+        Clock.begin(Reading(now)),
+        Trace(Identity()),
+        tuple(snapshots),
+        chains=(pieces,),
+        raft_indexes={each.path: 190 for each in snapshots},
+    )
+    return decide(situation).pieces
+
+
 def test_a_log_that_begins_with_the_cluster_needs_no_snapshot() -> None:
     """The pieces from before the first snapshot are kept for a day."""
     assert restorable_spans([chain(*LOG)], []) == ()
@@ -106,8 +124,7 @@ def test_only_pieces_that_no_snapshot_needs_are_outdated() -> None:
     assert outdated_pieces(chain(*LOG), [snapshot(99.0)], 90000.0) == LOG
 
 
-def test_a_snapshot_from_a_clock_that_was_behind_is_not_the_oldest(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(f"{outdated_pieces.__module__}.read_applied_index", lambda _path: 190)
+def test_a_snapshot_from_a_clock_that_was_behind_is_not_the_oldest() -> None:
     behind = dataclasses.replace(snapshot(-1e6), revision=99)
     assert outdated_pieces(chain(*LOG), [behind, snapshot(12.0)], 55.0) == ()
 
@@ -272,7 +289,6 @@ def test_other_snapshots_do_not_hide_the_base_with_the_lowest_revision(
     monkeypatch: pytest.MonkeyPatch, moment: float, revision: int
 ) -> None:
     """A clock that was behind has dated the snapshot with the highest revision before all others."""
-    monkeypatch.setattr(f"{outdated_pieces.__module__}.read_applied_index", lambda _path: 190)
     behind = dataclasses.replace(snapshot(-1e6), revision=99)
     other = dataclasses.replace(snapshot(moment), revision=revision)
     assert outdated_pieces(chain(*LOG), [behind, other, snapshot(12.0)], 55.0) == ()

@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.action import plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import (
     ArchiveUsage,
     BackupUsage,
+    KeptSnapshot,
     ObservedSchedule,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import parse_duration
@@ -26,6 +27,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedDisk,
     ObservedHost,
     encode,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.restore_space import count_restore_bytes
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.backup_space import (
+    ScheduledHost,
+    forecast_schedules,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.protection import describe_failure
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.counted_play import Play
@@ -48,7 +54,7 @@ MIB, HOUR, DAY = 1 << 20, 3600, 86400
 RESTIC = {"RESTIC_REPOSITORY": "s3:bucket", "RESTIC_PASSWORD": "secret"}
 RESERVE = 7 * WAL_FILE + GIB + GROWTH
 VERIFICATION = 3 * GIB + 160 * MIB
-NEEDED = 56 * GIB + VERIFICATION + RESERVE
+NEEDED = 57 * GIB + VERIFICATION + RESERVE
 
 
 @dataclasses.dataclass(frozen=True)
@@ -96,19 +102,31 @@ def with_archive(*values: t.Any) -> BackupUsage:
     return BackupUsage(archive=ArchiveUsage(*values))
 
 
+def with_snapshots(*ages_in_hours: float, size_bytes: int = GIB) -> BackupUsage:
+    """Return snapshots of which the newest is protected."""
+    kept = tuple(
+        KeptSnapshot(f"{age}.db", round(age * HOUR), size_bytes, age == ages_in_hours[0]) for age in ages_in_hours
+    )
+    return BackupUsage(len(kept) * size_bytes, snapshots=kept)
+
+
 NEEDS = {
+    "all regular snapshots": (Case(usage=with_snapshots(*range(0, 169, 3))), NEEDED - 57 * GIB),
+    "snapshots out of turn": (Case(usage=with_snapshots(0, 0.1, 0.2, 0.3, 0.4)), NEEDED - 3 * GIB),
+    "snapshots from before a defragmentation": (Case(usage=with_snapshots(0, 3, size_bytes=3 * GIB)), NEEDED - 3 * GIB),
+    "a retention shorter than a turn": (Case(keep_seconds=HOUR), NEEDED - 55 * GIB),
     "the tutorial's schedule": (Case(), NEEDED),
     "a disk of its own": (Case(disk=SECOND), NEEDED - RESERVE),
-    "a repository": (Case(variables=RESTIC), NEEDED - 54 * GIB),
+    "a repository": (Case(variables=RESTIC), NEEDED - 55 * GIB),
     "present snapshots": (Case(usage=BackupUsage(snapshot_bytes=50 * GIB)), NEEDED - 50 * GIB),
     "snapshots of another cluster": (Case(usage=BackupUsage(other_snapshot_bytes=50 * GIB)), NEEDED),
     "a shared directory": (Case(usage=BackupUsage(members=("etcd1", "etcd2", "etcd3"))), NEEDED + 112 * GIB),
     "snapshots of a replaced member": (Case(usage=BackupUsage(members=("etcd0",))), NEEDED),
     "an unreachable host": (Case(absent=("etcd3",)), NEEDED),
     "a new archive": (Case(usage=with_archive(GIB, 60, 0)), NEEDED),
-    "a growing archive": (Case(usage=with_archive(GIB, DAY, MIB)), NEEDED + 144 * MIB),
-    "a complete archive": (Case(usage=with_archive(GIB, 7 * DAY, MIB)), NEEDED),
-    "an archive that will shrink": (Case(usage=with_archive(2 * GIB, 14 * DAY, MIB)), NEEDED - GIB),
+    "a growing archive": (Case(usage=with_archive(GIB, DAY, MIB)), NEEDED + 145 * MIB),
+    "a complete archive": (Case(usage=with_archive(GIB, 7 * DAY + HOUR, MIB)), NEEDED),
+    "an archive that will shrink": (Case(usage=with_archive(2 * GIB, 14 * DAY + 2 * HOUR, MIB)), NEEDED - GIB),
 }
 
 
@@ -124,10 +142,10 @@ def test_an_unknown_disk_is_no_finding(case: Case) -> None:
     assert case.list_findings() == []
 
 
-@pytest.mark.parametrize(("free_gib", "keep"), [(30, "3d"), (8, "9h")])
+@pytest.mark.parametrize(("free_gib", "keep"), [(30, "3d"), (8, "8h")])
 def test_the_finding_has_the_numbers_and_each_remedy_works(free_gib: int, keep: str) -> None:
     case = Case(free_gib * GIB)
-    assert re.findall(r"\d[\d.]*", case.list_findings()[0].reason) == [f"{free_gib}.0", "60.6", "56", "1.0", "4.6"]
+    assert re.findall(r"\d[\d.]*", case.list_findings()[0].reason) == [f"{free_gib}.0", "61.6", "57", "1.0", "4.6"]
     tried(
         case.check,
         Case(NEEDED).check,
@@ -170,6 +188,36 @@ def test_low_disk_space_names_the_backups_on_that_disk() -> None:
     elsewhere = dataclasses.replace(Case(disk=SECOND, usage=usage).observe(1), disks=holding(ROOT, free=0))
     (found,) = (found for found in status_of({"etcd1": elsewhere}).findings if found.code == code)
     assert "backup" not in str(found)
+
+
+@pytest.mark.parametrize(("code", "needed_bytes"), [("disk-space-low", RESERVE), (CODE, RESERVE + VERIFICATION)])
+def test_the_finding_names_the_oldest_snapshots_whose_deletion_is_enough(code: str, needed_bytes: int) -> None:
+    def list_names(missing_bytes: int) -> list[str]:
+        case = Case(needed_bytes - missing_bytes, usage=with_snapshots(1, 4, 7, 10, size_bytes=GIB // 4))
+        return re.findall(r"\d+\.db", case.list_findings(code)[0].remedy)
+
+    assert list_names(GIB // 4 + 1) == ["10.db", "7.db"]
+    assert list_names(GIB) == ["10.db", "7.db", "4.db"]
+
+
+def test_the_wal_cannot_grow_into_the_room_for_a_restore() -> None:
+    host = ScheduledHost("etcd1", Case().observe(1), HOUR, DAY, archives_wal=False, has_repository=False)
+    (forecast,) = forecast_schedules([host], 0)
+    assert forecast.working_bytes == GIB + count_restore_bytes(GIB) + 6 * WAL_FILE
+
+
+def test_the_default_schedule_needs_its_margin_and_cannot_reuse_the_space_of_other_snapshots() -> None:
+    usage = with_snapshots(1, 2)
+    usage = dataclasses.replace(
+        usage, snapshots=(dataclasses.replace(usage.snapshots[0], is_default=True), usage.snapshots[1])
+    )
+    observed = Case(10 * GIB, dataclasses.replace(ROOT, size=20 * GIB), usage=usage).observe(1)
+    explicit, default = (
+        forecast_schedules([ScheduledHost("etcd1", observed, DAY, 7 * DAY, False, False, is_default)], 2)[0]
+        for is_default in (False, True)
+    )
+    assert (explicit.available_bytes, default.available_bytes) == (12 * GIB, 11 * GIB)
+    assert default.working_bytes - explicit.working_bytes == 4 * GIB
 
 
 @pytest.mark.long

@@ -106,7 +106,10 @@ def _unmounted_log_warnings(spec: MemberSpec) -> t.Iterator[str]:
     """
     for path in list_log_files(settings.environment(spec.settings)):
         if not posixpath.isabs(path):
-            yield f"log-outputs: the container cannot write {path}: use an absolute path in etcd_container_mounts"
+            yield (
+                f"log-outputs: {path} is relative to the image's working directory, which is read-only or holds the "
+                "member's data: use an absolute path in etcd_container_mounts"
+            )
         elif not _is_in_writable_mount(spec, path):
             directory = posixpath.dirname(path)
             yield (

@@ -349,7 +349,9 @@ def _make_snapshot_source(search: _Search, host: str, backup: ObservedBackup) ->
 def _make_archive_source(search: _Search, moment: float, host: str, backup: ObservedBackup) -> Source:
     """Return the source that restores a point in time from the WAL archive on a host."""
     lowest, highest = backup.revisions
-    revision = f"revision {lowest:,}" + ("" if lowest == highest else f" to {highest:,}" if highest else " or later")
+    revision = f"revision {lowest:,}" + ("" if highest else " or later")
+    if lowest < highest:
+        revision = f"a single revision between {lowest:,} and {highest:,}"
     parts = (time_text(moment), f"{duration_text(max(search.now - moment, 0))} ago", revision if lowest else "")
     text = ", ".join([*filter(None, parts), f"from the WAL archive on {host}"])
     # The directory cannot be derived from ``backup.path``, which is empty if the host has no snapshot yet.

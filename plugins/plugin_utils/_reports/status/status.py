@@ -35,6 +35,7 @@ from ..._planner.hosts.split import label_clusters
 from ..._planner.left_behind_members import describe_problems
 from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from ..findings.access import diagnose_access
+from ..findings.applications import ApplicationStatus, diagnose_applications, list_applications
 from ..findings.backup_login import diagnose_backup_logins
 from ..findings.backups import BackupEvidence, Repository, assess_repository, diagnose_backups, list_failed_members
 from ..findings.backups import Member as BackupMember
@@ -164,6 +165,7 @@ class ClusterStatus:
     accepted_findings: tuple[Problem, ...] = ()
     not_checked: tuple[str, ...] = ()
     has_no_data: bool = False
+    applications: tuple[ApplicationStatus, ...] = ()
 
 
 def _find_own_backups(observed: t.Mapping[str, ObservedHost], names: t.Iterable[str]) -> OwnBackups:
@@ -432,6 +434,7 @@ def _single_cluster_status(
         not_checked=diagnosis.not_checked,
         has_no_data=bool(observed) and not absent and all(map(is_empty, observed.values())),
         changes=_recent_changes(observed),
+        applications=list_applications(controller.cas, observed.values()),
         clients=summarize_clients(observed, absent, name_addresses),
         fencing=(
             *describe_problems(observed),
@@ -501,6 +504,7 @@ def _diagnose_members(
     yield from diagnose_backup_logins(members)
     if controller.cas is not None:
         yield from diagnose_cas(cluster, hosts, controller.cas)
+        yield from diagnose_applications(cluster, (host for _name, host in hosts), controller.cas)
 
 
 def _note_unobserved_members(rows: t.Sequence[Row], checked_elsewhere: t.Container[str]) -> Results:

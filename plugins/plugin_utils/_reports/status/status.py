@@ -37,6 +37,7 @@ from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from ..findings.access import diagnose_access
 from ..findings.applications import ApplicationStatus, diagnose_applications, list_applications
 from ..findings.backup_login import diagnose_backup_logins
+from ..findings.backup_metrics import diagnose_backup_metrics
 from ..findings.backups import BackupEvidence, Repository, assess_repository, diagnose_backups, list_failed_members
 from ..findings.backups import Member as BackupMember
 from ..findings.certificates import diagnose_cas, diagnose_expiry
@@ -502,6 +503,7 @@ def _diagnose_members(
     yield from diagnose_services(members)
     yield from diagnose_database(cluster, members)
     yield from diagnose_backup_logins(members)
+    yield from diagnose_backup_metrics(members)
     if controller.cas is not None:
         yield from diagnose_cas(cluster, hosts, controller.cas)
         yield from diagnose_applications(cluster, (host for _name, host in hosts), controller.cas)

@@ -568,7 +568,7 @@ def _read_backup_files(instance: Instance, wanted: BackupQuery, data: ObservedDa
             unread=upkeep.unread,
             proof=read_proof(note),
             difference=read_difference(wanted.directory, data.cluster_id),
-            usage=measure_backups(wanted.directory, wanted.cluster, data.ids),
+            usage=measure_backups(wanted.directory, wanted.cluster, data.ids, instance.config_dir),
         )
 
     return read_in_child(wanted.directory, read)

@@ -171,6 +171,7 @@ def _make_signer(plan: HostPlan, directory: Directory) -> Sign:
         {CLIENTS: trusted["client_trust"], PEERS: trusted["peer_trust"]},
         Refusals(plan.cluster, again=True),
         configured_lifetime=parse_member_lifetime(plan.spec["tls_member_lifetime"]),
+        revoked=plan.revoked,
     )
 
 

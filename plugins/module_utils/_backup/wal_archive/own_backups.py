@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import json
 import os
 import re
 import tempfile
@@ -23,7 +22,15 @@ from ..._machine.owner_files import UnsafePathError, require_plain_tree
 from ..restore_room import require_restore_room
 from ..snapshot.files import Snapshot, SnapshotError, list_local_snapshots, required_space
 from ..snapshot.restic import Restic
-from ..snapshot.restic_entries import SHORT_ID_LENGTH, SNAPSHOT_TAG, Entry, Listing, member_name, stored_numbers
+from ..snapshot.restic_entries import (
+    SHORT_ID_LENGTH,
+    SNAPSHOT_TAG,
+    Entry,
+    Listing,
+    member_name,
+    parse_file_sizes,
+    stored_numbers,
+)
 from ..snapshot.restic_program import parse_json_output
 from .candidates import clusters_text
 from .pieces import archive_directory
@@ -300,9 +307,7 @@ class OwnBackups(Restic):
         def download(paths: t.Sequence[str], target: str) -> None:
             self._read_log(log, lambda entry: self._restore(entry, target, paths))
 
-        lines = self._read_log(log, lambda entry: self._read("ls", "--json", entry)).splitlines()
-        nodes = (json.loads(line) for line in lines if line.startswith("{"))
-        sizes = {node["path"]: node.get("size", 0) for node in nodes if node.get("type") == "file"}
+        sizes = parse_file_sizes(self._read_log(log, lambda entry: self._read("ls", "--json", entry)))
         return RemoteArchive(sizes, self._archive_name, directory, download)
 
     def _read_log(self, log: StoredLog, read: t.Callable[[str], T]) -> T:

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, prune
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import (
     ObservedSchedule,
     compute_digests,
@@ -46,6 +46,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_chang
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.host_plans import only_host_plan
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
+from ansible_collections.quorum.etcd.tests.unit.support.expiry import prune
 from ansible_collections.quorum.etcd.tests.unit.support.fake_systemd import FakeSystemd
 
 # Each secret contains this word.

@@ -37,7 +37,7 @@ def test_a_cluster_with_standby_members_gets_its_inventory_back(make_cluster: Ma
     cluster.inventory = yaml.safe_load((tmp_path / "user" / "inventory.yml").read_text())
     datacenters = {host: variables["etcd_datacenter"] for host, variables in cluster.members.items()}
     assert datacenters == {"etcd1": "main", "etcd2": "main", "etcd3": "ams", "etcd4": "ams"}
-    assert cluster.variables["etcd_settings"] == quota
+    assert cluster.variables["etcd_settings"] == {**quota, "auto-compaction-retention": "1h"}
     cluster.variables.update(kept)
     assert not cluster.site().changes
     assert restarted(before, cluster.servers()) == []

@@ -24,7 +24,8 @@ QUOTA_BYTES = 100 * MIB  # below the size from which any database is defragmente
 
 @pytest.fixture(scope="module")
 def cluster(make_cluster: MakeCluster) -> Cluster:
-    return make_cluster(etcd_tls=True, etcd_backup_every="1d", etcd_settings={"quota-backend-bytes": QUOTA_BYTES})
+    settings = {"quota-backend-bytes": QUOTA_BYTES, "auto-compaction-retention": 0}
+    return make_cluster(etcd_tls=True, etcd_backup_every="1d", etcd_settings=settings)
 
 
 def read_findings(cluster: Cluster, *, fails: bool = True) -> dict[tuple[str, str], str]:

@@ -158,7 +158,9 @@ def _build_etcdctl_wrapper(instance: Instance) -> Command:
     """Describe the instance's etcdctl wrapper, ``/usr/local/bin/etcdctl`` or ``etcdctl-SERVICE``."""
     link = "/usr/local/bin/etcdctl" + ("" if instance.service == "etcd" else f"-{instance.service}")
     if instance.deployment in CONTAINER_ENGINES:
-        return Command(link, (f"/usr/bin/{instance.deployment}", "exec", "--interactive"), instance.service)
+        # The working directory of the official images is the data directory, where a relative path must not write.
+        program = (f"/usr/bin/{instance.deployment}", "exec", "--interactive", "--workdir=/")
+        return Command(link, program, instance.service)
     return Command(link, (f"{instance.config_dir}/{RELEASE}/etcdctl",))
 
 

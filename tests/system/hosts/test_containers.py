@@ -111,6 +111,13 @@ def test_a_new_image_is_rolled_out_and_a_bad_setting_is_rolled_back(cluster: Clu
     assert restarted(after, cluster.servers()) == run.failed_on
 
 
+def test_a_relative_path_of_etcdctl_is_not_in_the_data_directory(cluster: Cluster) -> None:
+    for name in ENGINES:
+        host = cluster.hosts[name]
+        assert "read-only" in host.run("etcdctl snapshot save backup.db 2>&1", check=False)
+        assert not host.run("find /var/lib/etcd -name 'backup.db*'")
+
+
 def test_a_container_keeps_running_while_docker_cannot_start_another(cluster: Cluster) -> None:
     host, before = cluster.hosts["etcd1"], cluster.servers()
     # The rules stay in effect under the new name, so the running container remains reachable.

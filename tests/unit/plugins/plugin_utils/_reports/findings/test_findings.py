@@ -89,6 +89,7 @@ def test_round_trips_are_compared_with_the_heartbeat() -> None:
     peers = (ObservedPeer("id-etcd2", 0.14, 0.0),)
     assert codes(server(peers=peers)) == ["network-slow main"]
     assert codes(server(peers=peers, settings={"ETCD_HEARTBEAT_INTERVAL": "150"})) == []
+    assert codes(server(peers=peers, settings={"ETCD_HEARTBEAT_INTERVAL": "unreadable"})) == []
 
 
 @pytest.mark.parametrize(

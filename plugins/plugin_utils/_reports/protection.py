@@ -93,6 +93,7 @@ def _forecast_desired_schedules(members: t.Sequence[PlayHost]) -> list[backup_sp
                     parse_duration(options["keep"]),
                     archives_wal=not is_off(options["log_every"]),
                     has_repository=bool(spec.backup_every and spec.backup_restic),
+                    is_default=not spec.backup_every,
                 )
             )
         if backup_space.CODE in spec.accepted_findings:

@@ -185,21 +185,31 @@ def _compare_times(before: ObservedSchedule, after: ObservedSchedule, expiring: 
         )
     if before.keep != after.keep:
         keep = format_duration(after.keep)
-        also = " and in the repository" if _name_repository(after) else ""
-        warning = (
-            f"The shorter retention will delete the backups that are older than {keep} on the hosts{also}. "
-            f"On the hosts, that is now {expiring}."
-        )
         description = f"kept for {keep} (was {format_duration(before.keep)})"
-        spares_existing = after.default and not before.default
-        deletes = after.keep < before.keep and not spares_existing
-        yield _Difference("backup-retention", description, warning if deletes else "")
+        warning = _warn_about_retention(before, after, expiring) if after.keep < before.keep else ""
+        yield _Difference("backup-retention", description, warning)
     if before.log_every and not after.log_every:
         warning = "WAL archiving ends, so point-in-time recovery cannot restore later writes. Only snapshots remain."
         yield _Difference("wal-archive", f"WAL archiving ends (was every {format_duration(before.log_every)})", warning)
     elif before.log_every != after.log_every:
         previous = format_duration(before.log_every) if before.log_every else "off"
         yield _Difference("wal-archive", f"WAL archived every {format_duration(after.log_every)} (was {previous})")
+
+
+def _warn_about_retention(before: ObservedSchedule, after: ObservedSchedule, expiring: str) -> str:
+    """Say what a shorter retention deletes. The default schedule deletes only the snapshots that it has taken."""
+    keep = format_duration(after.keep)
+    if after.default:
+        return (
+            f"The shorter retention will delete the daily snapshots that are older than {keep}."
+            if before.default
+            else ""
+        )
+    also = " and in the repository" if _name_repository(after) else ""
+    return (
+        f"The shorter retention will delete the backups that are older than {keep} on the hosts{also}. "
+        f"On the hosts, that is now {expiring}."
+    )
 
 
 def _compare_places(before: ObservedSchedule, after: ObservedSchedule) -> t.Iterator[_Difference]:

@@ -193,6 +193,7 @@ def _diagnose_space(evidence: BackupEvidence) -> t.Iterator[Problem]:
             member.schedule.keep,
             archives_wal=bool(member.schedule.log_every),
             has_repository=bool(repository_location(member.schedule.variables)),
+            is_default=member.schedule.default,
         )
         for member in evidence.scheduled
     ]

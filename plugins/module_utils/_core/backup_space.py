@@ -66,6 +66,7 @@ class Demand:
     :ivar database_bytes: the size of the voters' largest database.
     :ivar holds_data: whether the file system has the member's data, next to which a restore works.
     :ivar download_bytes: the part of the WAL archive that a restore from the repository downloads.
+    :ivar surplus_bytes: the space of an old WAL file, which will be free before a restore needs it.
     :ivar margin_bytes: see ``count_margin_bytes``.
     :ivar is_copied: whether a restore needs its own copy of the snapshot file.
     :ivar can_test: false if test restores run on another file system, which lacks room.
@@ -76,6 +77,7 @@ class Demand:
     holds_data: bool = False
     archives_wal: bool = False
     download_bytes: int = 0
+    surplus_bytes: int = 0
     margin_bytes: int = 0
     is_only_voter: bool = False
     is_copied: bool = False
@@ -84,7 +86,9 @@ class Demand:
     def count_restore_bytes(self, snapshot_bytes: int) -> int:
         """Return the free space that the restore of a snapshot of this size needs on this file system."""
         if self.holds_data:
-            return count_restore_bytes(snapshot_bytes, self.download_bytes, is_copied=self.is_copied)
+            return (
+                count_restore_bytes(snapshot_bytes, self.download_bytes, is_copied=self.is_copied) - self.surplus_bytes
+            )
         return count_replay_bytes(snapshot_bytes) if self.archives_wal else 0
 
     @property

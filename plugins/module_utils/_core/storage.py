@@ -97,6 +97,14 @@ def count_wal_growth_bytes(storage: Storage, device: str) -> int:
     return _bytes_for_wal(storage) - _WAL_FILE_BYTES if storage.wal is not None and storage.wal.device == device else 0
 
 
+def count_wal_surplus_bytes(storage: Storage, device: str) -> int:
+    """Return the space of an old WAL file on a file system, which etcd deletes within 30 seconds."""
+    if storage.wal is None or storage.wal.device != device:
+        return 0
+    usual_bytes = _count_max_wal_bytes(storage) - _WAL_FILE_BYTES
+    return min(max(storage.wal_bytes - usual_bytes, 0), _WAL_FILE_BYTES)
+
+
 def _with_backups(found: Problem, disk: ObservedDisk, storage: Storage, missing_bytes: int) -> Problem:
     """Add the space that backups take to a finding about a disk, if the backups are on that disk."""
     backups, usage = storage.backups, storage.backup_usage
@@ -171,10 +179,15 @@ def _bytes_for_database(storage: Storage) -> int:
 
 
 def _bytes_for_wal(storage: Storage) -> int:
-    """Return the free space that the WAL needs until etcd deletes old files, and at least the space for the next file.
+    """Return the free space that the WAL needs until etcd deletes old files, and at least that of the next file."""
+    return max(_count_max_wal_bytes(storage) - storage.wal_bytes, _WAL_FILE_BYTES)
+
+
+def _count_max_wal_bytes(storage: Storage) -> int:
+    """Return the size of the WAL just before etcd deletes an old file.
 
     With ``max-wals`` of 0, etcd deletes no file and no disk is large enough, so etcd's default stands in.
     """
     configured = storage.environment.get("ETCD_MAX_WALS", "")
     kept_files = (int(configured) if configured.isdecimal() else 0) or _DEFAULT_MAX_WALS
-    return max((kept_files + _EXTRA_WAL_FILES) * _WAL_FILE_BYTES - storage.wal_bytes, _WAL_FILE_BYTES)
+    return (kept_files + _EXTRA_WAL_FILES) * _WAL_FILE_BYTES

@@ -27,9 +27,10 @@ MIB = 1 << 20
 STATUS, TOO_SMALL = "quorum.etcd.status", "[backup-disk-too-small]"
 DISK, DATA, BACKUPS, REPOSITORY = "/disk", "/disk/etcd", "/disk/backups", "/srv/restic"
 MAX_SNAPSHOT_GAP_SECONDS = 60  # a busy machine lets members miss their turns
-TEST_RESTORE_WAL_BYTES = 160 * MIB
+RESTORE_WAL_BYTES, PIECE_BYTES = 320 * MIB, 16 * MIB
 MAX_WALS = 5  # etcd's default for max-wals
-WAL_BYTES = (MAX_WALS + 2) * 64_000_000  # with the preallocated next file, and an old file that etcd has yet to delete
+WAL_BYTES = (MAX_WALS + 1) * 64_000_000  # with the preallocated next file
+SSH_OPTIONS = "StrictHostKeyChecking no\n"
 
 # The client makes etcd use all of its WAL files. The values compress well, so the WAL archive stays small.
 KEY_COUNT, VALUE_BYTES, WRITES_PER_COMPACTION, WRITE_PAUSE_SECONDS = 10, 400_000, 20, 0.5
@@ -89,6 +90,7 @@ def start_cluster(make_cluster: MakeCluster, monkeypatch: pytest.MonkeyPatch, sc
         rolled_out=False,
         etcd_tls=True,
         etcd_fencing=True,
+        etcd_backup_every="off",
         etcd_auth=True,
         etcd_auth_password="root",
         etcd_data_dir=DATA,
@@ -112,22 +114,30 @@ def start_cluster(make_cluster: MakeCluster, monkeypatch: pytest.MonkeyPatch, sc
     return cluster, client
 
 
-def shrink_disks(cluster: Cluster, scale: Scale, *, has_room_for_test_restore: bool) -> None:
-    """Leave the space that the manual names for etcd, and room for the snapshots that are to fit."""
+def shrink_disks(cluster: Cluster, scale: Scale) -> None:
+    """Leave the space that the manual names for etcd and a restore, and room for the snapshots that are to fit."""
     (statuses,) = cluster.etcdctl("endpoint status --cluster")
     sizes = {status["Endpoint"]: status["Status"]["dbSize"] for status in statuses}
     largest_bytes = max(sizes.values())
     for name, host in cluster.hosts.items():
         used_bytes = int(host.run(f"du --summarize --block-size=1 --exclude=wal {DATA}").split()[0])
-        etcd_bytes = used_bytes + WAL_BYTES + largest_bytes + 16 * MIB
+        restore_bytes = 2 * largest_bytes + RESTORE_WAL_BYTES + PIECE_BYTES
         # The next snapshot is expected to have the largest size. The fraction is for the WAL archive.
         backup_bytes = largest_bytes + round((scale.fitting_count - 0.2) * sizes[cluster.client_url(name)])
-        backup_bytes += largest_bytes + TEST_RESTORE_WAL_BYTES if has_room_for_test_restore else 0
-        host.run(f"mount -o remount,size={etcd_bytes + backup_bytes} {DISK}")
+        host.run(f"mount -o remount,size={used_bytes + WAL_BYTES + restore_bytes + backup_bytes} {DISK}")
 
 
-def leave_alone(cluster: Cluster, client: Client, scale: Scale) -> tuple[float, float]:
-    """Let the fast schedule run for three retention periods while the client writes, and return the start and end."""
+def set_repository_down(cluster: Cluster, *, is_down: bool) -> None:
+    """Make restic's new connections fail, or succeed again."""
+    for host in cluster.hosts.values():
+        host.run("cat >~/.ssh/config", given=SSH_OPTIONS + ("ProxyCommand false\n" if is_down else ""))
+
+
+def leave_alone(cluster: Cluster, client: Client, scale: Scale, *, has_outages: bool = False) -> tuple[float, float]:
+    """Let the fast schedule run for three retention periods while the client writes, and return the start and end.
+
+    :param has_outages: whether the repository is down in the middle third of each retention period.
+    """
     servers = cluster.servers()
     for host in cluster.hosts.values():
         config = json.loads(host.run("cat /etc/etcd/backup.json"))
@@ -137,8 +147,11 @@ def leave_alone(cluster: Cluster, client: Client, scale: Scale) -> tuple[float, 
         timer = f"[Timer]\nOnCalendar=\nOnCalendar=*:*:0/{scale.period_seconds}\n"
         host.write("/run/systemd/system/etcd-backup.timer.d/fast.conf", timer)
         host.run("systemctl daemon-reload && systemctl restart etcd-backup.timer etcd-backup-log")
-    start = time.time()
+    start, is_down = time.time(), False
     while time.time() < start + 3 * scale.keep_seconds:
+        if has_outages and is_down != (3 * (time.time() - start) // scale.keep_seconds % 3 == 1):
+            is_down = not is_down
+            set_repository_down(cluster, is_down=is_down)
         client.write(WRITES_PER_COMPACTION, WRITE_PAUSE_SECONDS)
     end = time.time()
     for host in cluster.hosts.values():
@@ -167,29 +180,34 @@ def drop_newest_verified(snapshots: list[dict[str, t.Any]]) -> list[dict[str, t.
     return [snapshot for snapshot in snapshots if snapshot["time"] != newest_time]
 
 
+@pytest.mark.parametrize("has_outages", [False, True], ids=["always up", "down for a third of the time"])
 def test_the_repository_keeps_what_the_disks_cannot_hold(
-    make_cluster: MakeCluster, monkeypatch: pytest.MonkeyPatch
+    make_cluster: MakeCluster, monkeypatch: pytest.MonkeyPatch, has_outages: bool
 ) -> None:
     scale = Scale(fitting_count=3, period_seconds=6)  # with less room, a repository is not enough
     cluster, client = start_cluster(make_cluster, monkeypatch, scale)
     for host in cluster.hosts.values():
         host.run("umask 077; cat >~/.ssh/id_ed25519", given=KEY.read_text())
-        host.run("cat >~/.ssh/config", given="StrictHostKeyChecking no\n")
+    set_repository_down(cluster, is_down=False)
     location = f"sftp:root@{cluster.hosts['etcd1'].address}:{REPOSITORY}"
     cluster.variables["etcd_backup_restic"] = {"RESTIC_REPOSITORY": location, "RESTIC_PASSWORD": "restic"}
-    shrink_disks(cluster, scale, has_room_for_test_restore=True)
+    shrink_disks(cluster, scale)
     scheduled = cluster.site().output
     assert f"room for {scale.fitting_count} of {3 * scale.fitting_count} snapshots" in scheduled
     assert TOO_SMALL not in scheduled
 
-    start, end = leave_alone(cluster, client, scale)
+    start, end = leave_alone(cluster, client, scale, has_outages=has_outages)
 
     listing = f"RESTIC_PASSWORD=restic restic --repo={REPOSITORY} snapshots --no-lock --json --tag=quorum.etcd"
     stored = [snapshot_time(entry) for entry in json.loads(cluster.hosts["etcd1"].run(listing))]
     times = [start, *sorted(taken for taken in stored if taken > start), end]
     gaps = [later - earlier for earlier, later in zip(times, times[1:])]
     print(f"{len(stored)} stored snapshots, at most {max(gaps):.0f} s apart")
-    assert max(gaps) <= MAX_SNAPSHOT_GAP_SECONDS
+    # During an outage, snapshots pause when the disks are full. They resume within two turns.
+    assert max(gaps) <= MAX_SNAPSHOT_GAP_SECONDS + (scale.keep_seconds / 3 if has_outages else 0)
+    journals = "".join(host.run("journalctl --unit='etcd-backup*'") for host in cluster.hosts.values())
+    assert not has_outages or "because its room is needed" in journals
+    assert "Traceback" not in journals
     local = [list_local_snapshots(host) for host in cluster.hosts.values()]
     verified = [snapshot["time"] for snapshots in local for snapshot in snapshots if snapshot["proven"]]
     assert max(verified) > end - 2 * MAX_SNAPSHOT_GAP_SECONDS
@@ -199,12 +217,12 @@ def test_the_repository_keeps_what_the_disks_cannot_hold(
     status = cluster.play(STATUS).output
     assert not any(code in status for code in (TOO_SMALL, "[disk-space-low]"))
 
-    moment = int(end - scale.keep_seconds + 2 * scale.period_seconds)
-    assert moment < min(snapshot["time"] for snapshots in local for snapshot in drop_newest_verified(snapshots))
-    for host in cluster.hosts.values():
-        host.run(f"mount -o remount,size=2g {DISK}")
+    # With outages, this is a time during the last outage.
+    moment = int(end - scale.keep_seconds + (scale.keep_seconds / 2 if has_outages else 2 * scale.period_seconds))
+    oldest_time = min(snapshot["time"] for snapshots in local for snapshot in drop_newest_verified(snapshots))
+    assert has_outages or moment < oldest_time
     source = time.strftime("restic@%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
-    cluster.play("quorum.etcd.restore", etcd_restore=source, etcd_allow_data_loss=True, etcd_backup_every="")
+    cluster.play("quorum.etcd.restore", etcd_restore=source, etcd_allow_data_loss=True, etcd_backup_every="off")
     earliest, latest = (client.count_writes_before(moment + sign * RESTORE_PRECISION_SECONDS) for sign in (-1, 1))
     assert earliest <= client.read_last_number() + 1 <= latest
 
@@ -214,7 +232,7 @@ def test_without_a_repository_the_members_serve_and_the_status_fails_from_the_st
 ) -> None:
     scale = Scale(fitting_count=2, period_seconds=10)
     cluster, client = start_cluster(make_cluster, monkeypatch, scale)
-    shrink_disks(cluster, scale, has_room_for_test_restore=False)
+    shrink_disks(cluster, scale)
     assert TOO_SMALL in cluster.site().output
     assert "needs attention: backup-disk-too-small." in cluster.play(STATUS, fails=True, etcd_status_fail=True).messages
 

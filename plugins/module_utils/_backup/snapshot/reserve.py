@@ -18,7 +18,7 @@ from ..._core.backup_space import Demand, count_margin_bytes, count_test_restore
 from ..._core.duration import HOUR_SECONDS
 from ..._core.model import ObservedDisk
 from ..._core.settings.data_directories import DataDirectories
-from ..._core.storage import Storage, count_needed_bytes
+from ..._core.storage import Storage, count_needed_bytes, count_wal_surplus_bytes
 from ..._data_directory.disks import observe_disks
 from ..._deployment.host_tool.launcher import list_linked_instances
 from ..._machine.files import require_free_space
@@ -53,13 +53,14 @@ def measure_demand(config: BackupConfig, turn: LastTurn) -> Demand:
     """Return what a schedule needs in its backup directory. The member's database may have grown since ``turn``."""
     own, directory = read_member(config), config.directory
     database_bytes = max(turn.database_bytes, _measure_database(own))
-    disks = observe_disks([directory, own.places.data])
+    storage, device = _observe_storage(own, directory, database_bytes)
     return Demand(
         database_bytes,
         measure_reserve(config, directory, database_bytes),
-        holds_data=len({disk.device for disk in disks}) < 2,  # unknown file systems count as the same
+        holds_data=storage.data is not None and storage.data.device == device,
         archives_wal=bool(config.log_every_seconds),
         download_bytes=turn.hourly_archive_bytes * config.every_seconds // HOUR_SECONDS,
+        surplus_bytes=count_wal_surplus_bytes(storage, device),
         margin_bytes=count_margin_bytes(shutil.disk_usage(directory).total) if config.is_default else 0,
     )
 
@@ -109,8 +110,10 @@ def measure_reserve(config: BackupConfig, directory: str, database_bytes: int = 
         database_bytes = max(read_last_turn(config).database_bytes, _measure_database(own))
     managed = (_read_managed_member(other_dir) for other_dir in list_linked_instances().values())
     others = [member for member in managed if member.places.data != own.places.data and _measure_database(member)]
-    other_bytes = sum(_measure_member_reserve(member, directory, _measure_database(member)) for member in others)
-    return _measure_member_reserve(own, directory, database_bytes) + other_bytes
+    other_bytes = sum(
+        count_needed_bytes(*_observe_storage(member, directory, _measure_database(member))) for member in others
+    )
+    return count_needed_bytes(*_observe_storage(own, directory, database_bytes)) + other_bytes
 
 
 def _measure_database(member: LocalMember) -> int:
@@ -120,8 +123,8 @@ def _measure_database(member: LocalMember) -> int:
     return 0
 
 
-def _measure_member_reserve(member: LocalMember, directory: str, database_bytes: int) -> int:
-    """Return what one member needs on the file system of ``directory``. Unknown file systems count as the same."""
+def _observe_storage(member: LocalMember, directory: str, database_bytes: int) -> tuple[Storage, str]:
+    """Return the storage of a member, and the device of ``directory``. Unknown file systems count as the same."""
     places, environment = member
     disks = {disk.path: disk for disk in observe_disks([directory, *places])}
     target = disks.get(os.path.normpath(directory))
@@ -134,4 +137,4 @@ def _measure_member_reserve(member: LocalMember, directory: str, database_bytes:
         has_database=True,
         wal_bytes=disks[places.log].wal_size if places.log in disks else 0,
     )
-    return count_needed_bytes(storage, (target or _UNKNOWN_DISK).device)
+    return storage, (target or _UNKNOWN_DISK).device

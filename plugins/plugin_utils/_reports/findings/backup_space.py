@@ -19,7 +19,7 @@ from ....module_utils._core.duration import DAY_SECONDS, HOUR_SECONDS, format_du
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost, format_size
-from ....module_utils._core.storage import count_needed_bytes, count_wal_growth_bytes
+from ....module_utils._core.storage import count_needed_bytes, count_wal_growth_bytes, count_wal_surplus_bytes
 from .hosts import describe_present_storage
 
 CODE = "backup-disk-too-small"
@@ -136,6 +136,7 @@ def forecast_schedules(hosts: t.Sequence[ScheduledHost], absent_count: int) -> l
             holds_data=storage.data is not None and storage.data.device == disk.device,
             archives_wal=host.archives_wal,
             download_bytes=hourly_bytes * host.every_seconds // HOUR_SECONDS,
+            surplus_bytes=count_wal_surplus_bytes(storage, disk.device),
             margin_bytes=count_margin_bytes(disk.size or 0) if host.is_default else 0,
             is_only_voter=turn_count == 1,
         )

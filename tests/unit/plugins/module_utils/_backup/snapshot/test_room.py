@@ -499,11 +499,17 @@ def test_the_files_of_a_running_backup_cause_no_deletion(host: Host, repository:
     assert host.ages == [1, 2, 3]
 
 
-def test_a_snapshot_leaves_room_for_a_restore(host: Host) -> None:
-    host.etcd.database_bytes = size = 500 * MIB
-    host.leave_free(3 * size + 320 * MIB - 1)
+@pytest.mark.parametrize(("wal_file_count", "surplus_bytes"), [(6, 0), (7, 64_000_000), (9, 64_000_000)])
+def test_a_snapshot_leaves_room_for_a_restore_once_etcd_has_purged_its_wal(
+    host: Host, monkeypatch: pytest.MonkeyPatch, wal_file_count: int, surplus_bytes: int
+) -> None:
+    disk = ObservedDisk("", "/", "a", "ext4", wal_size=wal_file_count * 64_000_000)
+    monkeypatch.setattr(
+        reserve, "observe_disks", lambda paths: [dataclasses.replace(disk, path=path) for path in paths]
+    )
+    host.leave_free(3 * DATABASE + 320 * MIB - surplus_bytes - 1)
     assert host.try_to_take() is None
-    host.leave_free(3 * size + 320 * MIB)
+    host.leave_free(3 * DATABASE + 320 * MIB - surplus_bytes)
     assert host.try_to_take()
 
 

@@ -369,6 +369,10 @@ class Run:
         return [result.task for result in self.results if result.remote and result.host == host]
 
 
+def _has_no_backup_job(host: Host) -> bool:
+    return "-backup.service" not in host.run("systemctl list-jobs")
+
+
 class Playbook:
     """A running playbook. Leaving the ``with`` block kills it if it is still running."""
 
@@ -556,7 +560,22 @@ class Cluster:
         has_succeeded = run.code == 0 or (bool(run.changes) and not run.failures)
         if isinstance(playbook, str) and is_real_run and has_succeeded:
             record_run(playbook)
+        if is_real_run:
+            self._wait_for_first_snapshots(run)
         return run
+
+    def _wait_for_first_snapshots(self, run: Run) -> None:
+        """Wait for the snapshots that a new default schedule starts. Tests would count their temporary servers."""
+        scheduled = {change.host for change in run.changes if '"default": true' in str(change.result.get("diff"))}
+        observations = [
+            result.result.get("server")
+            for result in run.results
+            if result.host in scheduled and result.action == "observe"
+        ]
+        addresses = {address for server in filter(None, observations) for address in server["system"]["addresses"]}
+        for host in self.hosts.values():
+            if host.address in addresses:
+                eventually(functools.partial(_has_no_backup_job, host), "the first snapshot has ended")
 
     def site(self, *options: str, fails: bool | None = False, **variables: t.Any) -> Run:
         run = self.play(SITE, *options, fails=fails, **variables)

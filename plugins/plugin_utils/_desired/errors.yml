@@ -115,6 +115,11 @@ etcd_backup_every:
   other-tool:
     problem: another tool has written {units}.
     remedy: Disable its timer and remove these files, or rename them. Or unset etcd_backup_every.
+  repository:
+    problem: is not set, although etcd_backup_restic is. The default schedule never uploads to a repository.
+    remedy: >-
+      To upload the backups, set it to an interval, such as 1h. On a copy or a drill that only restores from the
+      repository, set it to off.
   procfile:
     problem: scheduled backups need a systemd timer, which the deployment procfile does not have.
     remedy: Remove it, and run quorum.etcd.backup regularly, for example from cron.
@@ -321,7 +326,7 @@ etcd_service:
 
 etcd_shutdown_wait:
   problem: needs etcd credentials on the hosts, which are only stored there for scheduled backups.
-  remedy: Set etcd_backup_every, or unset etcd_shutdown_wait.
+  remedy: Set etcd_backup_every to an interval, or unset etcd_shutdown_wait.
 
 etcd_switchover_to:
   alone:

@@ -168,7 +168,7 @@ class MemberSpec:
     container_mounts: t.Annotated[tuple[str, ...], Items("directories")] = ()
     container_limits: t.Annotated[tuple[str, ...], Items("limits")] = ()
     container_options: t.Annotated[tuple[str, ...], Items("options")] = ()
-    backup_every: t.Annotated[str, Needed.OBSERVATION, Needed.STATUS] = ""
+    backup_every: t.Annotated[str | None, Needed.OBSERVATION, Needed.STATUS] = None  # empty is off, None the default
     backup_log_every: t.Annotated[str, Needed.OBSERVATION] = "1m"
     backup_keep: t.Annotated[str, Needed.OBSERVATION] = ""
     backup_dir: t.Annotated[str, Option.SERVER_INFO, Parsed.AS_DIRECTORY] = ""

@@ -53,7 +53,7 @@ CODES = {
     "user-set": "A user that could not be read is created or corrected.",
     # Backups
     "backups-start": "A host gets a backup schedule.",
-    "backups-end": "A host's backup schedule is removed, with its stored credentials.",
+    "backups-end": "A host's backup schedule is removed.",
     "backup-interval": "The interval between snapshots changes.",
     "backup-retention": "The retention of backups changes.",
     "wal-archive": "WAL archiving starts, ends or gets another interval.",

@@ -72,8 +72,8 @@ etcd_auth_user: "{{ 'root' if etcd_auth_password else '' }}"
 etcd_auth_password: ""
 etcd_users: {}
 
-# Backups. Only etcd_backup_every turns on scheduled backups.
-etcd_backup_every: ""
+# Backups. Without etcd_backup_every, the members take one snapshot a day.
+etcd_backup_every:
 etcd_backup_log_every: 1m
 etcd_backup_keep: 7d
 etcd_backup_dir: "{{ __etcd_backup_dirs[etcd_deployment] }}"

@@ -658,14 +658,16 @@ argument_specs:
         description:
           - The interval between scheduled snapshots of the cluster, such as V(15m), V(1h) or V(1d). The healthy members
             take the snapshots in rotation, and each member stores them on its own disk.
-          - If it is empty or V(off), no snapshots are scheduled.
+          - By default, the cluster takes one snapshot a day, without a WAL archive. This default schedule never uploads
+            to O(etcd_backup_restic), and expires only its own snapshots. It does not apply to a Procfile, or to a host
+            with another tool's backups.
+          - If it is V(off) or an empty string, no snapshots are scheduled.
         type: str
-        default: ""
       etcd_backup_log_every:
         description:
-          - How often each member archives its write-ahead log (WAL), if O(etcd_backup_every) is set. The WAL archive,
-            which point-in-time recovery needs, is stored next to the snapshots. With a restic repository, this interval
-            is also the recovery point objective (RPO) for the loss of all disks.
+          - How often each member archives its write-ahead log (WAL), if O(etcd_backup_every) is an interval. The WAL
+            archive, which point-in-time recovery needs, is stored next to the snapshots. With a restic repository, this
+            interval is also the recovery point objective (RPO) for the loss of all disks.
           - V(0) or V(false) disables WAL archiving.
         type: str
         default: 1m
@@ -686,6 +688,7 @@ argument_specs:
         description:
           - Environment variables for restic, to also store each snapshot in a restic repository. Examples are
             C(RESTIC_REPOSITORY) and C(RESTIC_PASSWORD). The repository is created if it does not exist.
+          - Except for a Procfile, C(quorum.etcd.site) then requires O(etcd_backup_every) to be an interval or V(off).
         type: dict
         default: {}
       etcd_backup_metrics_dir:
@@ -840,8 +843,8 @@ argument_specs:
         description:
           - The maximum time that a machine delays its shutdown until all other voting members are healthy, in
             seconds. V(0) disables the delay.
-          - If authentication is enabled, O(etcd_backup_every) must also be set, because hosts only store credentials
-            for scheduled backups.
+          - If authentication is enabled, the host needs scheduled backups (O(etcd_backup_every)), because it only stores
+            credentials for them.
         type: int
         default: 0
   backup:
@@ -885,7 +888,7 @@ argument_specs:
     description:
       - Reads from the WAL archive which keys, users and members were changed, and by whom. One host of each cluster
         reads its archive, without sending requests to the cluster.
-      - Requires O(etcd_backup_every), and only covers the time since scheduled backups were enabled.
+      - Requires an interval in O(etcd_backup_every), and only covers the time since that interval was set.
     author:
       - the quorum.etcd authors
     options:

@@ -113,6 +113,7 @@ _BACKUPS = (
     Case("etcd_backup_log_every-off", {"etcd_backup_log_every": 0}),
     Case("etcd_backup_restic-removed", {"etcd_backup_restic": REMOVED}),
     Case("etcd_backup_every-removed", {"etcd_backup_every": REMOVED}),
+    Case("etcd_backup_every-off", {"etcd_backup_every": "off"}),
     _BACK_TO_EXAMPLE,
 )
 

@@ -49,7 +49,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_user_certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import with_connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors as _errors
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import check_foreign_units
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import (
     check_failover,
     check_fencing,
@@ -67,6 +66,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.va
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import reboot_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.schedule_tasks import check_schedules
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.alerts import parse_alerts, parse_timestamp
@@ -161,9 +161,9 @@ def proxy(*, unmanaged: bool = False, runs: bool = True, **variables: t.Any) -> 
     return check_proxies([spec(1, **variables), spec(2, **variables)], ["etcd2"] * runs, observed)
 
 
-def timers(*units: str, every: str = "1h") -> t.Iterable[object]:
+def timers(*units: str, every: str | None = "1h", **variables: t.Any) -> t.Iterable[object]:
     observed: t.Any = {"etcd1": types.SimpleNamespace(backup=ObservedBackup(foreign_units=units))}
-    return check_foreign_units([spec(backup_every=every)], observed)
+    return check_schedules([spec(backup_every=every, **variables)], observed)
 
 
 def sides(*names: str, **variables: t.Any) -> t.Iterable[object]:
@@ -534,7 +534,12 @@ CASES: dict[str, Case] = {
     "etcd_backup_every/other-tool": Case(
         lambda units, **more: timers(*units, **more),
         {"units": ["/etc/systemd/system/etcd-backup.timer"]},
-        {"remove these files": {"units": []}, "unset `etcd_backup_every`": {"every": ""}},
+        {"remove these files": {"units": []}, "unset `etcd_backup_every`": {"every": None}},
+    ),
+    "etcd_backup_every/repository": Case(
+        timers,
+        {"every": None, "backup_restic": {"RESTIC_REPOSITORY": "/srv/restic"}},
+        {"such as `1h`": lambda every: {"every": every}, "set it to off": {"every": ""}},
     ),
     "etcd_backup_every/procfile": Case(host, {**TIMER, "deployment": "procfile"}, {"Remove it": {"backup_every": ""}}),
     "etcd_cluster_name/several": Case(
@@ -774,7 +779,7 @@ CASES: dict[str, Case] = {
     ),
     "etcd_shutdown_wait": Case(
         role,
-        {"etcd_shutdown_wait": 60, "etcd_auth_user": "ops", "etcd_auth_password": "x"},
+        {"etcd_shutdown_wait": 60, "etcd_auth_user": "ops", "etcd_auth_password": "x", "etcd_backup_every": "off"},
         {
             "Set `etcd_backup_every`": lambda name: {name: "1h"},
             "unset `etcd_shutdown_wait`": {"etcd_shutdown_wait": UNSET},

@@ -83,7 +83,7 @@ def test_a_changed_user_is_announced_and_then_changed(cluster: Cluster) -> None:
 @pytest.mark.soak
 def test_users_are_read_through_other_members_if_the_first_member_is_down(cluster: Cluster) -> None:
     cluster.host("etcd1").run("systemctl stop etcd")
-    run = cluster.site(etcd_users={**USERS, "backup": {"certificate": True, "read": ["/backup/*"]}})
+    run = cluster.site(etcd_users={**USERS, "backup": {"certificate": True, "readwrite": ["*"]}})
     assert announced(run) == [("user-permissions", "user backup", True)]
     assert [len(run.remote_tasks(host)) for host in ("etcd2", "etcd3")] == [1, 1]
 

@@ -58,7 +58,8 @@ def make_join_step(view: ClusterView, desired: Desired, member: Member | None, l
     if was_member and desired.name not in view.options.replace:
         return None
     is_clean = classify_host(observed) in ("blank", "waiting") and observed.process is None and not was_member
-    return _make_add_member_step(view, desired, "is not a member yet", decommission=not is_clean)
+    reason = "is not a member yet" + (", and its previous data is moved aside" if observed.data.initialised else "")
+    return _make_add_member_step(view, desired, reason, decommission=not is_clean)
 
 
 def note_needless_replacement(view: ClusterView, desired: Desired, member: Member) -> t.Iterator[Message]:

@@ -55,6 +55,11 @@ def test_data_of_an_unrelated_cluster_is_only_moved_aside_by_name(last_term: int
     assert scene.refusal_cases() == {"data-of-another-member/unlisted"}
 
 
+def test_the_plan_says_that_the_data_of_a_stopped_member_is_moved_aside() -> None:
+    made = left_behind(cluster_id="b2").plan(replace=("etcd4",))
+    assert "moved aside" in step_of(made, "etcd4").reason
+
+
 def test_data_of_a_newer_cluster_is_kept_once_that_cluster_has_had_a_leader() -> None:
     scene = left_behind(cluster_id="b2", former_ids=(CURRENT_ID,), last_term=2).set_desired(4, stands_by=True)
     assert scene.refusal_cases() == {"data-of-another-member/newer"}

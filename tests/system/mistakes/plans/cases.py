@@ -237,7 +237,7 @@ _PROXIES = (
         {"etcd_bootstrap": "discovery", "etcd_discovery_endpoints": ["{{ mirror }}"], "etcd_discovery_size": 3},
     ),
     Case("proxy-added", host=SPARE_HOST),
-    Case("etcd_proxy_kind", {"etcd_proxy_kind": "grpc-proxy"}),
+    Case("etcd_proxy_kind", {"etcd_proxy_kind": "grpc-proxy", "etcd_proxy_allow_shared_cache": True}),
     Case("etcd_discovery_size", {"etcd_discovery_size": 4}),
 )
 
@@ -308,7 +308,6 @@ _WITHOUT_EFFECT = (
         "first-start",
         etcd_bootstrap_token="fixed",
         etcd_discovery_allow_logged_password=True,
-        etcd_proxy_allow_shared_cache=True,
         etcd_discovery_ca_path="/etc/ssl/discovery/ca.crt",
         etcd_discovery_client_cert="/etc/ssl/discovery/client.crt",
         etcd_discovery_client_key="/etc/ssl/discovery/client.key",

@@ -56,8 +56,8 @@ options:
   files:
     description:
       - The certificates to install, as a mapping of file names to their content. A name can contain directories.
-      - The name C(quorum-revoked.crl) is for a revocation list in PEM format, which is installed in DER format. The module
-        fails if the list lacks a serial number of the present list.
+      - The name C(quorum-revoked.crl) is for a revocation list in PEM format, which is installed in DER format. The
+        module fails if the list lacks a serial number of the present list.
     type: dict
     default: {}
   read:

@@ -203,8 +203,7 @@ def parse_member_lifetime(text: str) -> dt.timedelta | None:
     return lifetime
 
 
-def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield the errors in one host's variables for TLS."""
+def _check_lifetime_and_revocations(spec: MemberSpec) -> t.Iterator[ValidationError]:
     try:
         parse_member_lifetime(spec.tls_member_lifetime)
     except ValueError:
@@ -219,6 +218,11 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
             parse_serial_number(text)
         except ValueError:
             yield make_validation_error("etcd_revoked_certificates", text=text)
+
+
+def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
+    """Yield the errors in one host's variables for TLS."""
+    yield from _check_lifetime_and_revocations(spec)
     for name in spec.tls_names if spec.connections.files else ():
         if not certificate_name(name):
             yield make_validation_error("etcd_tls_names", name=name)

@@ -71,7 +71,7 @@ def test_each_directory_that_a_restart_needs_is_judged(
     ("variable", "value", "volume", "is_erased"),
     [
         ("ETCD_KEY_FILE", "/run/own/key.pem", "", True),
-        ("ETCD_PEER_CRL_FILE", "/run/own/quorum-revoked.crl", "", True),
+        ("ETCD_PEER_CRL_FILE", "/run/own/revoked.crl", "", True),
         ("ETCD_AUTH_TOKEN", "jwt,priv-key=/run/own/key.pem,sign-method=RS256", "", True),
         ("ETCD_KEY_FILE", "/pki/key.pem", "/run/own:/pki", True),
         ("ETCD_KEY_FILE", "/run/own/key.pem", "/etc/own:/run/own", False),

@@ -119,6 +119,7 @@ def test_a_grpc_proxy_rejects_a_revoked_certificate(make_cluster: MakeCluster) -
 
 def test_a_revocation_outlasts_an_upgrade_a_lost_file_a_new_member_and_a_restore(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(members=1, spares=1, etcd_version=ETCD_3_5, etcd_tls=True, etcd_allow_downtime=True)
+    cluster.variables["etcd_backup_fetch_dir"] = str(cluster.directory / "backups")
     leaves, stays = (Application(cluster, name).issue() for name in ("leaves", "stays"))
 
     def check(member: str) -> None:

@@ -16,6 +16,7 @@ from ....module_utils._core.model import format_size
 from ....module_utils._core.text import format_table
 from ..._planner.hosts.roster import IS_UNREACHABLE
 from ..._planner.maintenance.alarms import CORRUPT_MAJORITY_ADVICE
+from ..findings.applications import format_applications
 from .rows import HIDDEN, NOT_RUNNING, Row
 from .status import ClusterChange, ClusterStatus
 
@@ -70,7 +71,8 @@ def _cluster_text(title: str, status: ClusterStatus, now: float, quorum_advice: 
         text.append(f"  users that etcd_users does not have: {', '.join(status.unlisted_users)}")
     if status.reboots:
         text.append(f"  to reboot with quorum.etcd.reboot: {', '.join(status.reboots)}")
-    return "\n".join([*text, *_backup_text(status, now), *_space_text(status), *_changes_text(status.changes)])
+    text += [*_backup_text(status, now), *_space_text(status), *format_applications(status.applications)]
+    return "\n".join([*text, *_changes_text(status.changes)])
 
 
 def _advise_on_quorum(status: ClusterStatus) -> t.Iterator[str]:

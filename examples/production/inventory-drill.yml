@@ -13,6 +13,7 @@ etcd:
     etcd_version: 3.6.18 # as in inventory.yml
     etcd_auth_password: "{{ vault_root_password }}"
     etcd_backup_restic: "{{ vault_restic }}"
+    etcd_backup_every: "off" # the drill only reads the repository
 
     etcd_service: etcd-drill
     etcd_backup_dir: /var/backups/etcd-drill

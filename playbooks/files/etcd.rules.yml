@@ -234,7 +234,7 @@ groups:
           severity: warning
         annotations:
           summary: There is no backup of the etcd cluster {{ $labels.cluster }}.
-          description: Set etcd_backup_every, and install node_exporter on the members.
+          description: Install node_exporter on the members, and check the line about backups in quorum.etcd.status.
       - alert: etcdBackupNotStored
         expr: etcd_repository_stored_timestamp_seconds and etcd_repository_failed == 1
         for: 15m
@@ -258,7 +258,7 @@ groups:
           severity: info
         annotations:
           summary: The backups of the etcd cluster {{ $labels.cluster }} are only on its own hosts.
-          description: Set etcd_backup_restic.
+          description: Set etcd_backup_restic and etcd_backup_every.
       - alert: etcdCertificateExpires
         expr: etcd_certificate_expiration_timestamp_seconds - time() < 30 * 86400
         labels:

@@ -15,7 +15,7 @@ import typing as t
 from ...module_utils._core.backup_config import BackupConfig, UnmanagedServer
 from ...module_utils._core.backup_schedule import LOGIN_PASSWORD, LOGIN_USER
 from ...module_utils._core.duration import DAY_SECONDS, HOUR_SECONDS, parse_duration
-from ...module_utils._core.model import ObservedHost, ValidationError
+from ...module_utils._core.model import ValidationError
 from ...module_utils._core.settings.envfile import render_quoted
 from .errors import make_validation_error
 from .literal_paths import check_literal_path
@@ -52,18 +52,6 @@ def check_repository(names: t.Collection[str]) -> t.Iterator[ValidationError]:
         if not set(needed).intersection(names):
             text = f"has no {needed[0]}, so nothing would be stored there."
             yield ValidationError("restic", text, f"Set {', '.join(needed[:-1])} or {needed[-1]}.")
-
-
-def check_foreign_units(
-    specs: t.Iterable[MemberSpec], observed: t.Mapping[str, ObservedHost]
-) -> t.Iterator[ValidationError]:
-    """Yield an error for each host where scheduled backups would overwrite the units of another tool."""
-    for spec in specs:
-        backup = observed[spec.host].backup
-        if spec.backup_every and backup is not None and backup.foreign_units:
-            yield make_validation_error(
-                "etcd_backup_every/other-tool", f"{spec.host}: etcd_backup_every", units=", ".join(backup.foreign_units)
-            )
 
 
 def wants_default_schedule(spec: t.Mapping[str, t.Any]) -> bool:

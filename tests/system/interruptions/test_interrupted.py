@@ -57,6 +57,9 @@ def formed(cluster: Cluster) -> None:
         cluster.site()
 
 
+SCHEDULE_FILES = ("backup.env", "backup.json", "backup.pyz", "backup.sum", "python")
+
+
 def named(point: KillPoint) -> str:
     return point.name.replace(" ", "-")
 
@@ -66,7 +69,7 @@ def check_converged(cluster: Cluster) -> None:
     setting = str(cluster.variables["etcd_settings"]["snapshot-count"])
     for host, server in cluster.servers().items():
         assert server.environment["ETCD_SNAPSHOT_COUNT"] == setting
-        files = set(cluster.hosts[host].run("ls -A /etc/etcd").split()) - {"changes.log"}
+        files = set(cluster.hosts[host].run("ls -A /etc/etcd").split()) - {"changes.log", *SCHEDULE_FILES}
         assert files == {"away", "away.json", "etcd.env", "etcdctl", "etcdctl.env", "package-guard", "release"}
     assert not cluster.site().changes
 

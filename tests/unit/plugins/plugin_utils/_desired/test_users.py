@@ -42,6 +42,7 @@ def test_results_have_no_secrets(value: t.Any) -> None:
     assert "secret" not in str(shown)
     assert without_secrets("auth_password", "secret") == "***"
     assert without_secrets("name", "etcd1") == "etcd1"
+    assert without_secrets("discovery_allow_logged_password", "true") == "true"
 
 
 @pytest.mark.parametrize(

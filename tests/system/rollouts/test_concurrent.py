@@ -12,6 +12,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import LOCK_DIRECTORY
 from ansible_collections.quorum.etcd.tests.system.harness import SITE, Cluster, MakeCluster, Writer
 
 pytestmark = pytest.mark.soak
@@ -78,7 +79,7 @@ def test_two_members_are_never_down_at_once(cluster: Cluster, writer: Writer) ->
 def test_an_instance_that_another_run_has_locked_is_not_changed(cluster: Cluster) -> None:
     before = cluster.servers()
     for host in cluster.hosts.values():
-        host.run("systemd-run --unit=holder flock /etc/etcd sleep infinity")
+        host.run(f"systemd-run --unit=holder flock {LOCK_DIRECTORY}/$(stat --format=%d-%i /etc/etcd) sleep infinity")
     run = cluster.site(fails=True, etcd_settings={"snapshot-count": 50000}, etcd_gate_timeout=1, etcd_start_timeout=1)
     for host in cluster.hosts.values():
         host.run("systemctl stop holder")

@@ -41,7 +41,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import R
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space, encode
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import file_lock
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import directory_lock
 from ansible_collections.quorum.etcd.plugins.modules import restore
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
@@ -105,7 +105,7 @@ def test_runs_on_a_host_wait_for_each_other(tmp_path: Path, monkeypatch: pytest.
 
     monkeypatch.setattr(time, "monotonic", itertools.count(0, 600).__next__)
     with concurrent.futures.ThreadPoolExecutor(1) as threads:
-        with file_lock(str(tmp_path)):
+        with directory_lock(str(tmp_path)):
             waiting = threads.submit(enter)
             assert not concurrent.futures.wait([waiting], 0.2).done
         assert waiting.result()

@@ -123,12 +123,13 @@ PARTS = (
     ),
     _part(
         "models",
-        "simulated failovers, restores and hidden machines",
+        "simulated failovers, restores, backups and hidden machines",
         _pytest(
             "-n2",
             "tests/unit/simulations/test_fencing_histories.py",
             "tests/unit/simulations/test_hidden.py",
             "tests/unit/simulations/test_history_sequences.py",
+            "tests/unit/simulations/test_retention.py",
             "tests/unit/simulations/test_small_histories.py",
             "tests/unit/plugins/plugin_utils/_planner/datacenters/test_failover.py",
         ),

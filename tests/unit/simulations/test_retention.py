@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config im
 from ansible_collections.quorum.etcd.tests.unit.simulations.retention_world import DAY, HOUR, MIB, START, Store, World
 
 HISTORY_SECONDS = 120 * DAY
-QUICK_SEEDS, SOAK_SEEDS = range(24), range(24, 1000)
+SEEDS_PER_TEST, QUICK_TEST_COUNT, TEST_COUNT = 8, 3, 125
 
 
 def grow_database(world: World, chance: random.Random) -> None:
@@ -143,12 +143,14 @@ def check_history(seed: int) -> None:
             assert not is_silent or list_stalled(world, since) == [], f"rule 5, after {names}"
 
 
-@pytest.mark.parametrize("seed", QUICK_SEEDS)
-def test_a_history_keeps_the_rules(seed: int) -> None:
-    check_history(seed)
-
-
-@pytest.mark.soak
-@pytest.mark.parametrize("seed", SOAK_SEEDS)
-def test_many_histories_keep_the_rules(seed: int) -> None:
-    check_history(seed)
+@pytest.mark.parametrize(
+    "block",
+    [pytest.param(block, marks=pytest.mark.soak if block >= QUICK_TEST_COUNT else ()) for block in range(TEST_COUNT)],
+)
+def test_histories_keep_the_rules(base_seed: int, block: int) -> None:
+    first_seed = base_seed + block * SEEDS_PER_TEST
+    for seed in range(first_seed, first_seed + SEEDS_PER_TEST):
+        try:
+            check_history(seed)
+        except AssertionError as error:
+            raise AssertionError(f"check_history({seed}) fails: {error}") from error

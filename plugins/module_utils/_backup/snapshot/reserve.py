@@ -23,6 +23,7 @@ from ..._data_directory.disks import observe_disks
 from ..._deployment.host_tool.launcher import list_linked_instances
 from ..._machine.files import require_free_space
 from .binaries import read_variables
+from .database import measure_database
 from .files import SnapshotError
 from .stored_note import LastTurn, read_last_turn
 from .unprivileged import Ids, probe_scratch
@@ -117,9 +118,9 @@ def measure_reserve(config: BackupConfig, directory: str, database_bytes: int = 
 
 
 def _measure_database(member: LocalMember) -> int:
-    """Return the size of a member's database file, or 0 if there is none."""
+    """Return the size of a member's database as etcd reports it, or 0 if there is none."""
     with contextlib.suppress(OSError):
-        return os.path.getsize(member.places.database)
+        return measure_database(member.places.database)
     return 0
 
 

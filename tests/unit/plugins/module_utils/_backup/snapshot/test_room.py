@@ -239,6 +239,14 @@ def test_the_largest_database_of_the_cluster_counts_for_the_archiver_too(host: H
     assert reserve.measure_reserve(host.config, host.directory) == RESERVE + 8 * MIB
 
 
+def test_a_database_that_has_grown_since_the_turn_counts_without_its_preallocated_end(host: Host) -> None:
+    database = host.config_dir / "data/member/snap/db"
+    database.parent.mkdir(parents=True)
+    size = database.write_bytes(host.archived.store.encode())
+    os.truncate(database, 16 * MIB)
+    assert reserve.measure_demand(host.config, LastTurn(database_bytes=1)).database_bytes == size
+
+
 def test_the_database_of_a_standby_member_does_not_count() -> None:
     programs = FakePrograms(1, {})
     seen = Cluster(programs)

@@ -61,6 +61,7 @@ _UNIT_TESTS_WITHOUT_ANSIBLE = (
     "tests/unit/simulations/test_fencing_histories.py",
     "tests/unit/simulations/test_hidden.py",
     "tests/unit/simulations/test_history_sequences.py",
+    "tests/unit/simulations/test_retention.py",
     "tests/unit/simulations/test_small_histories.py",
     "tests/unit/collection/test_layers.py",
     "tests/unit/collection/test_released.py",

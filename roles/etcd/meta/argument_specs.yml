@@ -675,8 +675,10 @@ argument_specs:
         description:
           - How long snapshots and the WAL archive are kept, such as V(12h), V(7d) or V(4w). A restic repository keeps
             them up to a day longer.
-          - Even if the clock is wrong, the newest snapshots are kept, as many as the schedule takes in this period.
-          - If its disk is full, a member deletes the oldest snapshots that have expired or that the repository holds.
+          - A wrong clock expires nothing early. Each member keeps its newest and its newest verified snapshot at any
+            age. While it has room, it also keeps as many snapshots as it takes in this period, with their WAL archive.
+          - If its disk is full, a member deletes the oldest snapshots that have expired or that the repository holds,
+            and uploads other snapshots to delete them.
         type: str
         default: 7d
       etcd_backup_dir:

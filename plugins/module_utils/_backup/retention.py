@@ -233,7 +233,14 @@ def _select_own(situation: Situation, own_ids: t.Container[str], snapshots: t.It
 def _select_expired_pieces(situation: Situation, chain: Chain) -> tuple[Piece, ...]:
     """Return the pieces that neither the retention needs, nor the cluster's last snapshot before the retention."""
     seconds = situation.config.keep_seconds + situation.config.every_seconds
-    ages = situation.clock.count_ages_in_order([piece.until for piece in chain.pieces])
+    of_member = (
+        each for each in situation.chains if (each.member_id, each.cluster_id) == (chain.member_id, chain.cluster_id)
+    )
+    later = sorted(
+        (each.pieces[0] for each in of_member if each.pieces[0].last > chain.pieces[-1].last),
+        key=lambda piece: piece.last,
+    )
+    ages = situation.clock.count_ages_in_order([piece.until for piece in (*chain.pieces, *later)])[: len(chain.pieces)]
     count = next((position for position, age in enumerate(ages) if age <= seconds), None)
     if count is None:
         return chain.pieces

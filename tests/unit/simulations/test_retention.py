@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config im
 from ansible_collections.quorum.etcd.tests.unit.simulations.retention_world import DAY, HOUR, MIB, START, Store, World
 
 HISTORY_SECONDS = 120 * DAY
-SEEDS_PER_TEST, QUICK_TEST_COUNT, TEST_COUNT = 8, 3, 125
+SEEDS_PER_TEST, QUICK_TEST_COUNT, TEST_COUNT = 8, 4, 125
 
 
 def grow_database(world: World, chance: random.Random) -> None:

@@ -45,6 +45,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.restor
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.guards.record_guard import Served, choose_retained
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import Usage
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.dns_group import marker_path
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.cluster_records import ClusterRecords
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     claim,
     claim_snapshot_directory,
@@ -80,6 +81,17 @@ def copies(place: Path) -> None:
         directories.append(snapshot_copy_directory(f"{place}/.etcd/backups/etcd", cluster, f"{place}/.etcd/pki/{own}"))
         claim_snapshot_directory(directories[-1], cluster)
     assert len(set(directories)) == 2
+
+
+def records(place: Path) -> None:
+    found = []
+    for cluster in BOTH:
+        inventory = place / cluster.inventories[0]
+        inventory.touch()
+        found.append(ClusterRecords(cluster, "", f"{place}/.etcd/backups/etcd", (str(inventory),)))
+        found[-1].write(found[-1].choose_directory(uses_tls_dir=False), complete=True)
+    found[0].mark_destroyed()
+    assert [each.find_lost_cluster() is None for each in found] == [True, False]
 
 
 def remedies(place: Path) -> None:
@@ -198,6 +210,7 @@ def differences(place: Path) -> None:
 PLACES = {
     "`.etcd/pki/CLUSTER`": authorities,
     "`.etcd/backups/CLUSTER`": copies,
+    "`.etcd/cluster-records/CLUSTER`": records,
     "`.etcd/dns`": dns_markers,
     "`.etcd/remedies.json`": remedies,
     "`/var/backups/etcd`": snapshots,

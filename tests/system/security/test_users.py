@@ -141,7 +141,8 @@ def test_a_member_joins_and_leaves(cluster: Cluster, writer: Writer) -> None:
 @pytest.mark.soak
 def test_root_gets_another_password(cluster: Cluster) -> None:
     run = cluster.site("-vvv", etcd_auth_new_password=NEW_PASSWORD)
-    assert len(run.changes) == 1
+    rescheduled = sorted(change.host for change in run.changes if change.action == "backup_schedule")
+    assert (rescheduled, len(run.changes)) == (sorted(cluster.members), 1 + len(cluster.members))
     assert announced(run) == [("user-password", "user root", True)]
     # Repeat the run, as after a kill. The inventory still has the previous password.
     again = cluster.site(etcd_auth_new_password=NEW_PASSWORD)

@@ -33,7 +33,7 @@ def without_secrets(field: str, value: t.Any) -> t.Any:
 
     If ``release_sources`` or ``users`` has the wrong type, its value is masked entirely, and remains invalid.
     """
-    if field.endswith("password"):
+    if field.endswith("password") and not isinstance(getattr(MemberSpec, field, None), bool):
         return _MASK if value else ""
     if field == "release_sources":
         return _mask_release_sources(value)

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import dataclasses
 import os
-import re
 from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.tests.system.guides.application import install_application, read_playbook
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, VERSION, Host, HostCommandError, lab
 from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks
 from ansible_collections.quorum.etcd.tests.system.tutorial.reader import install_collection
@@ -26,6 +26,8 @@ APPLICATION_FILES, LEAKED_FILES = "/etc/app/etcd", "/root/leaked"
 INVENTORY_ADDITIONS = """\
     etcd_auth: true
     etcd_auth_password: "{{ vault_root_password }}"
+    etcd_tls: true
+    etcd_address: "{{ ansible_host }}"
     etcd_backup_every: 1h
 app:
   hosts:
@@ -72,9 +74,8 @@ def enable_authentication_and_backups(walkthrough: Walkthrough) -> None:
 
 
 def connect_application(walkthrough: Walkthrough, host: Host) -> None:
-    (playbook,) = re.findall(r"(?ms)^# applications\.yml\n(.*?)^```$", common_tasks.ROTATE_CA.page.read_text())
-    (walkthrough.reader.project / "applications.yml").write_text(playbook)
-    host.run("useradd --system app")
+    (walkthrough.reader.project / "applications.yml").write_text(read_playbook("applications"))
+    install_application(host)
     walkthrough.run("ansible-playbook -i inventory.yml applications.yml")
 
 

@@ -6,8 +6,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
-
+from ...tools.etcd_versions import ETCD_3_6
 from .page import GUIDES, README
 from .tasks import Edit, Task
 

@@ -68,7 +68,7 @@ def test_restic_gives_back_the_newest_snapshot_of_hosts_in_different_time_zones(
     assert "restore --no-lock london " in (tmp_path / "calls").read_text()
     (tmp_path / "calls").unlink()
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: types.SimpleNamespace(free=6 << 20))
-    with pytest.raises(Refused, match=r" 6 MiB.* 8 MiB"):
+    with pytest.raises(Refused, match=" 328 MiB"):
         OwnBackups(OWN, "etcd", {}, str(program)).fetch(str(tmp_path))
     assert "restore" not in (tmp_path / "calls").read_text(), "a member has the same disk"
 

@@ -208,7 +208,7 @@ def test_a_snapshot_that_a_member_contradicts_was_compared(snapshot_time: float,
     scene = compared([2, 3], [1])
     identity = dataclasses.replace(OWN, ids=(scene.observed["etcd2"].data.cluster_id,))
     replace_host(scene, 2, backup=ObservedBackup("/backups/a.db", time=snapshot_time, count=1, identity=identity))
-    assert ("not compared" not in format_status(status_of(scene.observed))) is was_compared
+    assert ("not verified" not in format_status(status_of(scene.observed))) is was_compared
 
 
 def crashed(count: int | None) -> Scene:

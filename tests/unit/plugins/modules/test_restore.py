@@ -29,7 +29,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore import
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.request import RestoreRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
@@ -41,6 +40,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import R
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space, encode
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import executables
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import directory_lock
 from ansible_collections.quorum.etcd.plugins.modules import restore
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
@@ -311,7 +311,7 @@ def test_a_rehearsal_on_a_new_machine_ends_where_a_program_is_missing(
 ) -> None:
     """Only a restore installs them. Before it does, there is nothing to read a repository with."""
     monkeypatch.setenv("PATH", str(tmp_path))
-    monkeypatch.setattr(binaries, "_USUAL_PATH", "")
+    monkeypatch.setattr(executables, "USUAL_PATH", "")
     paths = {"data_dir": str(tmp_path / "data"), "release": str(tmp_path), "copy_to": str(tmp_path)}
     request = make_request(source="restic", restic={"RESTIC_REPOSITORY": "/mnt/nas"}, cluster="etcd", **paths)
     for program in ("restic", "etcd"):
@@ -344,7 +344,7 @@ def test_a_repository_that_cannot_be_read_does_not_prevent_a_first_start(
     text = lost_clusters.check_for_previous_backups(request)["progress"]
     assert re.search(told, text) if told else not text
     monkeypatch.setenv("PATH", "/nowhere")
-    monkeypatch.setattr(binaries, "_USUAL_PATH", "")
+    monkeypatch.setattr(executables, "USUAL_PATH", "")
     assert "restic cannot be run" in lost_clusters.check_for_previous_backups(request)["progress"]
 
 

@@ -566,13 +566,14 @@ class Cluster:
 
     def _wait_for_first_snapshots(self, run: Run) -> None:
         """Wait for the snapshots that a new default schedule starts. Tests would count their temporary servers."""
-        scheduled = {change.host for change in run.changes if '"default": true' in str(change.result.get("diff"))}
-        observations = [
-            result.result.get("server")
-            for result in run.results
-            if result.host in scheduled and result.action == "observe"
-        ]
-        addresses = {address for server in filter(None, observations) for address in server["system"]["addresses"]}
+        scheduled = {change.host for change in run.changes if change.action == "backup_schedule"}
+        observations = [each.result for each in run.results if each.host in scheduled and each.action == "observe"]
+        addresses = {
+            address
+            for observation in observations
+            if "server" in observation and (observation.get("spec") or {}).get("backup_every") is None
+            for address in observation["server"]["system"]["addresses"]
+        }
         for host in self.hosts.values():
             if host.address in addresses:
                 eventually(functools.partial(_has_no_backup_job, host), "the first snapshot has ended")

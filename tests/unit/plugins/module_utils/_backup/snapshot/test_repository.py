@@ -15,7 +15,6 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import RepositoryMissing, SnapshotError
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import (
@@ -30,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.store
     read_store_outcome,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
+from ansible_collections.quorum.etcd.plugins.module_utils._machine import executables
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeClock
 
@@ -324,7 +324,7 @@ def test_the_backup_directory_is_only_created_to_record_a_problem(
     is_recorded: bool,
 ) -> None:
     monkeypatch.setenv("PATH", str(write_script(tmp_path / "restic", "").parent))
-    monkeypatch.setattr(binaries, "_USUAL_PATH", "")
+    monkeypatch.setattr(executables, "USUAL_PATH", "")
     monkeypatch.setattr(Restic, "_run", lambda *_arguments: (12, "", "Fatal: wrong password"))
     tmp_path.chmod(mode)
     config = BackupConfig(directory=str(tmp_path / "backups"), metrics_dir="", cluster="etcd", config_dir="etcd")

@@ -48,9 +48,8 @@ def apply_rules(situation: Situation, host: Host) -> None:
     The directory is not locked during calls to the repository, because a restore must not wait for an upload.
     """
     decision = decide(situation)
-    if decision.action is Action.EXPIRE:
-        situation = _delete(situation, decision, host)
     if not decision.is_short:
+        host.delete(decision)
         return
     pieces = (piece.path for chain in situation.chains for piece in chain.pieces)
     sizes = host.measure_files([*(snapshot.path for snapshot in situation.snapshots), *pieces])

@@ -12,7 +12,15 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, eventually, restarted
+from ansible_collections.quorum.etcd.tests.system.harness import (
+    Cluster,
+    KillPoint,
+    MakeCluster,
+    Run,
+    eventually,
+    kill_at,
+    restarted,
+)
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
@@ -88,6 +96,21 @@ def test_a_removed_user_receives_nothing_after_the_run(cluster: Cluster) -> None
     again = cluster.site()
     assert not again.changes
     assert [len(again.remote_tasks(host)) for host in cluster.members] == [1, 1, 1]
+
+
+@pytest.mark.soak
+def test_the_next_run_ends_the_watches_after_an_interruption(cluster: Cluster) -> None:
+    users = cluster.variables["etcd_users"]
+    users["leaves"] = READER
+    cluster.site()
+    with watching(cluster, "leaves"):
+        users["leaves"] = ABSENT
+        kill_at(cluster, KillPoint("the user is removed", text="Mark the members after read access is reduced"))
+        value = write_value(cluster)
+        eventually(lambda: list_receivers(cluster, "leaves", value), "a watch has outlasted the removal")
+        assert "user-remove" not in list_codes(cluster.site(), "changes")
+        value = write_value(cluster)
+        assert not list_receivers(cluster, "leaves", value)
 
 
 @pytest.mark.soak

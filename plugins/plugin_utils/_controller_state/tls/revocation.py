@@ -61,28 +61,23 @@ def list_hosts_revocations(observed: ObservedHosts) -> frozenset[str]:
 
 
 def check_list_takes_effect(specs: Specs) -> t.Iterator[Problem]:
-    """Yield a refusal for each reason why members would still serve the holder of a revoked certificate."""
-    hosts_by_case: dict[str, list[str]] = {}
-    for spec in specs:
-        case = "" if spec.is_leaving else _find_obstacle(spec)
-        if case:
-            hosts_by_case.setdefault(case, []).append(spec.host)
-    for case, hosts in hosts_by_case.items():
-        yield make_refusal(f"revocation-ineffective/{case}", ", ".join(hosts))
+    """Return a refusal for each member that would still serve the holder of a revoked certificate."""
+    return filter(None, (_check_member(spec) for spec in specs if not spec.is_leaving))
 
 
-def _find_obstacle(spec: MemberSpec) -> str:
-    """Return the case of the refusal ``revocation-ineffective`` for a member, or an empty string."""
+def _check_member(spec: MemberSpec) -> Problem | None:
     if CLIENT_SIDE.revocation_list in spec.settings:
-        return "own-list"
+        return make_refusal("revocation-ineffective/own-list", spec.host)
     if not spec.connections.files:
-        return "unmanaged"
+        return make_refusal("revocation-ineffective/unmanaged", spec.host)
     environment = desired_member(spec).environment
     if list_open_client_urls(environment):
-        return "plain"
+        return make_refusal("revocation-ineffective/plain", spec.host)
     version = Version.parse_or_none(spec.version)
     has_bug = version is not None and SERIOUS_BUGS["revocation-list-ignored"].affects(version)
-    return "ignored" if has_bug and ServerSettings(environment).urls("listen-client-http-urls") else ""
+    if has_bug and ServerSettings(environment).urls("listen-client-http-urls"):
+        return make_refusal("revocation-ineffective/ignored", spec.host)
+    return None
 
 
 def check_serial_numbers(
@@ -94,19 +89,20 @@ def check_serial_numbers(
 
     :param cross_signed: the PEM certificate of the current CA that the previous CA has signed, or an empty string.
     """
-    owners: dict[str, tuple[str, str]] = {}
-    authorities = [cross_signed, *(trust.text for trust in secured.trusts.values())]
+    texts = [cross_signed, *(trust.text for trust in secured.trusts.values())]
+    authorities = [authority for text in texts for authority in certificates.readable_certificates(text)]
     for spec in secured.specs:
         for leaf in LEAVES:
             chain = certificates.readable_certificates(_read_leaf(spec, observed[spec.host], leaf))
-            authorities += map(certificates.to_pem, chain[1:])
-            for own in () if spec.is_leaving else chain[:1]:
-                owners[format_serial_number(own.serial_number)] = ("member", spec.host)
-    for authority in (authority for text in authorities for authority in certificates.readable_certificates(text)):
-        owners[format_serial_number(authority.serial_number)] = ("ca", ascii(authority.subject.rfc4514_string()))
-    for serial_number in sorted(owners.keys() & serial_numbers):
-        case, owner = owners[serial_number]
-        yield make_refusal(f"certificate-not-revocable/{case}", serial_number, owner=owner)
+            authorities += chain[1:]
+            serial_number = format_serial_number(chain[0].serial_number) if chain else ""
+            if serial_number in serial_numbers and not spec.is_leaving:
+                yield make_refusal("certificate-not-revocable/member", serial_number, owner=spec.host)
+    for authority in authorities:
+        serial_number = format_serial_number(authority.serial_number)
+        if serial_number in serial_numbers:
+            name = ascii(authority.subject.rfc4514_string())
+            yield make_refusal("certificate-not-revocable/ca", serial_number, owner=name)
 
 
 def _read_leaf(spec: MemberSpec, host: ObservedHost, leaf: str) -> str:

@@ -414,6 +414,7 @@ class HostPlan:
     :ivar length: the number of turns.
     :ivar round: how many plans this run has made for the cluster before.
     :ivar again: the hosts that must not fail for the cluster to be planned again. Empty if no further plan is needed.
+    :ivar undone: the message with which the host fails after its work, if the run leaves other work undone.
     :ivar steps: the host's step in each turn, or ``None`` for a turn without a step.
     :ivar server: the options of the module ``server`` that are the same in all turns.
     :ivar member: the options of the module ``member`` that are the same in all turns.
@@ -457,6 +458,7 @@ class HostPlan:
     length: int = 0
     round: int = 0
     again: tuple[str, ...] = ()
+    undone: str = ""
     steps: tuple[HostStep | None, ...] = ()
     server: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     member: dict[str, t.Any] = dataclasses.field(default_factory=dict)

@@ -115,5 +115,5 @@ def test_a_removed_application_stays_in_the_record_and_can_start_again(applicati
     revoked = revoke(application)
     application.run(state="absent")
     (recorded,) = read_record(Directory(str(application.authority))).applications
-    assert (recorded.removed, recorded.list_newest()) == ({revoked}, [])
+    assert (recorded.removed, recorded.list_newest()) == (frozenset([revoked]), [])
     assert application.run()["serial_number"] != revoked

@@ -181,7 +181,7 @@ def test_strict_fencing_follows_the_data_center_unless_it_is_set(
 
 
 @pytest.mark.parametrize("variables", [{"deployment": "procfile"}, {"version": "3.4.37"}], ids=["Procfile", "etcd 3.4"])
-def test_the_default_yields_where_fencing_cannot_work(variables: dict[str, str]) -> None:
+def test_the_default_yields_where_fencing_cannot_work(variables: dict[str, t.Any]) -> None:
     assert not has_fencing(desired_member(spec(**variables)).unit, "etcd")
     assert not list(check_fencing([spec(**variables)]))
 

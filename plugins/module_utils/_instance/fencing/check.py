@@ -14,6 +14,7 @@ import time
 import typing as t
 
 from ..._cluster.fencing_rules import (
+    PENDING_RESTORE,
     Answer,
     LocalMember,
     Peer,
@@ -130,10 +131,12 @@ def judge_answers(
     """Return the state of fencing that follows from the peers' answers. ``start`` is ``None`` for a running member."""
     related = [answer for answer in answers if answer.cluster_id and is_related(member.cluster_id, answer.cluster_id)]
     stop = reason_to_stop(member, answers)
+    doubt = "" if start is None else reason_to_wait(member, start, answers)
     return ObservedFence(
         record,
         stop=stop,
-        doubt="" if stop or start is None else reason_to_wait(member, start, answers),
+        # The plan must also learn of a fenced member that its restore has never served.
+        doubt="" if stop and doubt != PENDING_RESTORE else doubt,
         problems=tuple(find_problems(member, answers)),
         related_ids=tuple(sorted({answer.cluster_id for answer in related} - {member.cluster_id})),
         serving_peers=tuple(answer.peer.name for answer in related if answer.has_quorum),

@@ -10,8 +10,10 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import Answer, LocalMember, Peer, Start
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup, ObservedFence
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedBackup
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import judge_answers
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.restore_state import RestoreState, judge_restores
@@ -64,8 +66,12 @@ def test_the_data_on_other_hosts_decides_the_state(other_data: dict[str, t.Any],
     assert judge_restores(with_attempt(**other_data).observed.values())[ATTEMPT_ID] is state
 
 
-def test_a_fenced_attempt_was_replaced() -> None:
-    scene = with_attempt().change(1, fence=ObservedFence(stop="another restore serves"))
+@pytest.mark.parametrize("last_term", [1, 2], ids=["no leader", "a leader that has committed nothing"])
+def test_a_fenced_attempt_was_replaced(last_term: int) -> None:
+    member = LocalMember(ATTEMPT_ID, has_served=False, needs_run=True)
+    successor = Answer(Peer("etcd2", "http://10.0.0.2:2380", True), "9000000000000001", True, has_quorum=True)
+    fence = judge_answers(member, FenceRecord(), [successor], Start(0.0))
+    scene = with_attempt().change(1, "data", last_term=last_term).change(1, fence=fence)
     assert judge_restores(scene.observed.values())[ATTEMPT_ID] is RestoreState.REPLACED
 
 

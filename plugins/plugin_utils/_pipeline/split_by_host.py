@@ -48,6 +48,7 @@ from .._planner.plan import (
 )
 from .._planner.step_options import StartAfterReconnecting
 from .._planner.titles import join_phrases, step_phrase
+from .changes.planned_work import Work
 from .discovery_firewall import DiscoverySources, list_missing_rules
 from .peer_proof import PeerProof, introduces_url
 from .plan_data import decode_host_step
@@ -70,6 +71,7 @@ _TASKS = {
     "run_proxy": ("proxy",),
     "manage_users": ("users", "access_marker"),
     "schedule_backups": ("schedule",),
+    "report_undone_work": ("undone",),
 }
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
 
@@ -88,6 +90,7 @@ class Cluster(t.NamedTuple):
     :ivar copy_directories: the sorted directories for snapshot copies of all observed hosts. A backup writes to only
         one directory, which depends on the order of the hosts, so a restore reads all directories.
     :ivar targets: what etcd_remove_members refers to according to the run's previous plan.
+    :ivar earlier_work: the work of the run's previous plans.
     :ivar discovery_sources: for a discovery service with a firewall, the only hosts that its ports are opened to.
     :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
     :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
@@ -108,6 +111,7 @@ class Cluster(t.NamedTuple):
     has_copied_cas: bool = False
     copy_directories: tuple[str, ...] = ()
     targets: RemovalTargets = RemovalTargets()
+    earlier_work: tuple[Work, ...] = ()
     discovery_sources: DiscoverySources | None = None
     records: ClusterRecords | None = None
     lost_cluster: str = ""
@@ -168,7 +172,6 @@ def build_host_plan(
     staying = [spec for spec in cluster.specs if spec.host not in cluster_plan.proxies and not spec.is_leaving]
     first_member = next((spec.host for spec in staying), "")  # a member that is not removed
     replaces = _has_wrong_version(desired, cluster_plan)
-    unfinished = bool(cluster.later) or secured.unfinished or secured.needed.unfinished
     proof = PeerProof(cluster_plan, cluster.specs, cluster.observed, members.desired, members.listed)
     fields = encode(spec)
     return HostPlan(
@@ -177,7 +180,7 @@ def build_host_plan(
         kind=cluster_plan.kind,
         length=len(cluster_plan.turns),
         round=cluster.round,
-        again=hosts_needed_for_next_round(cluster_plan, cluster, unfinished=unfinished),
+        again=hosts_needed_for_next_round(cluster_plan, cluster, unfinished=_has_later_stages(cluster, secured)),
         steps=tuple(steps),
         upgrade=_find_upgrade_step(cluster),
         releases=tuple(list_releases_to_install(desired, cluster_plan, cluster, replaces=replaces)),
@@ -437,7 +440,7 @@ def without_users_and_schedule(plan: HostPlan) -> HostPlan:
 def is_idle(plan: HostPlan) -> bool:
     """Return whether the cluster's plan has no turn, no further round follows, and the host has no other task."""
     has_tasks = plan.releases or plan.closed_ports or plan.proxy or plan.users or plan.schedule or plan.again
-    return not (plan.length or plan.restic or plan.prepares_bridge or plan.ends_watches or has_tasks)
+    return not (plan.length or plan.restic or plan.prepares_bridge or plan.ends_watches or plan.undone or has_tasks)
 
 
 def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:
@@ -474,6 +477,18 @@ def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: i
         return "bootstrap"
     waits = any(part["steps"][number]["simultaneous"] or part["kind"] in (RESTORE, RESTORE_KEYS) for part in acting)
     return "turn_together" if waits else "turn"
+
+
+def _has_later_stages(cluster: Cluster, secured: Secured) -> bool:
+    """Return whether an upgrade or a TLS change needs another plan."""
+    return bool(cluster.later) or secured.unfinished or secured.needed.unfinished
+
+
+def is_partial(cluster_plan: Plan, cluster: Cluster, secured: Secured) -> bool:
+    """Return whether the plan's turns prepare steps that only a further plan can have."""
+    return bool(cluster_plan.turns) and (
+        _has_later_stages(cluster, secured) or cluster_plan.kind in _KINDS_PLANNED_AGAIN
+    )
 
 
 def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:

@@ -16,7 +16,7 @@ from ..._planner.titles import step_phrase
 
 # The stages of a plan, in order. The turns are the stages from 0 on.
 FIREWALL, PREPARATION, RESTIC = -3, -2, -1
-PROXY, MARKER, USERS, SECOND_MARKER, SCHEDULE = range(1_000_000, 1_000_005)
+PROXY, MARKER, USERS, SECOND_MARKER, SCHEDULE, END = range(1_000_000, 1_000_006)
 # What is known about a member.
 HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN, REMOVED = "healthy", "not healthy", "stopped", "unknown", "removed"
 

@@ -15,6 +15,7 @@ import typing as t
 from ....module_utils._core.errors import OUTAGE_REMEDY
 from ..._ansible.hosts import OBSERVED
 from ..._pipeline.changes.planned_work import (
+    END,
     FIREWALL,
     HEALTHY,
     MARKER,
@@ -46,6 +47,7 @@ _STAGES = {
     "__etcd_managed_users": USERS,
     "__etcd_second_marker": SECOND_MARKER,
     "__etcd_scheduled": SCHEDULE,
+    "__etcd_undone": END,
 }
 
 

@@ -106,6 +106,12 @@ def conclude(run: Run, operation: str = "converge") -> tuple[list[str], list[str
     return done, not_done, list(summary.state.members.values()), summary.state.serves
 
 
+def test_undone_work_fails_the_run_after_all_of_its_steps() -> None:
+    run = Run(*RESTARTS).register("__etcd_undone", {"failed": True, "msg": "cluster etcd: work is undone."}, *HOSTS)
+    (summary,) = run.summarize()
+    assert (summary.progress.done, len(summary.failures)) == (RESTARTS, len(HOSTS))
+
+
 def test_servers_that_could_not_be_queried_are_not_reported_as_down() -> None:
     scene = Scene()
     for host in HOSTS:

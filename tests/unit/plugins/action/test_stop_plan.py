@@ -43,7 +43,7 @@ def plan(
         }
         for name, host in observed.items()
     ]
-    if sum(member["healthy"] for member in members) < 2:
+    if sum(name not in down for name in HOSTS) < 2:
         members = [{**member, "healthy": False} for member in members]
     hosts = hostvars(
         {
@@ -65,7 +65,7 @@ def plan(
     with mock.patch.object(status, "make_variables_getter", return_value=hosts.__getitem__):
         known["status"] = act(status, {"hosts": HOSTS}, known)
     with mock.patch.object(stop_plan, "make_variables_getter", return_value=hosts.__getitem__):
-        return act(stop_plan, {"status": "status", "health": "health"}, known)
+        return dict(act(stop_plan, {"status": "status", "health": "health"}, known))
 
 
 @pytest.mark.parametrize(

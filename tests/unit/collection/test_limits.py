@@ -149,7 +149,7 @@ def large_value_on_host(_directory: Path) -> None:
 
 
 def large_value_on_controller(_directory: Path) -> None:
-    action = kv.ActionModule(mock.Mock(), mock.Mock(), mock.Mock(), None, None, None)
+    action = kv.ActionModule(mock.Mock(), mock.Mock(), mock.Mock(), mock.Mock(), mock.Mock(), None)
     with mock.patch.object(action, "call"):
         action.act({"data": {"/a": "small", "/b": "a" * 100 * MIB}}, {})
 

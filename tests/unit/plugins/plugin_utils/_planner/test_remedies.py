@@ -863,7 +863,9 @@ CASES: dict[str, Case] = {
         lambda: denying(Scene()),
         {
             "install certificates that allow the run to connect": reset,
-            "stop the servers (`quorum.etcd.stop -e etcd_stop=true`) and run again": lambda scene: scene.down(1, 2, 3) and {},
+            "stop the servers (`quorum.etcd.stop -e etcd_stop=true`) and run again": lambda scene: (
+                scene.down(1, 2, 3) and {}
+            ),
         },
     ),
     "members-not-observable/common-name": Case(

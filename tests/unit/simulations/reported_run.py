@@ -12,7 +12,7 @@ import typing as t
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.address import url_host
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, encode
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, decode, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.planned_work import (
     PlanRecord,
@@ -21,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import make_host_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Result, Timing
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.undone_work import find_members_left_down
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, Plan, PlanOptions, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus
@@ -53,6 +54,7 @@ class ReportedRun(Run):
         self.unobservable = unobservable
         self.records: dict[str, t.Any] = {}
         self.rollbacks: dict[str, Result] = {}
+        self.left_down: list[str] = []
         self.turn_number = 0
 
     def observe_and_plan(self) -> Plan | None:
@@ -73,6 +75,9 @@ class ReportedRun(Run):
             return
         continues = may_plan_again and made.kind == "cold-start"
         self._register_plan(made, continues=continues)
+        if not continues and made.kind != "cold-start":
+            earlier_work = decode(PlanRecord, self.records["etcd"]).earlier
+            self.left_down = find_members_left_down(earlier_work, made, self.observed)
         self.turn_number = 0
         for _turn in self.turns(made):
             self.turn_number += 1

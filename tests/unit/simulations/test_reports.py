@@ -136,6 +136,20 @@ def judge_summary(reported: ReportedRun) -> t.Iterator[str]:
             yield "a stopped member is not named"
 
 
+def judge_outcome(reported: ReportedRun) -> t.Iterator[str]:
+    """Yield what is wrong with the success or the failure of a run that has reached all of its hosts."""
+    if reported.failed or len(reported.observed) < len(reported.hostvars):
+        return
+    truth = Truth(reported)
+    effects = {work.host: work.effect for work in reported.build_summary().progress.done if work.effect}
+    started = {host for host, effect in effects.items() if effect in (HEALTHY, UNKNOWN)}
+    is_complete = truth.serves and started <= truth.healthy_hosts
+    if reported.left_down and is_complete:
+        yield "a run fails, although its work is done"
+    if not reported.left_down and not is_complete:
+        yield "a run succeeds, although the cluster or a started member does not serve"
+
+
 class JudgedScenario(Scenario):
     """A formed cluster whose inventory drifts away from its members. The reports of every complete run are judged."""
 
@@ -161,6 +175,7 @@ class JudgedScenario(Scenario):
             self.untruths += [f"status: {text}" for text in judge_status(reported)]
             reported.apply(made)
             self.untruths += [f"summary: {text}" for text in judge_summary(reported)]
+            self.untruths += [f"outcome: {text}" for text in judge_outcome(reported)]
             self.results.append("refused" if made is None else made.kind + ("!" if reported.failed else ""))
             self.inventories.append(inventory)
         for host in hidden:

@@ -55,7 +55,6 @@ from .._planner.plan import (
     AbsentHost,
     HostPlan,
     Plan,
-    RemovalTargets,
     Source,
     with_certificates,
 )
@@ -111,6 +110,7 @@ from .split_by_host import (
     without_turns,
     without_users_and_schedule,
 )
+from .undone_work import with_undone_work
 
 _NO_CA_ADVICE = CaAdvice()
 
@@ -126,7 +126,7 @@ class Run(t.NamedTuple):
     :ivar throttle: the task's ``throttle`` keyword.
     :ivar clusters_with_new_client: the clusters on whose hosts this run has installed the gRPC client library.
     :ivar variables_of: returns the variables of any host, including the play's variables.
-    :ivar targets: by cluster name, what etcd_remove_members refers to according to the run's previous plan.
+    :ivar records: by cluster name, the record of the run's previous plan.
     """
 
     operation: str
@@ -143,7 +143,7 @@ class Run(t.NamedTuple):
     render_proxy_unit: RenderUnit = lambda _host, _plan: None
     clusters_with_new_client: tuple[str, ...] = ()
     variables_of: VariablesOf | None = None
-    targets: t.Mapping[str, RemovalTargets] = types.MappingProxyType({})
+    records: t.Mapping[str, PlanRecord] = types.MappingProxyType({})
 
 
 class ClusterPlan(t.NamedTuple):
@@ -192,7 +192,8 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     cluster = gather_cluster(
         name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds
     )
-    cluster = cluster._replace(targets=run.targets.get(name, RemovalTargets()))
+    previous = run.records.get(name, PlanRecord())
+    cluster = cluster._replace(targets=previous.targets, earlier_work=previous.work_before_next_plan)
     if not cluster.specs:
         raise_if_invalid(cluster, cluster.errors)
     consents = HostConsents(run.variables["hostvars"], run.variables_of)
@@ -361,6 +362,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     elif run.operation != CONVERGE and not cluster.round:
         hosts = list(map(without_users_and_schedule, hosts))  # left to the later rounds
     hosts = with_users_and_markers(hosts, cluster, cluster_plan, run.variables, now.timestamp())
+    hosts = with_undone_work(hosts, cluster, cluster_plan, secured)
     hosts, proxy_changes = plan_proxies(hosts, cluster.observed, run.render_proxy_unit)
     cas = DesiredCas(secured.trusts, now if run.check_mode else None)
     changes = list_changes(PlannedCluster(cluster, cluster_plan, hosts, cas, proxy_changes))
@@ -373,8 +375,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     text = plan_text(shown, notes, changes, diff=run.diff, continues=continues) if is_printed else ""
     if install_only:
         return _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies, ca_advice=ca_advice)
-    shows_members = (cluster_plan.turns or cluster.round) and run.operation == CONVERGE
-    table = _format_remaining_members(cluster, cluster_plan, desired) if shows_members else []
+    table = _format_remaining_members(cluster, cluster_plan, desired) if run.operation == CONVERGE else []
     changes += tuple(list_step_changes(shown, desired, cluster.observed))
     planned = _make_cluster_plan(
         cluster, text, hosts, changes, table, proxies=cluster_plan.proxies, ca_advice=ca_advice
@@ -487,7 +488,9 @@ def _with_kept_names(
 
 
 def _format_remaining_members(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence[Desired]) -> list[str]:
-    """Return the table of the members that the cluster has after the plan."""
+    """Return the table of the members that the cluster has after the plan, unless the run leaves all members alone."""
+    if not (cluster_plan.turns or cluster.round):
+        return []
     without_member = {*cluster_plan.proxies, *(spec.host for spec in cluster.specs if spec.is_leaving)}
     staying = [own for own in desired if own.host not in without_member]
     return format_members(staying, cluster_plan.proxies, list_unreached_members(cluster, cluster_plan))

@@ -20,7 +20,7 @@ from .._ansible.short_failures import refer_to_first_host
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.errors import make_fatal_error
 from .._desired.releases.etcd_releases import DEFAULT_VERSION
-from .._planner.plan import CONVERGE, DESTROY, Plan, RemovalTargets
+from .._planner.plan import CONVERGE, DESTROY, Plan
 from .._planner.planned_changes import encode_changes, list_warnings, merge_hosts
 from .._planner.refusals import refusal_headline
 from .._planner.text import plan_text
@@ -66,7 +66,7 @@ def plan_run(
     if INSTALL_CLIENT not in completed_preparations and any(host.client_missing for host in run.hosts):
         return {**postponed, "next": INSTALL_CLIENT, **_announce_clients(clusters)}
     rounds = _count_rounds(clusters, previous)
-    run = run._replace(targets=_read_targets(previous))
+    run = run._replace(records=_read_records(previous))
     fallbacks = {
         host: fallback
         for name, number in rounds.items()
@@ -163,10 +163,10 @@ def _count_rounds(
     return {name: count for name, count in counts.items() if count is not None}
 
 
-def _read_targets(previous: t.Mapping[str, t.Any] | None) -> dict[str, RemovalTargets]:
-    """Return what the run's earlier plans have decided about etcd_remove_members, by cluster name."""
+def _read_records(previous: t.Mapping[str, t.Any] | None) -> dict[str, PlanRecord]:
+    """Return the records of the run's earlier plans, by cluster name."""
     records = previous.get("records", {}) if previous is not None else {}
-    return {name: decode(PlanRecord, record).targets for name, record in records.items()}
+    return {name: decode(PlanRecord, record) for name, record in records.items()}
 
 
 def _update_controller_directories(run: Run) -> tuple[list[str], list[str]]:

@@ -28,7 +28,7 @@ LARGEST = f"{2**159 - 1:X}"
 def install(config_dir: Path, *serial_numbers: str, text: str = "", check_mode: bool = False) -> bool:
     files = {"quorum-revoked.crl": text or certificates.sign_revocation_list(AUTHORITY, serial_numbers, NOW)}
     request = FilesRequest(str(config_dir / "tls"), files=files)
-    return bool(install_files(request, lambda _command: (1, "", ""), check_mode=check_mode)["changed"])
+    return bool(install_files(request, lambda *_arguments, **_options: (1, "", ""), check_mode=check_mode)["changed"])
 
 
 def test_a_growing_list_is_installed_in_der_format_and_leaves_the_marker(tmp_path: Path) -> None:

@@ -30,5 +30,5 @@ def test_a_replaced_ca_is_named_once() -> None:
     assert compare_client_cas([bundle(OLD_CLIENT_CA)] * 2, DESIRED) == (
         True,
         (old_name,),
-        {certificates.key_digest(OLD_CLIENT_CA.certificate)},
+        frozenset([certificates.key_digest(OLD_CLIENT_CA.certificate)]),
     )

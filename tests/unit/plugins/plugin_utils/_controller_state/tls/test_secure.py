@@ -269,7 +269,7 @@ def test_a_plan_knows_how_the_ca_for_clients_changes(cluster: Cluster) -> None:
     change = cluster.plan().client_ca
     assert (change.is_new, len(change.dropped)) == (False, 1)
     cluster.run()
-    assert cluster.plan(new_authority=True).client_ca == (True, ())
+    assert cluster.plan(new_authority=True).client_ca == (True, (), frozenset())
 
 
 def test_a_rotation_takes_two_rolling_restarts_and_is_not_repeated(cluster: Cluster) -> None:

@@ -188,14 +188,14 @@ def _describe_demand(forecast: Forecast) -> str:
     """Return the available and the needed space, with the parts of the needed space."""
     host = forecast.host
     count = forecast.count_kept_snapshots(host.keep_seconds, has_repository=host.has_repository)
-    snapshot_bytes = forecast.predict_snapshot_bytes(host.keep_seconds, has_repository=host.has_repository)
+    extra_bytes = forecast.predict_snapshot_bytes(host.keep_seconds, has_repository=host.has_repository)
+    extra_bytes -= count * forecast.database_bytes
     archive_bytes = forecast.predict_archive_bytes(host.keep_seconds)
     needed_bytes = forecast.count_needed_bytes(host.keep_seconds, has_repository=host.has_repository)
     users = "etcd, other programs" if host.is_default else "etcd"
     parts = [
-        f"{count} snapshots of {format_size(forecast.database_bytes)}"
-        if snapshot_bytes == count * forecast.database_bytes
-        else f"{format_size(snapshot_bytes)} for snapshots, until the present snapshots have expired",
+        f"{count} snapshots of {format_size(forecast.database_bytes)}",
+        *([f"{format_size(extra_bytes)} more until the present snapshots expire"] if extra_bytes else []),
         *([f"{format_size(archive_bytes)} for the WAL archive"] if archive_bytes else []),
         f"and {format_size(forecast.working_bytes)} to stay free for {users}, the next backup and a restore",
     ]

@@ -14,6 +14,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import posixpath
+import re
 import types
 import typing as t
 
@@ -334,6 +335,9 @@ class ObservedProcess:
     def release(self) -> str:
         """The directory of the executable."""
         return self.executable.rpartition("/")[0]
+
+
+ETCD_BINARY_NAME = re.compile(r"etcd(?:[-_.]?v?\d[\d.]*(?:-(?:alpha|beta|linux|rc).*)?)?\Z")
 
 
 @dataclasses.dataclass(frozen=True)

@@ -17,7 +17,7 @@ import typing as t
 
 from .._core.choices import CONTAINER_ENGINES
 from .._core.errors import ServiceError
-from .._core.model import ObservedProcess, ObservedService, RunCommand
+from .._core.model import ETCD_BINARY_NAME, ObservedProcess, ObservedService, RunCommand
 from .._core.settings.envfile import parse
 from .._core.settings.surroundings import STARTER
 from .._core.settings.unit import split_words, start_overrides
@@ -204,9 +204,7 @@ class SystemdService(Service):
             string.Template(_EXEC_START_ARGV.sub(r"\1", shown.get("ExecStart", ""))).safe_substitute(variables)
         )
         programs = [os.path.basename(word) for word in command]
-        start = next(
-            (number for number, name in enumerate(programs) if _process.ETCD_BINARY_NAME.match(name)), len(command)
-        )
+        start = next((number for number, name in enumerate(programs) if ETCD_BINARY_NAME.match(name)), len(command))
         is_contained = not {*programs}.isdisjoint(CONTAINER_ENGINES)  # paths in a container differ from the host's
         return _process.effective_settings(variables, () if is_contained else command[start + 1 :], "/")
 

@@ -20,7 +20,7 @@ import time
 import typing as t
 
 from .._core.address import is_loopback, parse_ip, parse_url, without_credentials
-from .._core.model import Listener, ObservedProcess
+from .._core.model import ETCD_BINARY_NAME, Listener, ObservedProcess
 from .._core.settings.data_directories import DataDirectories
 from .._core.settings.environment import redact
 from .._core.settings.flags import is_proxy, parse_flags
@@ -34,7 +34,6 @@ _SOCKET_CLOSE_SECONDS = (
 DELETED_SUFFIX = " (deleted)"
 _SECRET_FLAG = re.compile("-+discovery-(?:password|proxy)")
 _CONFIG_FILE = "ETCD_CONFIG_FILE"
-ETCD_BINARY_NAME = re.compile(r"etcd(?:[-_.]?v?\d[\d.]*(?:-(?:alpha|beta|linux|rc).*)?)?\Z")
 # The Unix socket on which the collection's temporary servers listen for peers. Do not change the name, because
 # the backup units of earlier releases use it too.
 TEMPORARY_PEER_SOCKET = "peer:0"

@@ -275,10 +275,17 @@ Variables:
   port-taken:
     page: |
       Another process on the host uses a port that etcd or dnsmasq needs.
-    reason: "{subject}: {conflict}"
-    remedy: >-
-      If the process is this member, set etcd_service to its unit: a service cannot be renamed. Otherwise, stop and
-      disable the process that uses the port (systemctl disable --now UNIT), or set {settings}.
+    process:
+      reason: "{subject}: {conflict}"
+      remedy: >-
+        If the process is this member, set etcd_service to its unit: a service cannot be renamed. Otherwise, stop and
+        disable the process that uses the port (systemctl disable --now UNIT), or set {settings}.
+    etcd:
+      reason: "{subject} already runs etcd: {conflict}"
+      remedy: >-
+        To keep the running etcd and its data, run quorum.etcd.adopt, or set etcd_service to its unit if this collection
+        has installed it. If you do not need that etcd, stop and disable it (systemctl disable --now UNIT). To run a
+        second server beside it, set {settings}.
 
   address-without-interface:
     page: |
@@ -565,8 +572,14 @@ Data:
     page: |
       A new member's data directory or WAL directory contains other files. The playbook would close the directory to all
       users except etcd's, and etcd deletes the content of a new WAL directory.
-    reason: "the new data of {subject} would share a directory with files that do not belong to etcd: {files}"
-    remedy: Set etcd_data_dir and wal-dir to directories of their own, or move the other files away.
+    files:
+      reason: "the new data of {subject} would share a directory with files that do not belong to etcd: {files}"
+      remedy: Set etcd_data_dir and wal-dir to directories of their own, or move the other files away.
+    etcd:
+      reason: "{subject} already runs etcd, which may use these files in the new member's directory: {files}"
+      remedy: >-
+        Leave the files in place. To manage the running etcd, run quorum.etcd.adopt. For a second server, set
+        etcd_data_dir and wal-dir to directories of their own.
 
   member-data-lost:
     page: |

@@ -15,6 +15,7 @@ from ....module_utils._core.address import parse_ip, url_host
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import MOUNT_POINT, Desired, ObservedHost, Space, format_size
 from ....module_utils._core.settings.listen_addresses import (
+    Address,
     describe_listen_settings,
     describe_port_settings,
     listen_addresses,
@@ -26,6 +27,7 @@ from ....module_utils._core.settings.unit import conflicting_drop_ins
 from ....module_utils._core.version import MIN_VERSION_FOR_PROMOTION
 from ..hosts.adoption import separate_config_dir
 from ..hosts.data_directory import make_space
+from ..hosts.other_servers import list_other_etcd_listeners
 from ..messages import Message, PlanWarning, select_refusals
 from ..plan import RESTORE, Step, make_correction
 from ..refusals import make_refusal
@@ -71,7 +73,7 @@ def _run_checks(view: ClusterView, step: Step, *, is_essential: bool) -> t.Itera
     yield from _check_installed_version(desired, observed)
     yield from _check_quota(view, desired)
     yield from _warn_of_corrected_paths(step, observed)
-    for refusal in _check_listeners(desired, observed):
+    for refusal in (*_check_ports(desired, observed), *_check_addresses(desired, observed)):
         yield refusal if is_essential else PlanWarning(f"{refusal.reason}. {refusal.remedy.rstrip('.')}")
 
 
@@ -91,7 +93,8 @@ def _check_other_files(step: Step, observed: ObservedHost) -> t.Iterator[Problem
     The directory would get another owner and mode, and etcd deletes the content of a new WAL directory.
     """
     if observed.data.other_files and (step.starts_new_member or step.action == RESTORE):
-        yield make_refusal("data-dir-taken", step.host, files=", ".join(observed.data.other_files))
+        code = "data-dir-taken/etcd" if list_other_etcd_listeners(observed) else "data-dir-taken/files"
+        yield make_refusal(code, step.host, files=", ".join(observed.data.other_files))
 
 
 def _check_wal_dir(step: Step, desired: Desired, observed: ObservedHost) -> t.Iterator[Message]:
@@ -190,19 +193,31 @@ def _warn_of_corrected_paths(step: Step, observed: ObservedHost) -> t.Iterator[M
             yield PlanWarning(f"{step.host}: {change}")
 
 
-def _check_listeners(desired: Desired, observed: ObservedHost) -> t.Iterator[Problem]:
-    """Refuse ports that are in use, and addresses that no network interface has."""
+def _list_new_listeners(desired: Desired, observed: ObservedHost) -> tuple[Address, ...]:
+    """Return the desired addresses and ports at which the host's server does not listen yet."""
     wanted = listen_addresses(desired.unit, desired.environment)
     if observed.process is not None:
         current = listen_addresses(observed.files.unit or "", observed.process.environment)
         wanted = tuple(listener for listener in wanted if listener not in current)
+    return wanted
+
+
+def _check_ports(desired: Desired, observed: ObservedHost) -> t.Iterator[Problem]:
+    """Refuse ports that are in use."""
+    wanted, other_etcd = _list_new_listeners(desired, observed), list_other_etcd_listeners(observed)
     for port in sorted({port for _host, port in wanted}):
         on_port = [listener for listener in wanted if listener[1] == port]
         conflicts = port_conflicts(on_port, observed.listeners, service=desired.service, proxy=observed.files.proxy)
+        is_etcd = port_conflicts(on_port, other_etcd, service=desired.service)
         for conflict in conflicts:
             settings = describe_port_settings(port, desired.environment)
-            yield make_refusal("port-taken", desired.host, conflict=conflict, settings=settings)
-    for address in unassigned_addresses(wanted, observed.system.addresses):
+            code = "port-taken/etcd" if is_etcd else "port-taken/process"
+            yield make_refusal(code, desired.host, conflict=conflict, settings=settings)
+
+
+def _check_addresses(desired: Desired, observed: ObservedHost) -> t.Iterator[Problem]:
+    """Refuse addresses that no network interface has."""
+    for address in unassigned_addresses(_list_new_listeners(desired, observed), observed.system.addresses):
         if _may_be_floating_address(address, desired, observed):
             continue
         settings = describe_listen_settings(address, desired.environment)

@@ -55,6 +55,7 @@ class ClusterState:
     :ivar has_lost_member: whether the run has taken down a member since any member last proved a quorum.
     :ivar without_data: the members whose servers have lost their data. They count for the quorum while they answer.
     :ivar may_lack_members: whether the hosts that were not observed may know further members.
+    :ivar hosts_with_other_etcd: the hosts without a member on which etcd runs outside the member's service.
     """
 
     members: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
@@ -63,6 +64,7 @@ class ClusterState:
     has_lost_member: bool = False
     without_data: frozenset[str] = frozenset()
     may_lack_members: bool = False
+    hosts_with_other_etcd: tuple[str, ...] = ()
 
     @property
     def serves(self) -> bool | None:

@@ -12,6 +12,7 @@ from ....module_utils._core.model import ObservedHost, decode
 from ....module_utils._core.settings.data_directories import is_staging_path
 from ..._ansible.hosts import OBSERVED, KnownHost, PlayHost, describe_failed_observation
 from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN
+from ..._planner.hosts.other_servers import list_other_etcd_listeners
 from ..._planner.hosts.roster import IS_EXCLUDED, InventoryHost, Relation, Roster, RosterEntry
 from ..play_roster import read_roster_variables
 from ..status.rows import runs_without_data
@@ -57,6 +58,9 @@ def classify_members(roster: Roster) -> ClusterState:
             entry.label for entry in roster.entries if entry.observed and runs_without_data(entry.observed)
         ),
         may_lack_members=roster.may_lack_members,
+        hosts_with_other_etcd=tuple(
+            entry.label for entry in roster.entries if entry.observed and list_other_etcd_listeners(entry.observed)
+        ),
     )
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Format the summary at the end of a run, so that it fits on one screen. This module does no I/O."""
+"""Format the summary at the end of a run, with shortened causes and all remedies. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -23,7 +23,6 @@ from .judge import IN_OTHER_CLUSTER, MEMBER_STATES, REMOVED_EARLIER, ClusterStat
 _COLUMNS = 120
 _LABEL_COLUMNS = 14
 _MAX_CAUSE_LINES = 7
-_MAX_REMEDY_LINES = 5
 _MAX_REPORT_LINES = 8
 _MAX_DISTINCT_FAILURES = 2
 _NAMES_A_RUN = re.compile(r"\bagain\b|quorum\.etcd\.")
@@ -104,8 +103,8 @@ def format_summary(summary: Summary) -> str:
         *_paragraphs("CA files", [summary.record.ca_files_advice]),
         *_paragraphs("CA next", _advise_on_ca_rotation(summary)),
         *_paragraphs("DNS next", [summary.dns_advice]),
-        # Unlike a remedy, a reminder is not in the output above, so it is never cut off.
-        *_label("next", [*_wrap(_list_remedies(failures), _MAX_REMEDY_LINES), *_wrap(summary.reminders)]),
+        # The next steps are never cut off, because each omitted remedy would cost the user another run.
+        *_paragraphs("next", [*_list_remedies(failures), *summary.reminders]),
     ]
     label, step = _choose_next_step(summary)
     return "\n".join([*lines, *_label(label, [step] if step else [])])
@@ -154,6 +153,8 @@ def _describe_state(summary: Summary, *, has_changed: bool) -> str:
     groups = [f"{kind}: {name_hosts(names)}" for kind, names in by_state.items() if names]
     if not groups:
         is_removed = REMOVED in state.members.values() or summary.operation == DESTROY
+        if state.hosts_with_other_etcd and not is_removed:
+            return f"this cluster has no member yet, but another etcd runs on {name_hosts(state.hosts_with_other_etcd)}"
         return "no server is left" if is_removed else "no server exists yet"
     if set(state.members.values()) == {UNKNOWN} and not _hosts(summary.progress):
         return "unknown, because the run has not observed any member"
@@ -165,11 +166,16 @@ def _describe_state(summary: Summary, *, has_changed: bool) -> str:
     return "; ".join([service, *alarms, *groups])
 
 
-def _group_failures(failures: t.Sequence[Failure]) -> list[tuple[Failure, list[str]]]:
-    """Return each distinct failure with its hosts, without the failures that only follow from another failure."""
-    groups: dict[tuple[str, ...], tuple[Failure, list[str]]] = {}
+def _list_root_failures(failures: t.Sequence[Failure]) -> list[Failure]:
+    """Return the failures that do not only follow from another failure, with the unreachable hosts last."""
     roots = [failure for failure in failures if not failure.follows] or failures
-    for failure in sorted(roots, key=lambda each: each.is_unreachable):
+    return sorted(roots, key=lambda each: each.is_unreachable)
+
+
+def _group_failures(failures: t.Sequence[Failure]) -> list[tuple[Failure, list[str]]]:
+    """Return each distinct root failure with its hosts."""
+    groups: dict[tuple[str, ...], tuple[Failure, list[str]]] = {}
+    for failure in _list_root_failures(failures):
         groups.setdefault(failure.causes, (failure, []))[1].append(failure.host)
     return list(groups.values())
 
@@ -187,9 +193,8 @@ def _list_causes(failures: t.Sequence[Failure]) -> list[str]:
 
 
 def _list_remedies(failures: t.Sequence[Failure]) -> list[str]:
-    """Return the distinct remedies of the first failures, ending with the request to run again if they name no run."""
-    groups = _group_failures(failures)[:_MAX_DISTINCT_FAILURES]
-    remedies = list(dict.fromkeys(remedy for failure, _hosts in groups for remedy in failure.remedies))
+    """Return the distinct remedies of all failures, ending with the request to run again if they name no run."""
+    remedies = list(dict.fromkeys(remedy for failure in _list_root_failures(failures) for remedy in failure.remedies))
     if not failures or any(map(_NAMES_A_RUN.search, remedies)):
         return remedies
     if not remedies:

@@ -731,12 +731,24 @@ CASES: dict[str, Case] = {
             )
         },
     ),
-    "port-taken": Case(
+    "port-taken/etcd": Case(
         lambda: (
             Scene(formed=False)
             .set_desired(2, settings={"ETCD_LISTEN_CLIENT_URLS": "http://10.0.0.2:2379"})
             .change(2, "system", addresses=("10.0.0.2",))
-            .change(2, listeners=(Listener("0.0.0.0", 2379, 8, "etcd", "old.service"),))
+            .change(2, listeners=(Listener("0.0.0.0", 2379, 8, "etcd", "etcd-vendor.service"),))
+        ),
+        {
+            "stop and disable it": shows(2, listeners=()),
+            "set `etcd_client_port`": desired(2, settings={"ETCD_LISTEN_CLIENT_URLS": "http://10.0.0.2:12379"}),
+        },
+    ),
+    "port-taken/process": Case(
+        lambda: (
+            Scene(formed=False)
+            .set_desired(2, settings={"ETCD_LISTEN_CLIENT_URLS": "http://10.0.0.2:2379"})
+            .change(2, "system", addresses=("10.0.0.2",))
+            .change(2, listeners=(Listener("0.0.0.0", 2379, 8, "nginx", "nginx.service"),))
         ),
         {
             "stop and disable the process that uses the port": shows(2, listeners=()),
@@ -963,7 +975,15 @@ CASES: dict[str, Case] = {
         },
         {"remove": ("etcd2",)},
     ),
-    "data-dir-taken": Case(
+    "data-dir-taken/etcd": Case(
+        lambda: (
+            Scene(formed=False)
+            .change(1, "data", other_files=("/var/lib/etcd/ssl",))
+            .change(1, listeners=(Listener("0.0.0.0", 4001, 8, "etcd", "etcd-vendor.service"),))
+        ),
+        {"set `etcd_data_dir`": shows(1, "data", other_files=())},
+    ),
+    "data-dir-taken/files": Case(
         lambda: Scene(formed=False).change(1, "data", other_files=("/var/lib/etcd/postgresql",)),
         {
             "set `etcd_data_dir`": shows(1, "data", other_files=()),

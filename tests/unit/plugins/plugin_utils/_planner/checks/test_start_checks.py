@@ -29,6 +29,15 @@ def test_only_new_data_needs_a_mounted_directory_of_its_own(data: dict[str, t.An
     assert actions(Scene().down(2).change(2, "data", **data).plan()) == [{"etcd2": "start"}]
 
 
+@pytest.mark.parametrize(("program", "is_etcd"), [("etcd", True), ("etcd-v3.5.9", True), ("etcdkeeper", False)])
+def test_the_remedies_lead_to_the_adoption_of_an_etcd_under_another_unit(program: str, is_etcd: bool) -> None:
+    scene = Scene(formed=False).set_desired(2, settings={"ETCD_LISTEN_CLIENT_URLS": "http://0.0.0.0:2379"})
+    scene.change(2, listeners=(Listener("0.0.0.0", 2379, 8, program, "etcd-vendor.service"),))
+    refusals = scene.change(2, "data", other_files=("/var/lib/etcd/ssl",)).refused().refusals
+    names_adoption = {refusal.code: "quorum.etcd.adopt" in refusal.remedy for refusal in refusals}
+    assert names_adoption == {"data-dir-taken": is_etcd, "port-taken": is_etcd}
+
+
 def test_a_container_may_keep_the_port_that_it_publishes() -> None:
     scene = Scene().set_desired(2, unit=CONTAINER_UNIT, settings=CHANGED)
     scene.change(2, listeners=(Listener("0.0.0.0", 2379, 8, "docker-proxy", "docker.service"),))

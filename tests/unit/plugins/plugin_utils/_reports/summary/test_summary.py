@@ -15,7 +15,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import OUTAGE_REMEDY
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Listener, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.planned_work import (
     FIREWALL,
@@ -378,11 +378,26 @@ def test_a_dry_run_changes_no_state() -> None:
     assert summary.state.members["etcd2"] == STOPPED
 
 
-def test_failures_come_last_and_each_summary_fits_on_a_screen() -> None:
+def test_the_summary_has_the_remedies_of_all_errors() -> None:
+    run, remedies = Run(), []
+    for host in HOSTS:
+        refusals = [{"code": "c", "reason": f"{host} {number}", "remedy": f"{host}-{number}."} for number in range(6)]
+        run.register("__etcd_observed", {**REFUSED, "refusals": refusals}, host)
+        remedies += [refusal["remedy"] for refusal in refusals]
+    assert [remedy for remedy in remedies if remedy not in run.text()] == []
+
+
+def test_the_state_names_a_host_with_an_etcd_under_another_unit() -> None:
+    scene = Scene(formed=False).change(2, listeners=(Listener("0.0.0.0", 2379, 8, "etcd", "etcd-vendor.service"),))
+    (state,) = (line for line in Run(scene=scene).text().splitlines() if "last state:" in line)
+    assert [host for host in HOSTS if host in state] == ["etcd2"]
+
+
+def test_failures_come_last_and_long_causes_are_cut_to_fit_on_a_screen() -> None:
     long = " ".join(["word"] * 500)
     run = Run(*RESTARTS)
     for host in HOSTS:
-        run.register("__etcd_result", {"failed": True, "msg": f"{host} {long} {long}", "remedy": long, "turn": 0}, host)
+        run.register("__etcd_result", {"failed": True, "msg": f"{host} {long} {long}", "turn": 0}, host)
     (failed,), (other,) = run.summarize(), Run().summarize()
     lines = format_summaries([failed, dataclasses.replace(other, subject="cluster other")]).splitlines()
     assert "cluster other" in lines[0]

@@ -17,6 +17,9 @@ description:
   - The filter reads C(etcd_cluster_name), C(etcd_name), C(etcd_address), C(etcd_listen_address),
     C(etcd_client_port), C(etcd_tls) and C(etcd_settings). Without C(etcd_address), it uses C(ansible_host),
     C(ansible_ssh_host) or the inventory name.
+  - If C(etcd_settings) has C(listen-metrics-urls), C(advertise-client-urls) or C(listen-client-urls), the target is a
+    URL of the first of these settings that other hosts can reach. A wildcard address stands for the member's address.
+    A URL that several members advertise is skipped.
   - For a host of the inventory plugin P(quorum.etcd.members#inventory), the filter uses a URL in
     C(etcd_member_client_urls), unless you set C(etcd_address), or URLs in C(etcd_settings).
   - For other hosts without C(etcd_tls) that the same run has not managed, the filter assumes TLS, which is the default

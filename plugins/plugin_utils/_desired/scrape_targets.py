@@ -9,7 +9,7 @@ from __future__ import annotations
 import collections
 import typing as t
 
-from ...module_utils._core.address import bracketed, is_loopback, parse_url, unreachable_reason
+from ...module_utils._core.address import Url, bracketed, is_loopback, parse_url, unreachable_reason
 from ...module_utils._core.errors import InvalidInput
 from .host_addresses import Variables, connection_address
 from .parse import to_mapping
@@ -28,8 +28,10 @@ def build_target_groups(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[s
     groups: list[dict[str, t.Any]] = []
     serving = [ServingHost.from_variables(host, variables) for host, variables in hosts]
     names = collections.Counter((host.cluster, host.member_name) for host in serving)
-    for member in without_proxies(serving):
-        scheme, address, port = _choose_target(member)
+    members = without_proxies(serving)
+    shared_urls = _find_shared_urls(members)
+    for member in members:
+        scheme, address, port = _choose_target(member, shared_urls)
         # Members of different clusters can have the same cluster name and member name, for example in two inventories.
         instance = member.member_name if names[member.cluster, member.member_name] == 1 else member.host
         labels = {"cluster": member.cluster, "instance": instance, "__scheme__": scheme}
@@ -44,30 +46,47 @@ def build_target_groups(hosts: t.Sequence[tuple[str, Variables]]) -> list[dict[s
     return groups
 
 
-def _choose_target(member: ServingHost) -> tuple[str, str, int]:
+def _choose_target(member: ServingHost, shared_urls: t.Container[Url]) -> tuple[str, str, int]:
     """Return the scheme, the address and the port at which to scrape a member."""
     address = str(member.variables.get("etcd_address") or connection_address(member.host, member.variables))
-    configured = member.parse("etcd_settings", _find_configured_scheme_and_port)
+    url = _find_configured_url(member, address, shared_urls)
+    if url is not None:
+        return url.scheme, address if unreachable_reason(url.host, alone=True) else url.host, t.cast("int", url.port)
     listed = [url for url in map(parse_url, member.listed_client_urls or ()) if url.scheme in ("http", "https")]
-    if listed and not configured:
+    if listed:
         url = min(listed, key=lambda url: (bool(unreachable_reason(url.host)), url.scheme != "http"))
         return url.scheme, address if unreachable_reason(url.host) else url.host, url.port or member.client_port
-    scheme, port = configured or (_client_scheme(member, address), member.client_port)
-    return scheme, address, port
+    return _client_scheme(member, address), address, member.client_port
 
 
-def _find_configured_scheme_and_port(etcd_settings: t.Any) -> tuple[str, int] | None:
-    """Return the scheme and the port of a URL in the user's settings at which other hosts can scrape the metrics.
-
-    :raises ValueError: the settings or a URL are invalid.
-    """
-    settings = to_mapping(etcd_settings or {})
+def _find_configured_url(member: ServingHost, address: str, shared_urls: t.Container[Url]) -> Url | None:
+    """Return a URL in the user's settings at which other hosts can scrape the metrics, preferably at ``address``."""
     for setting in ("listen-metrics-urls", "advertise-client-urls", "listen-client-urls"):
-        for url in str_list(settings.get(setting)):
-            parts = parse_url(url.strip())
-            if parts.port and not is_loopback(parts.host):
-                return parts.scheme, parts.port
+        urls = [
+            url
+            for url in _list_urls(member, setting)
+            if (is_loopback(address) or not is_loopback(url.host))
+            and not (setting == "advertise-client-urls" and url in shared_urls)
+        ]
+        if urls:
+            return min(urls, key=lambda url: url.host != address)
     return None
+
+
+def _find_shared_urls(members: t.Iterable[ServingHost]) -> set[Url]:
+    """Return the URLs that several members advertise. Such a URL belongs to a load balancer."""
+    counts = collections.Counter(url for member in members for url in set(_list_urls(member, "advertise-client-urls")))
+    return {url for url, count in counts.items() if count > 1}
+
+
+def _list_urls(member: ServingHost, setting: str) -> list[Url]:
+    """Return the http and https URLs with a port in one of the user's settings."""
+
+    def parse(etcd_settings: t.Any) -> list[Url]:
+        urls = [parse_url(url.strip()) for url in str_list(to_mapping(etcd_settings or {}).get(setting))]
+        return [url for url in urls if url.scheme in ("http", "https") and url.port]
+
+    return member.parse("etcd_settings", parse)
 
 
 def _client_scheme(member: ServingHost, address: str) -> str:

@@ -31,6 +31,28 @@ from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
         ({"etcd_settings": {"listen-metrics-urls": "http://127.0.0.1:2381"}}, "n1:2379", "https"),
         ({"etcd_settings": {"listen-client-urls": "http://127.0.0.1:2379,http://0.0.0.0:3379"}}, "n1:3379", "http"),
         ({"etcd_settings": {"cert-file": "/etc/own.crt"}}, "n1:2379", "https"),
+        ({"etcd_settings": {"listen-metrics-urls": "http://192.0.2.1:2381"}}, "192.0.2.1:2381", "http"),
+        ({"etcd_settings": {"listen-metrics-urls": "http://[::]:2381"}}, "n1:2381", "http"),
+        ({"etcd_settings": {"listen-client-urls": "https://[2001:db8::1]:2379"}}, "[2001:db8::1]:2379", "https"),
+        (
+            {"etcd_address": "198.51.100.1", "etcd_settings": {"advertise-client-urls": "https://192.0.2.1:2379"}},
+            "192.0.2.1:2379",
+            "https",
+        ),
+        (
+            {
+                "etcd_address": "192.0.2.2",
+                "etcd_settings": {"listen-metrics-urls": "http://192.0.2.1:1,http://192.0.2.2:2"},
+            },
+            "192.0.2.2:2",
+            "http",
+        ),
+        ({"etcd_settings": {"listen-client-urls": "unix://etcd:1,http://0.0.0.0:3379"}}, "n1:3379", "http"),
+        (
+            {"etcd_address": "127.0.0.1", "etcd_settings": {"listen-client-urls": "http://127.0.0.2:3379"}},
+            "127.0.0.2:3379",
+            "http",
+        ),
         ({"etcd_address": "127.0.0.1"}, "127.0.0.1:2379", "http"),
         ({"etcd_address": "127.0.0.1", "etcd_tls": True}, "127.0.0.1:2379", "https"),
     ],
@@ -41,6 +63,13 @@ def test_targets_have_the_address_and_scheme_of_the_metrics(
     (found,) = scrape_targets(["n1"], {"n1": variables})
     assert found["targets"] == [target]
     assert found["labels"] == {"cluster": "etcd", "instance": "n1", "__scheme__": scheme}
+
+
+def test_a_load_balancer_that_members_advertise_is_not_a_target() -> None:
+    hostvars = {
+        host: {"etcd_settings": {"advertise-client-urls": "https://kv.example.com:443"}} for host in ("n1", "n2")
+    }
+    assert [group["targets"] for group in scrape_targets(list(hostvars), hostvars)] == [["n1:2379"], ["n2:2379"]]
 
 
 def test_names_are_not_templated() -> None:

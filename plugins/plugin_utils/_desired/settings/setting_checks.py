@@ -61,7 +61,7 @@ _CIPHER_SUITE = re.compile(r"TLS_[A-Z0-9_]+\Z")
 _INT64_LIMIT = 2**63
 _MIN_LIKELY_NANOSECONDS = 10**6  # A number this large must mean nanoseconds: in seconds, it would be 11 days.
 _MAX_VALUES = {"max-concurrent-streams": 2**32 - 1}
-_MIN_VERSION_FOR_NAME_LISTS = Version(3, 5, 15)
+MIN_VERSION_FOR_NAME_LISTS = Version(3, 5, 15)
 
 
 def check_setting(name: object, value: object, version: Version) -> list[ValidationError]:
@@ -88,6 +88,8 @@ def _check_name(name: str, value: object, version: Version) -> ValidationError |
         return ValidationError(name, "cannot be set here.", _DISCOVERY_REMEDY)
     if value is None or described.exists_in(version):
         return None
+    if name == "enable-v2" and format_value(name, value) == "false":
+        return None  # users set this value to prepare the upgrade to 3.6, which ignores the variable
     if described.until and minor_version(described.until) < (version.major, version.minor):
         gone = minor_version(described.until)
         remedy = f"Use {describe_replacement(name)}." if described.replaced_by else "Remove it."
@@ -329,11 +331,11 @@ def _check_ciphers(_name: str, text: str, _version: Version) -> _Problem:
 
 def _check_allowed_names(_name: str, text: str, version: Version) -> _Problem:
     """Return a problem and its remedy if several allowed certificate names are given for a version before 3.5.15."""
-    if "," not in text or version >= _MIN_VERSION_FOR_NAME_LISTS:
+    if "," not in text or version >= MIN_VERSION_FOR_NAME_LISTS:
         return None
     return (
         f"has several names, but etcd {version} compares the whole string with the name in a certificate.",
-        f"Set a single name, or use {_MIN_VERSION_FOR_NAME_LISTS} or newer.",
+        f"Set a single name, or use {MIN_VERSION_FOR_NAME_LISTS} or newer.",
     )
 
 

@@ -104,6 +104,10 @@ class TestNames:
     def test_initial_election_tick_advance_is_an_ordinary_setting(self) -> None:
         assert setting_errors_of({"initial-election-tick-advance": False}) == []
 
+    @pytest.mark.parametrize("value", [False, "false"])
+    def test_the_value_that_prepares_the_upgrade_from_the_v2_api_may_stay(self, value: object) -> None:
+        assert validate({"enable-v2": value, "v2-deprecation": "write-only-skip-check"}, V36) == ()
+
     def test_null_removes_a_setting_that_the_version_does_not_have(self) -> None:
         assert setting_errors_of({"enable-v2": None, "tls-min-version": None}, V34) == []
         (error,) = setting_errors_of({"enable-v3": None})

@@ -10,7 +10,11 @@ import re
 
 GATEWAY_OFF = "404 page not found"
 # Errors of a gateway that rejects client certificates with a common name, or cannot connect to its own server.
-GATEWAY_ERRORS = ("CommonName of client sending a request against gateway", "error reading server preface")
+GATEWAY_ERRORS = (
+    "CommonName of client sending a request against gateway",
+    "error reading server preface",
+    "authentication handshake failed: client certificate authentication failed",  # client-cert-allowed-hostname
+)
 _CONNECTION_ERRORS = ("error reading server preface", "authentication handshake failed")
 
 # In etcd 3.4, a gateway whose own server rejects its certificate only reports that the connection ended. A server that

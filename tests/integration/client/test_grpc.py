@@ -144,6 +144,16 @@ def test_grpc_is_used_if_the_server_certificate_is_for_servers_only(
     assert check_endpoint(client).members is not None
 
 
+def test_grpc_is_used_if_the_server_allows_only_certain_clients(
+    clusters: Clusters, authority: Authority, to: Connect
+) -> None:
+    restriction = {"ETCD_TRUSTED_CA_FILE": authority.path, "ETCD_CLIENT_CERT_ALLOWED_HOSTNAME": "127.0.0.1"}
+    endpoint = secure(clusters, ETCD_3_6, authority.issue("server"), **restriction)
+    client = to(endpoint, Connection(authority.path, *authority.issue("client")), "auto")
+    assert eventually(lambda: check_endpoint(client).status)
+    assert check_endpoint(client).members is not None
+
+
 def test_a_server_is_only_trusted_with_its_ca_and_its_address(
     clusters: Clusters, authority: Authority, to: Connect, tmp_path: Path
 ) -> None:

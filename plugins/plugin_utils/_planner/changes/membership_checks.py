@@ -25,7 +25,7 @@ from .pending_changes import PendingChanges
 def max_learners(environment: t.Mapping[str, str]) -> int:
     """Return how many learners a server with this environment accepts."""
     value = environment.get("ETCD_MAX_LEARNERS") or environment.get("ETCD_EXPERIMENTAL_MAX_LEARNERS") or "1"
-    return int(value) if value.isdigit() else 1
+    return int(value) if value.isdecimal() else 1
 
 
 def check_learner_limit(

@@ -9,6 +9,7 @@ A setting that only asks for protection must never turn managed TLS off. This mo
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ...module_utils._core.model import ValidationError
@@ -16,7 +17,7 @@ from ...module_utils._core.settings.flags import variable_for_flag
 from .errors import make_validation_error
 from .parse import is_off
 from .settings.settings import Settings
-from .variables import MemberSpec, Specs, member_settings, str_list
+from .variables import Connections, MemberSpec, Specs, member_settings, str_list
 
 _CERTIFICATES = (
     *("cert-file", "key-file", "client-cert-file", "client-key-file", "auto-tls"),
@@ -56,13 +57,34 @@ _PORTS = (
 )
 
 
+@dataclasses.dataclass(frozen=True)
+class TlsSettingFault:
+    """TLS settings of one host that cannot take effect, or that would lock clients out.
+
+    :ivar code: the entry in ``errors.yml``, which is formatted with ``settings`` and ``values``.
+    :ivar blocks_runs: the playbooks cannot manage a member with these settings, so a lost cluster did not have them.
+    :ivar is_ineffective: etcd ignores the settings for incoming connections, because their port has no https URL.
+    :ivar prepares_tls: a running cluster needs these settings before its peers can switch to https.
+    :ivar has_new_certificate: the fault concerns a certificate that is not in use yet, so no member has the fault.
+    """
+
+    host: str
+    settings: tuple[str, ...]
+    code: str
+    values: t.Mapping[str, object] = dataclasses.field(default_factory=dict)
+    blocks_runs: bool = False
+    is_ineffective: bool = False
+    prepares_tls: bool = False
+    has_new_certificate: bool = False
+
+
 def turns_managed_tls_off(settings: Settings) -> bool:
     """Return whether the user's settings supply certificates, or have a URL without https."""
     return bool(_list_enabled(settings, _CERTIFICATES) or _list_plain_urls(settings))
 
 
 def check_agreement_with_managed_tls(settings: Settings, *, is_optional: bool) -> t.Iterator[ValidationError]:
-    """Yield an error if the user's settings contradict managed TLS.
+    """Yield an error if the user's certificates or URLs contradict ``etcd_tls``.
 
     :param is_optional: whether the members must serve both schemes, for which the role has to choose all URLs.
     """
@@ -75,15 +97,26 @@ def check_agreement_with_managed_tls(settings: Settings, *, is_optional: bool) -
         )
 
 
-def check_tls_settings_take_effect(specs: Specs) -> list[ValidationError]:
-    """Return an error for the TLS settings that cannot take effect with the specs' connections.
-
-    Only a new cluster is refused for these errors, because earlier versions have created clusters with such settings.
-    """
-    hosts_by_error: dict[ValidationError, list[str]] = {}
+def list_tls_setting_faults(specs: Specs) -> t.Iterator[TlsSettingFault]:
+    """Yield the TLS settings that cannot take effect in the mode that the specs' connections lead to."""
     for spec in specs:
-        for error in _check_managed_member(spec) if spec.connections.files else _check_ports_use_tls(spec):
-            hosts_by_error.setdefault(error, []).append(spec.host)
+        if serves_managed_tls(spec):
+            yield from _check_managed_member(spec)
+        else:
+            yield from _check_ports_use_tls(dataclasses.replace(spec, connections=Connections()))
+
+
+def serves_managed_tls(spec: MemberSpec) -> bool:
+    """Return whether a member serves clients with the collection's certificates."""
+    return spec.connections.files and "https" in spec.connections.clients
+
+
+def describe_faults(faults: t.Iterable[TlsSettingFault]) -> list[ValidationError]:
+    """Return one error for each distinct fault, with the hosts that have the fault."""
+    hosts_by_error: dict[ValidationError, list[str]] = {}
+    for fault in faults:
+        error = make_validation_error(fault.code, settings=", ".join(fault.settings), **fault.values)
+        hosts_by_error.setdefault(error, []).append(fault.host)
     return [
         ValidationError(f"{', '.join(hosts)}: etcd_settings", error.problem, error.remedy)
         for error, hosts in hosts_by_error.items()
@@ -101,33 +134,36 @@ def list_ineffective_settings(environment: t.Mapping[str, str]) -> dict[str, lis
     return ineffective
 
 
-def _check_managed_member(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield an error if the settings replace the checks of certificates that belong to managed TLS."""
+def _check_managed_member(spec: MemberSpec) -> t.Iterator[TlsSettingFault]:
+    """Yield a fault if the settings replace the checks of certificates that belong to managed TLS."""
     replaced = _list_replaced_checks(spec.settings)
     if replaced:
-        yield make_validation_error("tls-setting/replaces", settings=", ".join(replaced))
+        # Later runs recognize managed TLS by the file of the peer CA.
+        blocks_runs = "peer-trusted-ca-file" in replaced
+        yield TlsSettingFault(spec.host, tuple(replaced), "tls-setting/replaces", blocks_runs=blocks_runs)
 
 
-def _check_ports_use_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
-    """Yield an error for each port that has settings for TLS, but no URL with https."""
+def _check_ports_use_tls(spec: MemberSpec) -> t.Iterator[TlsSettingFault]:
+    """Yield a fault for each port that has settings for TLS, but no URL with https."""
     merged = member_settings(spec)
     case = "own" if _list_enabled(spec.settings, _CERTIFICATES) else "plain"
     for port in _PORTS:
         protections = _list_enabled(spec.settings, port.protections)
         if protections and not any(_is_https(url) for name in port.listeners for url in str_list(merged.get(name))):
-            yield make_validation_error(
+            yield TlsSettingFault(
+                spec.host,
+                tuple(protections),
                 f"tls-setting/{case}",
-                settings=", ".join(protections),
-                listener=port.listeners[0],
-                certificate=port.certificate,
-                key=port.key,
+                {"listener": port.listeners[0], "certificate": port.certificate, "key": port.key},
+                is_ineffective=True,
+                prepares_tls="peer-cert-file" in protections,
             )
 
 
 def _list_replaced_checks(settings: Settings) -> list[str]:
-    """Return the names of the settings that name other CAs, or turn authentication by certificate off."""
-    present = [name for name in _CERTIFICATE_AUTHENTICATION if settings.get(name) is not None]
-    return [*_list_enabled(settings, _CA_FILES), *(name for name in present if is_off(settings[name]))]
+    """Return the names of the settings that replace or remove the CAs, or turn authentication by certificate off."""
+    turned_off = [name for name in _CERTIFICATE_AUTHENTICATION if name in settings and is_off(settings[name])]
+    return [*(name for name in _CA_FILES if name in settings), *turned_off]
 
 
 def _list_enabled(settings: Settings, names: t.Iterable[str]) -> list[str]:
@@ -143,3 +179,8 @@ def _list_plain_urls(settings: Settings) -> list[str]:
 def _is_https(url: str) -> bool:
     """Return whether a URL has the scheme https."""
     return url.strip().startswith("https:")
+
+
+def check_tls_settings_take_effect(specs: Specs) -> list[ValidationError]:
+    """Return an error for the TLS settings that cannot take effect with the specs' connections."""
+    return describe_faults(list_tls_setting_faults(specs))

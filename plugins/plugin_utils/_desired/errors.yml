@@ -12,6 +12,24 @@ alerts:
   problem: alerts does not have the format that Alertmanager sends.
   remedy: "Use {{{{ event.payload.alerts | tojson | urlencode }}}}."
 
+allowed-clients:
+  gateway:
+    problem: "{settings} breaks etcd's HTTP gateway, so the playbooks need gRPC."
+    remedy: Set etcd_python_client to package, or remove {settings}.
+  managed:
+    problem: "{settings} rejects a certificate that the playbooks or the operator connect with."
+    remedy: Set {settings} to {names}.
+  own:
+    problem: "{settings} rejects {path}, which the playbooks connect with on {host}."
+    remedy: >-
+      Use a name that this certificate is valid for, or set etcd_connect_client_cert and etcd_connect_client_key to a
+      certificate with an allowed name.
+  single:
+    problem: >-
+      {settings} rejects a certificate that the playbooks or the operator connect with, and this version of etcd
+      allows only one name.
+    remedy: Remove {settings}. With etcd {version} or newer, you can set it to {names}.
+
 authority:
   early:
     problem: The CA in {path} is not valid until {begin:%Y-%m-%d %H:%M} UTC.
@@ -430,6 +448,9 @@ listeners:
   loopback:
     problem: has only loopback addresses, but the member's peer URL is {url}.
     remedy: Use an address that the other hosts can reach.
+  overlap:
+    problem: "{url} overlaps with {other_url} in {other}, so etcd could not start."
+    remedy: Use another port for one of these URLs, or remove it.
   no-port:
     problem: has no URL with port {peer_port}, but the member's peer URL is {url}.
     remedy: Add one, or correct etcd_peer_port.
@@ -523,7 +544,8 @@ tls-setting:
   replaces:
     problem: The collection manages the certificates, and needs its own values for {settings}.
     remedy: >-
-      Remove {settings}. To accept clients of another CA, put its certificate into accepted/ in etcd_tls_dir.
+      Remove {settings}. With managed TLS, clients always need a certificate, even if they log in with a password. To
+      accept clients of another CA, put its certificate into accepted/ in etcd_tls_dir.
 
 tls-min-version:
   problem: "{lowest} is higher than tls-max-version, {highest}."

@@ -38,7 +38,7 @@ from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_rest
 from .._desired.serving_hosts import PlannedHost
 from .._desired.spec_fields import cluster_values, is_discovery_service
 from .._desired.tls import next_change
-from .._desired.tls_settings import check_tls_settings_take_effect
+from .._desired.tls_settings import describe_faults
 from .._desired.validation.validate_cluster import check_proxies, note_single_dns_host, warnings
 from .._desired.variables import MemberSpec
 from .._planner.differences import with_readable_differences
@@ -432,7 +432,7 @@ def plan_with_tls(
 
     secured, desired, cluster_plan = plan_with_present_cas()
     if cluster_plan.kind == "bootstrap":
-        raise_if_invalid(tls.cluster, check_tls_settings_take_effect(tls.cluster.specs))
+        raise_if_invalid(tls.cluster, describe_faults(tls.faults))
     refuse_open_access(tls.cluster, cluster_plan, desired)
     if not check_mode:
         update_record(cluster)

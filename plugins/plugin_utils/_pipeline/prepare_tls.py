@@ -25,6 +25,7 @@ from .._controller_state.tls.advice import (
     describe_plaintext_keys,
     warn_of_ci_job,
 )
+from .._controller_state.tls.client_names import list_client_name_faults
 from .._controller_state.tls.cluster import trusted_by_members
 from .._controller_state.tls.directory import CLIENTS, Directory, Update
 from .._controller_state.tls.evidence import is_certified
@@ -34,9 +35,10 @@ from .._controller_state.tls.own import check_user_certificates
 from .._controller_state.tls.secure import Secured, plan_cluster_tls, with_connections
 from .._controller_state.tls.shared import find_ca_directory
 from .._desired.member import desired_member
+from .._desired.plain_clients import list_closed_plain_urls
 from .._desired.spec_fields import cluster_values
 from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, next_change, server_environment
-from .._desired.tls_settings import check_tls_settings_take_effect
+from .._desired.tls_settings import TlsSettingFault, describe_faults, list_tls_setting_faults
 from .._desired.validation.validate_cluster import check_upgrade_steps
 from .._planner.hosts.removal_targets import is_forgotten
 from .._planner.left_behind_members import find_left_behind_members, list_desired_addresses
@@ -47,6 +49,7 @@ from .gather_clusters import is_fully_observed, list_unreached_members, raise_if
 from .inputs.plan_options import plan_options
 from .schedule_tasks import check_schedules
 from .split_by_host import Cluster
+from .tls_setting_faults import without_new_faults
 
 OpenDirectory = t.Callable[[str], Directory]
 
@@ -55,7 +58,8 @@ OpenDirectory = t.Callable[[str], Directory]
 class PreparedTls:
     """A validated cluster whose members have their URLs, but not yet their CAs.
 
-    :ivar notes: the notes about the user's own certificates.
+    :ivar notes: the notes about the user's own certificates and TLS settings.
+    :ivar faults: the faulty TLS settings, for which only the planner can tell whether the cluster is new.
     """
 
     cluster: Cluster
@@ -63,6 +67,7 @@ class PreparedTls:
     directory: Directory
     now: dt.datetime
     notes: tuple[str, ...]
+    faults: tuple[TlsSettingFault, ...]
 
     def choose_certificates(self) -> Secured:
         """Return the TLS settings for the CA directory as it is now, without writing anything."""
@@ -112,14 +117,20 @@ def prepare_tls(cluster: Cluster, open_directory: OpenDirectory, now: dt.datetim
     raise_if_invalid(cluster, [*cluster.errors, *check_upgrade_steps(steps), *timers])
     errors, notes = check_user_certificates(cluster.specs, cluster.observed, now)
     raise_if_invalid(cluster, errors)
+    directory = open_directory(cluster_values(cluster.specs).tls_dir)
+    faults = (
+        *list_tls_setting_faults(cluster.specs),
+        *list_client_name_faults(cluster.specs, cluster.observed, directory),
+    )
+    cluster, omissions = without_new_faults(cluster, faults)
     refuse_cutting_off_clients(cluster, change)
-    return PreparedTls(cluster, change, open_directory(cluster_values(cluster.specs).tls_dir), now, tuple(notes))
+    return PreparedTls(cluster, change, directory, now, (*notes, *omissions), faults)
 
 
 def warn_of_ineffective_tls_settings(cluster: Cluster) -> list[str]:
     """Return the Ansible warnings about TLS settings that cannot take effect, given specs with ``connections``."""
-    errors = () if cluster.round else check_tls_settings_take_effect(cluster.specs)
-    return [f"cluster {cluster.name}: {error.subject}: {error.problem}" for error in errors]
+    errors = () if cluster.round else describe_faults(list_tls_setting_faults(cluster.specs))
+    return [f"cluster {cluster.name}: {error}" for error in errors]
 
 
 def with_tls_mode_of_original(cluster: Cluster, open_directory: OpenDirectory) -> Cluster:
@@ -147,6 +158,10 @@ def refuse_cutting_off_clients(cluster: Cluster, change: TlsChange) -> None:
     if change.cut_off:
         served = "with" if change.mode == NONE else "without"
         refusals.add("clients-would-be-cut-off/mode", ", ".join(change.cut_off), served=served)
+    for spec in (spec for spec in cluster.specs if spec.host not in change.cut_off):
+        closed_urls = list_closed_plain_urls(spec, cluster.observed[spec.host])
+        if closed_urls:
+            refusals.add("clients-would-be-cut-off/listener", spec.host, urls=", ".join(closed_urls))
     if change.open:
         refusals.add("clients-would-be-cut-off/certificate", ", ".join(change.open))
     refusals.raise_if_any()

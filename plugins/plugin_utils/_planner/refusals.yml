@@ -1264,8 +1264,8 @@ Versions:
       remedy: >-
         Stay on {old} for now. Copy the v2 keys you need to the v3 API and delete them, set enable-v2 to false, and wait
         until clients have written more than snapshot-count times, so that the WAL has no v2 requests left. To check,
-        stop one member at a time, and run etcdutl check v2store. If no client needs the keys, set v2-deprecation to
-        write-only-skip-check instead (3.6.13 and newer): etcd then starts without checking.
+        stop one member at a time, and run etcdutl check v2store. If no client needs the keys, you need not delete them:
+        after a run without enable-v2, upgrade with v2-deprecation set to write-only-skip-check (3.6.13 and newer).
     writes:
       reason: "{subject}: {path} contains writes made through etcd's v2 API, and {new} refuses to start with them"
       remedy: >-
@@ -1296,6 +1296,8 @@ TLS:
 
       * `etcd_tls` changes directly between `false` and `true`, instead of
         [by way of `optional`](../guides/tls.md#enable-tls-on-a-running-cluster).
+      * A member stops accepting clients without TLS, for example at an `http` URL on loopback. Only the step from
+        `etcd_tls: optional` to `true` needs no consent.
       * Client certificates become mandatory, and the playbook cannot see which clients have a certificate.
       * An adoption replaces a container that
         [other containers connect to](../guides/takeover.md#members-in-containers).
@@ -1304,6 +1306,11 @@ TLS:
       remedy: >-
         First set etcd_tls to optional and run: members then serve both kinds of clients. Reconfigure the clients, and
         run with the final value. To cut them off anyway, set etcd_allow_downtime to true.
+    listener:
+      reason: clients that connect to {subject} without TLS, at {urls}, would be cut off
+      remedy: >-
+        For now, leave etcd_tls unset, and keep these URLs in listen-client-urls, next to an https URL. Change the
+        clients to https. Then repeat this change with -e etcd_allow_downtime=true.
     certificate:
       reason: the clients of {subject} currently need no certificate, and would be cut off if they have none
       remedy: Give each application a certificate first. Then set etcd_allow_downtime to true for one run.

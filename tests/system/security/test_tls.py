@@ -87,7 +87,8 @@ def test_no_member_stops_while_its_peer_certificate_is_unusable(cluster: Cluster
 
 def test_clients_get_tls_and_a_member_joins(cluster: Cluster) -> None:
     cluster.variables["etcd_settings"] = {**PEERS, **CLIENTS}
-    assert len(cluster.site().changes) == 3
+    assert "[clients-would-be-cut-off]" in cluster.site(fails=True).messages
+    assert len(cluster.site(etcd_allow_downtime=True).changes) == 3
     assert not cluster.site().changes
     cluster.add("etcd4")
     cluster.site()

@@ -23,8 +23,8 @@ from .gitignore import GITIGNORE, edit_patterns
 from .record import read_revocations
 
 ENVIRONMENT = "etcdctl.env"
-_NAME = "operator"
-_IGNORED_IN_GIT = (f"{_NAME}.*", ENVIRONMENT, STAGING_PATTERN)
+OPERATOR_NAME = "operator"
+_IGNORED_IN_GIT = (f"{OPERATOR_NAME}.*", ENVIRONMENT, STAGING_PATTERN)
 
 
 def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.datetime) -> bool:
@@ -43,25 +43,25 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
     first = directory.read(ENVIRONMENT) is None
     trust = (directory.trusts() or {})[CLIENTS]
     with contextlib.suppress(InvalidInput):
-        present, key = directory.read(f"{_NAME}.crt"), directory.read(f"{_NAME}.key")
+        present, key = directory.read(f"{OPERATOR_NAME}.crt"), directory.read(f"{OPERATOR_NAME}.key")
         reason = certificates.replacement_reason(present, (), trust.authority, now, keeps=trust.uncrossed)
         if reason or not certificates.is_pair(present, key) or _is_revoked(present or "", directory):
             private, public = certificates.make_key()
-            signed = certificates.sign(directory.authority(CLIENTS, now), public, [_NAME], now, server=False)
+            signed = certificates.sign(directory.authority(CLIENTS, now), public, [OPERATOR_NAME], now, server=False)
             directory.write(GITIGNORE, edit_patterns(directory.read(GITIGNORE) or "", present=_IGNORED_IN_GIT))
-            directory.write(f"{_NAME}.key", private)
-            directory.write(f"{_NAME}.crt", signed)
+            directory.write(f"{OPERATOR_NAME}.key", private)
+            directory.write(f"{OPERATOR_NAME}.crt", signed)
     directory.rewrite_as_pem(f"{CLIENTS}.crt")
     authorities = f"{CLIENTS}.crt"
     if trust.uncrossed:  # the servers still have certificates from the previous CA
-        authorities = f"{_NAME}.ca.crt"
+        authorities = f"{OPERATOR_NAME}.ca.crt"
         directory.write(authorities, "".join(map(certificates.to_pem, directory.for_clients())))
     parent = os.path.abspath(directory.path)
     environment = {
         "ETCDCTL_ENDPOINTS": ",".join(url for url in urls if url.startswith("https:")),
         "ETCDCTL_CACERT": f"{parent}/{authorities}",
-        "ETCDCTL_CERT": f"{parent}/{_NAME}.crt",
-        "ETCDCTL_KEY": f"{parent}/{_NAME}.key",
+        "ETCDCTL_CERT": f"{parent}/{OPERATOR_NAME}.crt",
+        "ETCDCTL_KEY": f"{parent}/{OPERATOR_NAME}.key",
     }
     directory.write(ENVIRONMENT, "".join(f"export {name}={shlex.quote(text)}\n" for name, text in environment.items()))
     return first

@@ -41,6 +41,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import require_linear_strategy
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.client_names import (
+    list_client_name_faults,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
     KINDS,
     Directory,
@@ -56,7 +59,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters i
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls_settings import check_tls_settings_take_effect
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls_settings import (
+    describe_faults,
+    list_tls_setting_faults,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import (
     check_cluster,
     check_conflicts_between_clusters,
@@ -94,6 +100,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.roles import member_spec
 
 Values = t.Mapping[str, t.Any]
 UNSET: t.Any = object()
+ALLOWED_CLIENTS = "client-cert-allowed-hostname"
 
 
 class Case(t.NamedTuple):
@@ -115,7 +122,8 @@ def new_member(**variables: t.Any) -> t.Iterable[object]:
     """Return the errors for the only member of a new cluster, with the TLS mode that it would get."""
     specs = [spec(**variables)]
     connected = with_connections(specs, next_change(specs, {"etcd1": blank_host()}), {})
-    return [*check_cluster(connected), *check_tls_settings_take_effect(connected)]
+    client_faults = list_client_name_faults(connected, {"etcd1": own.observed(own.signed())}, Directory("/missing"))
+    return [*check_cluster(connected), *describe_faults([*list_tls_setting_faults(connected), *client_faults])]
 
 
 def hosts(**variables: Values) -> t.Iterable[object]:
@@ -797,8 +805,45 @@ CASES: dict[str, Case] = {
     ),
     "etcd_tls/conflict": Case(
         host,
-        {"tls": "true", "settings": {"client-cert-auth": False}},
+        {"tls": "true", "settings": {"listen-client-urls": "http://0.0.0.0:2379"}},
         {"Remove these settings from `etcd_settings`": {"settings": {}}},
+    ),
+    "allowed-clients/gateway": Case(
+        new_member,
+        {"settings": {ALLOWED_CLIENTS: "localhost,operator"}},
+        {
+            "Set `etcd_python_client` to `package`": {"python_client": "package"},
+            f"remove `{ALLOWED_CLIENTS}`": {"settings": {}},
+        },
+    ),
+    "allowed-clients/managed": Case(
+        new_member,
+        {"settings": {ALLOWED_CLIENTS: "shop"}, "python_client": "package"},
+        {f"Set `{ALLOWED_CLIENTS}` to `shop,localhost,operator`": lambda name, value: {"settings": {name: value}}},
+    ),
+    "allowed-clients/own": Case(
+        new_member,
+        {"settings": {**own.SETTINGS, ALLOWED_CLIENTS: "shop"}, "python_client": "package"},
+        {
+            "Use a name that this certificate is valid for": {
+                "settings": {**own.SETTINGS, ALLOWED_CLIENTS: "etcd1.example.com"}
+            },
+            "set `etcd_connect_client_cert` and `etcd_connect_client_key`": {
+                "connect_client_cert": "/pki/shop.crt",
+                "connect_client_key": "/pki/shop.key",
+            },
+        },
+    ),
+    "allowed-clients/single": Case(
+        new_member,
+        {"settings": {ALLOWED_CLIENTS: "shop"}, "python_client": "package", "version": "3.5.14"},
+        {
+            f"Remove `{ALLOWED_CLIENTS}`": {"settings": {}},
+            "With etcd `3.5.15` or newer, you can set it to `shop,localhost,operator`": lambda version, value: {
+                "version": version,
+                "settings": {ALLOWED_CLIENTS: value},
+            },
+        },
     ),
     "tls-setting/own": Case(
         new_member,
@@ -941,6 +986,14 @@ CASES: dict[str, Case] = {
         hosts,
         {"etcd1": {"listen_address": "127.0.0.1"}, "etcd2": {}},
         {"Use an address that the other hosts can reach": {"etcd1": {"listen_address": "10.0.0.1"}}},
+    ),
+    "listeners/overlap": Case(
+        settings,
+        {"listen-metrics-urls": "http://0.0.0.0:2379"},
+        {
+            "Use another port for one of these URLs": {"listen-metrics-urls": "http://0.0.0.0:2381"},
+            "remove it": {"listen-metrics-urls": UNSET},
+        },
     ),
     "listeners/no-port": Case(
         hosts,
@@ -1180,7 +1233,7 @@ SETTINGS: dict[str, Case] = {
     "no URL": Case(
         settings,
         {"listen-metrics-urls": "http://127.0.0.1:x"},
-        {"Use the form `http://10.0.0.1:2379`.": {"listen-metrics-urls": "http://10.0.0.1:2379"}},
+        {"Use the form `http://10.0.0.1:2379`.": {"listen-metrics-urls": "http://10.0.0.1:2381"}},
     ),
     "no scheme": Case(
         settings,

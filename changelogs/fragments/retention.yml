@@ -1,4 +1,9 @@
 ---
+breaking_changes:
+  - backups - scheduled snapshots and the WAL archive leave the room that a restore needs, which is twice the database
+    plus 320 MiB on the file system of the data. On a disk without that room, they pause. Before you upgrade, run
+    ``quorum.etcd.site`` with ``--check``. If it reports ``backup-disk-too-small``, enlarge the disk or shorten
+    ``etcd_backup_keep``. The previous behavior cannot be kept, because such backups could not be restored on their disk.
 minor_changes:
   - backups - a member that is short of disk space deletes the snapshots that have expired or that the repository holds,
     without waiting for its next turn. If that is not enough, ``disk-space-low`` and ``backup-disk-too-small`` name the
@@ -15,8 +20,6 @@ bugfixes:
     failed upload, or one that ``restic repair`` had emptied, counted as a copy.
   - backups - a clock that is ahead by less than the retention no longer shortens the WAL archive or deletes snapshots.
     Snapshots that a wrong clock has dated expire after the usual time.
-  - backups - scheduled snapshots and the WAL archive leave the room that a restore needs. On a disk without that room,
-    they now pause, and ``backup-disk-too-small`` says how much space is missing.
   - backups - on Btrfs, ZFS and XFS, a snapshot is verified after a deletion has made room for it. If a deletion frees
     nothing, the member stops deleting snapshots before their time.
   - backups - on ZFS, backups leave the member's free space if they are in another dataset of the same pool.

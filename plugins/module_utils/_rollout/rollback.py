@@ -14,7 +14,7 @@ import typing as t
 from .._client.transport import local_url
 from .._cluster.health import cluster_version
 from .._core.errors import QuorumError, ServerFailed
-from .._core.formats.log_messages import find_damage_message, has_stalled_handshakes
+from .._core.formats.log_messages import find_damage_message, has_stalled_handshakes, rejects_peer_address
 from .._core.formats.server_log import is_engine_failure
 from .._core.model import ObservedProcess
 from .._core.settings.data_directories import DataDirectories
@@ -266,6 +266,14 @@ class Rollback:
         engine = engine_in_command(self.request.unit, self.context.run) if is_engine_failure(log) else None
         if engine is not None:
             return "Correct the etcd_container_* variables, then run again." if rolled_back else engine.repair_advice
+        if rejects_peer_address(log):
+            return (
+                "A peer's certificate is not valid for the address from which the peer connects. Add that address to "
+                "the certificate (with managed certificates, to etcd_tls_names). For a wildcard certificate, you can "
+                "instead add a PTR record for each member's address. If your CA only signs certificates for members, "
+                "you can also set peer-skip-client-san-verification (before etcd 3.6: "
+                "experimental-peer-skip-client-san-verification) to true in etcd_settings. Then run again."
+            )
         if has_stalled_handshakes(log):
             return (
                 "The peers connect, but their handshakes time out, as when the network drops large packets. Test with "

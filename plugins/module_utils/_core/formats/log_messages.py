@@ -43,6 +43,11 @@ _PUBLISH_FAILED = re.compile(r"failed to publish local member|publish error")
 _PEER_CERTIFICATE_REJECTED = re.compile(
     r"rejected connection.*(does not match any of DNSNames|x509: |certificate authentication failed|serial \w+ revoked)"
 )
+# etcd compares the source address of a peer with the IP addresses in its certificate, and then with the names.
+_PEER_ADDRESS_REJECTED = re.compile(
+    r"rejected connection(?! on client).*"
+    r"(does not match any of DNSNames|x509: certificate is valid for|x509: cannot validate certificate for)"
+)
 # A client may send no certificate at all if the server does not name the certificate's CA. Before 3.6, the message does
 # not name the port.
 _CLIENT_CERTIFICATE_REJECTED = re.compile(
@@ -75,6 +80,11 @@ def failed_to_publish(log: t.Iterable[str]) -> bool:
 def rejects_peer_certificate(log: t.Iterable[str]) -> bool:
     """Return whether etcd has logged that it rejected a connection because of the other side's certificate."""
     return any(map(_PEER_CERTIFICATE_REJECTED.search, log))
+
+
+def rejects_peer_address(log: t.Iterable[str]) -> bool:
+    """Return whether etcd has logged that it rejected a peer whose certificate is not valid for its source address."""
+    return any(map(_PEER_ADDRESS_REJECTED.search, log))
 
 
 def list_rejected_addresses(log: t.Iterable[str]) -> tuple[str, ...]:

@@ -77,6 +77,25 @@ def test_handshakes_that_time_out_point_to_the_mtu(formed: Host, monkeypatch: py
     assert "MTU" in caught.value.remedy
 
 
+@pytest.mark.parametrize(
+    ("error", "is_about_address"),
+    [
+        ('tls: \\"10.0.0.2\\" does not match any of DNSNames [\\"*.db.test\\"]', True),
+        ("x509: certificate is valid for 10.0.0.9, not 10.0.0.2", True),
+        ("x509: certificate signed by unknown authority", False),
+    ],
+)
+def test_a_peer_that_is_rejected_for_its_address_leads_to_all_choices(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, error: str, is_about_address: bool
+) -> None:
+    line = f'{{"level":"warn","msg":"rejected connection on peer endpoint","error":"{error}"}}'
+    monkeypatch.setattr(formed, "log", lambda **_options: (line,))
+    with pytest.raises(ServerFailed) as caught:
+        update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"}))
+    choices = ("PTR", "etcd_tls_names", "peer-skip-client-san-verification")
+    assert {choice in caught.value.remedy for choice in choices} == {is_about_address}
+
+
 def test_wrong_version_or_member_id_fails_at_once(formed: Host) -> None:
     begun = formed.clock.now
     formed.reported_version = "3.6.99"

@@ -6,10 +6,12 @@
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 
-from ....module_utils._core.address import parse_url
+from ....module_utils._core.address import addresses_overlap, parse_url
 from ....module_utils._core.model import ValidationError
+from ....module_utils._core.settings.server_settings import split_list
 from ....module_utils._core.version import Version
 from ..errors import make_validation_error
 from ..quantities import SMALLEST_PLAUSIBLE_VALUES, UNIT_BY_SETTING
@@ -36,13 +38,15 @@ _LISTENERS = (
     ("listen-client-http-urls", "cert-file", "auto-tls"),
     ("listen-peer-urls", "peer-cert-file", "peer-auto-tls"),
 )
+# The settings with listen URLs. An overlap is reported for the later setting, which users set more often.
+_LISTEN_SETTINGS = ("listen-client-urls", "listen-peer-urls", "listen-client-http-urls", "listen-metrics-urls")
 
 
 def validate(settings: Settings, version: Version, defaults: Settings | None = None) -> tuple[ValidationError, ...]:
     """Return all errors in a user's settings for an etcd version, checked individually and in combination.
 
     :param defaults: the role's settings, into which the user's settings are merged for the rules that span several
-        settings. With ``None``, the checks of the listeners' certificates and of ``host-whitelist`` are skipped.
+        settings. With ``None``, the checks of the listeners and of ``host-whitelist`` are skipped.
     """
     errors = []
     for name in sorted(settings, key=str):
@@ -55,6 +59,7 @@ def validate(settings: Settings, version: Version, defaults: Settings | None = N
         errors += check(merged)
     if defaults is not None:
         errors += _check_listeners(merged)
+        errors += _check_overlaps(merged, settings)
     return tuple(errors)
 
 
@@ -86,6 +91,10 @@ def warnings(settings: Settings, version: Version, defaults: Settings | None = N
         (
             _is_true(values, "enable-v2"),
             "enable-v2: etcd 3.6 refuses to start with data that was written through the v2 API",
+        ),
+        (
+            "client-cert-allowed-hostname" in values,
+            "client-cert-allowed-hostname: etcd's HTTP gateway fails over TLS, so all clients with TLS need gRPC",
         ),
         ("max-snapshots" in values and version >= (3, 6, 0), "max-snapshots is deprecated since 3.6"),
         (
@@ -224,6 +233,33 @@ def _check_listeners(merged: _MergedSettings) -> t.Iterator[ValidationError]:
                 "certificate", listening, certificate=certificate, key=certificate.replace("cert", "key")
             )
     yield from _check_whitelist(merged)
+
+
+def _check_overlaps(merged: _MergedSettings, settings: Settings) -> t.Iterator[ValidationError]:
+    """Yield an error for each of the user's listen settings that needs an address and a port that is already taken."""
+    if _is_true(merged.values, "socket-reuse-port"):
+        return
+    listeners = [
+        (name, url)
+        for name in _LISTEN_SETTINGS
+        for url in dict.fromkeys(split_list(merged.values.get(name, "")))  # etcd ignores repetitions
+        if url.startswith("http")
+    ]
+    errors: dict[str, ValidationError] = {}
+    for pair in itertools.combinations(listeners, 2):
+        (other, other_url), (name, url) = sorted(pair, key=lambda listener: listener[0] in settings)
+        if name in settings and _is_overlap(name, url, other, other_url):
+            error = make_validation_error("listeners/overlap", name, url=url, other=other, other_url=other_url)
+            errors.setdefault(name, error)
+    yield from errors.values()
+
+
+def _is_overlap(name: str, url: str, other_name: str, other_url: str) -> bool:
+    """Return whether etcd would open two sockets that conflict, given two listen URLs and their settings."""
+    first, second = parse_url(url), parse_url(other_url)
+    if name == other_name and name.startswith("listen-client-") and first.netloc == second.netloc:
+        return False  # etcd serves both schemes on one socket
+    return first.port == second.port and addresses_overlap(first.host, second.host)
 
 
 def _check_whitelist(merged: _MergedSettings) -> t.Iterator[ValidationError]:

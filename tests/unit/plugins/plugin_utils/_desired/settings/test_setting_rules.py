@@ -210,3 +210,19 @@ class TestWarnings:
     )
     def test_harmless_settings_cause_no_warning(self, settings: dict[str, object], version: Version) -> None:
         assert not list(warnings(settings, version))
+
+
+@pytest.mark.parametrize(
+    ("settings", "other"),
+    [
+        ({"listen-metrics-urls": "http://0.0.0.0:2379"}, "listen-client-urls"),
+        ({"listen-metrics-urls": "http://[::]:2380"}, "listen-peer-urls"),
+        ({"listen-client-urls": "http://10.0.0.1:2380"}, "listen-peer-urls"),
+        ({"listen-client-urls": "http://0.0.0.0:2379,http://127.0.0.1:2379"}, "listen-client-urls"),
+    ],
+)
+def test_an_overlap_of_listeners_names_both_settings(settings: dict[str, str], other: str) -> None:
+    defaults = {"listen-client-urls": "http://10.0.0.1:2379", "listen-peer-urls": "http://10.0.0.1:2380"}
+    (error,) = validate(settings, V36, defaults)
+    assert [error.subject] == list(settings)
+    assert other in error.problem

@@ -90,7 +90,7 @@ def check_agreement_with_managed_tls(settings: Settings, *, is_optional: bool) -
     """
     urls = [name for name in _URLS if settings.get(name) is not None] if is_optional else _list_plain_urls(settings)
     certificates = _list_enabled(settings, _CERTIFICATES)
-    conflicts = [*certificates, *_list_replaced_checks(settings), *urls]
+    conflicts = [*certificates, *(_list_replaced_checks(settings) if certificates else ()), *urls]
     if conflicts:
         yield make_validation_error(
             "etcd_tls/own" if certificates else "etcd_tls/conflict", settings=", ".join(conflicts)
@@ -179,8 +179,3 @@ def _list_plain_urls(settings: Settings) -> list[str]:
 def _is_https(url: str) -> bool:
     """Return whether a URL has the scheme https."""
     return url.strip().startswith("https:")
-
-
-def check_tls_settings_take_effect(specs: Specs) -> list[ValidationError]:
-    """Return an error for the TLS settings that cannot take effect with the specs' connections."""
-    return describe_faults(list_tls_setting_faults(specs))

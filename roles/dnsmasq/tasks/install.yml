@@ -27,11 +27,19 @@
     fail_on_autoremove: true
     lock_timeout: 300
     update_cache: true
-  register: __dnsmasq_task
+  register: __dnsmasq_apt_retry
+  failed_when: false
   when:
     - ansible_facts['os_family'] == 'Debian'
     - __dnsmasq_apt.msg is defined
     - not ansible_check_mode
+
+# apt's own message may not name the packages.
+- name: Fail if packages are still missing
+  ansible.builtin.fail:
+    msg: "Cannot install {{ __dnsmasq_packages | join(', ') }} with apt: {{ __dnsmasq_apt_retry.msg }}"
+  register: __dnsmasq_task
+  when: __dnsmasq_apt_retry.msg is defined
 
 - name: Install missing packages
   ansible.builtin.package:

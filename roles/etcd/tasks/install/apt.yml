@@ -27,8 +27,16 @@
     fail_on_autoremove: true
     lock_timeout: 300
     update_cache: true
-  register: __etcd_task
+  register: __etcd_apt_retry
+  failed_when: false
   throttle: "{{ __etcd_throttle | default(0) }}"
   when:
     - __etcd_apt.msg is defined
     - not ansible_check_mode
+
+# apt's own message may not name the packages.
+- name: Fail if packages are still missing
+  ansible.builtin.fail:
+    msg: "Cannot install {{ __etcd_apt_packages | join(', ') }} with apt: {{ __etcd_apt_retry.msg }}"
+  register: __etcd_task
+  when: __etcd_apt_retry.msg is defined

@@ -15,7 +15,7 @@ from ..plugin_utils._desired.parse import to_list
 
 
 class ActionModule(ValidatingAction):
-    """An action that reads variables instead of options, because it may have to gather their facts first."""
+    """An action that reads variables instead of options, because it validates the variables first."""
 
     def act(self, arguments: Result, variables: Result) -> Result:
         """Return the names, and the rendered records if the task asks for the records."""

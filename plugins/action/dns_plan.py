@@ -38,6 +38,7 @@ class ActionModule(Action):
             context["dns_hosts"],
             is_recovery=context["operation"] != CONVERGE,
             check_mode=self._task.check_mode,
+            is_first_stage=arguments["stage"] == RECORDS,
         )
         if view.is_recovery and arguments["stage"] in (REVIEW, CLEANUP):
             view = dataclasses.replace(view, restored_peer_urls=list_replacing_peer_urls(variables))

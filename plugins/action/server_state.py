@@ -56,8 +56,6 @@ class ActionModule(ValidatingAction):
         }
         result = self.call("server", options, variables)
         warnings = [*validation.get("warnings", ()), *result.get("warnings", ())]
-        if not result.get("failed"):
-            result = {**validation, **result}  # Later tasks need the facts that the validation has gathered.
         return {**result, "warnings": warnings} if warnings else result
 
 

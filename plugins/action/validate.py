@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validates a role's variables and the tags of the run, and gathers facts first if the variables need them."""
+"""Validates a role's variables and the tags of the run."""
 
 from __future__ import annotations
 

@@ -8,8 +8,7 @@ DOCUMENTATION:
   version_added: 0.1.0
   description:
     - Validates the variables of the role that contains this task, against the role's argument specification.
-    - If the variables depend on facts that are missing, the module gathers facts first. Otherwise, it does not connect
-      to the host.
+    - Does not connect to the host. If the variables use facts, M(quorum.etcd.needed_facts) must run first.
     - Variables for lists and dictionaries can also be empty, or be strings, as they are in an INI inventory or with
       C(-e NAME=VALUE). See the filter P(quorum.etcd.typed#filter).
     - This module is part of the roles of this collection, and is not meant to be used without them.
@@ -30,8 +29,4 @@ DOCUMENTATION:
 EXAMPLES: |
   - name: Validate the variables
     quorum.etcd.validate:
-RETURN:
-  ansible_facts:
-    description: The facts of the host.
-    returned: if they were gathered
-    type: dict
+RETURN: {}

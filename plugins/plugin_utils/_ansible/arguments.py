@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Validate a role's variables on the controller, and gather facts first if the variables need them."""
+"""Validate a role's variables on the controller."""
 
 from __future__ import annotations
 
@@ -11,10 +11,11 @@ import os
 import re
 import typing as t
 
-from ansible.errors import AnsibleError
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.module_utils.common.validation import check_type_int
 
+from ...module_utils._core.errors import InvalidInput
 from .._desired.literal_paths import dnsmasq_errors
 from .._desired.parse import TYPES
 from .._desired.proxy import proxy_errors
@@ -23,10 +24,10 @@ from .._desired.releases.etcd_releases import DEFAULT_VERSION
 from .._desired.validation.misspellings import find_misspellings
 from .action import Action, Result
 from .argument_specs import list_role_variables, read_main_options
-from .compat import connection_variable_names, is_vaulted, mark_unsafe, with_facts
-from .results import filter_facts
+from .compat import is_vaulted
+from .facts import advise_on_facts_of_other_hosts, read_gathering
 from .selected_group import selection_error
-from .task_variables import TaskVariables, templates_used_by, variables_used_by
+from .task_variables import TaskVariables, variables_used_by
 
 VERSION = "etcd_version"
 
@@ -39,9 +40,6 @@ _PLAYBOOK_VARIABLES = ("etcd_inventory_group", "etcd_dns_group")
 # dictionaries with encrypted values.
 _SECRET = re.compile(r"_(users|restic|authorities|release_sources)\Z")
 _TRAILING_COMMENT = re.compile(r".*[ \t][#;].*")
-_FACT = re.compile(r"\bansible_(?:facts\W{1,3})?(\w*)")
-# Variables of the connection and the command line. They look like facts, but gathering facts does not define them.
-_NO_FACTS = connection_variable_names() | {"ansible_inventory_sources"}
 
 
 class ValidatingAction(Action):
@@ -61,36 +59,35 @@ class ValidatingAction(Action):
     def validate(
         self, variables: Result, only: t.Iterable[str] | None = None, *, warns: bool = True
     ) -> tuple[Result, TaskVariables]:
-        """Validate the role's variables, after gathering the facts that they need.
+        """Validate the role's variables, for which the task ``needed_facts`` has gathered the facts.
 
         :param only: limits the validation to these variables and to the variables that they use. ``None`` validates all
             variables.
         :param warns: whether to look for misspelled names, and for comments in values.
-        :returns: the task result, which is failed if there are errors, and the host's variables including its facts.
+        :returns: the task result, which is failed if there are errors, and the host's variables.
+        :raises AnsibleConnectionFailure: the host was unreachable when its facts were to be gathered.
         :raises AnsibleError: a variable cannot be evaluated, and no other variable is invalid.
         """
-        own = self.variables_of(variables)
+        own, gathering = self.variables_of(variables), read_gathering(variables)
+        if "connection_error" in gathering:
+            raise AnsibleConnectionFailure(gathering["connection_error"])
+        if "failure" in gathering:
+            return dict(gathering["failure"]), own
         spec = read_main_options(str(variables["role_path"]))
         warnings = [*spelling_warnings(spec, variables), *comment_warnings(spec, variables)] if warns else []
         if only is not None:
             needed = set(variables_used_by(only, variables))
             spec = {name: option for name, option in spec.items() if name in needed}
         result: dict[str, t.Any] = {"changed": False}
-        if lacks_facts(spec, variables):
-            gathered = filter_facts(self._execute_module("ansible.legacy.setup", {}, task_vars=variables))
-            if gathered.get("failed"):
-                return gathered, own
-            facts = result["ansible_facts"] = mark_unsafe(gathered.get("ansible_facts", {}))
-            own = self.variables_of(with_facts(variables, facts))
         values: dict[str, t.Any] = {}
-        unclear: list[AnsibleError] = []
+        unclear: dict[str, AnsibleError] = {}
         for name in filter(variables.__contains__, spec):
             try:
                 values[name] = own[name]
             except KeyError:  # the value is ``omit``
                 continue
             except AnsibleError as error:  # an invalid variable may be the cause
-                unclear.append(error)
+                unclear[name] = error
         result.update({"warnings": warnings} if warnings else {})
         errors = find_argument_errors(spec, values)
         check = _CHECKS_BY_ROLE.get(os.path.basename(variables["role_path"]))
@@ -99,12 +96,17 @@ class ValidatingAction(Action):
         if not errors and not unclear:
             errors = list(filter(None, [selection_error(own)]))
         if errors:
-            # Leave out the facts, which would bury the message in the output.
             text = "\n".join(["Variables are not valid, and nothing was changed:", *errors, *warnings])
             return {"changed": False, "failed": True, "msg": text}, own
         if unclear:
-            raise unclear[0]
+            raise _explain_evaluation_error(*next(iter(unclear.items())), variables)
         return result, own
+
+
+def _explain_evaluation_error(name: str, error: AnsibleError, variables: Result) -> Exception:
+    """Return the error for a variable that cannot be evaluated, with a remedy if facts may be missing."""
+    remedy = advise_on_facts_of_other_hosts(name, variables)
+    return InvalidInput(f"{name} cannot be evaluated: {str(error).rstrip('.')}.", remedy=remedy) if remedy else error
 
 
 def find_argument_errors(spec: t.Mapping[str, t.Mapping[str, t.Any]], variables: t.Mapping[str, t.Any]) -> list[str]:
@@ -193,20 +195,3 @@ def _to_int(value: t.Any) -> int | None:
 
 # Integers are converted here because, before 2.19, ansible-core's own error does not show the value.
 _CONVERTERS: dict[str, t.Callable[[t.Any], t.Any]] = {**TYPES, "int": _to_int}
-
-
-def lacks_facts(names: t.Iterable[str], variables: t.Mapping[str, t.Any]) -> bool:
-    """Return whether a variable in ``names`` uses a fact that is missing, directly or through other variables.
-
-    The templates are searched instead of evaluated, because ``default`` may hide a missing fact and give a different
-    value.
-
-    :param variables: all variables of the host before templating.
-    """
-    gathered = variables.get("ansible_facts") or {}
-    for template in templates_used_by(names, variables):
-        for fact in _FACT.findall(template):
-            is_available = f"ansible_{fact}" in variables or f"ansible_{fact}" in _NO_FACTS
-            if fact not in gathered and not is_available:
-                return True
-    return False

@@ -29,8 +29,8 @@ from .variables import choose_record_addresses, normalize_host_name, str_list
 Variables = t.Mapping[str, t.Any]
 
 MISSING_FACTS = (
-    "Cannot create DNS records: {error}. This happens before facts are gathered: if etcd_address, etcd_name, "
-    "etcd_dns_addresses or etcd_settings use facts, gather them in an earlier play."
+    "Cannot create DNS records: {error}. If etcd_address, etcd_name, etcd_dns_addresses or etcd_settings use facts, "
+    "the run needs the facts of all members: include these hosts in the run, or gather their facts in an earlier play."
 )
 
 

@@ -2,6 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Gather the facts that the variables use
+  quorum.etcd.needed_facts:
+  register: __dnsmasq_facts
+
 - name: Validate the variables, and render the records
   quorum.etcd.dns_names:
     render: __dnsmasq_records

@@ -2,6 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
+- name: Gather the facts that the variables use
+  quorum.etcd.needed_facts:
+  register: __etcd_facts
+
 - name: Check the names of the variables
   quorum.etcd.validate:
     names_only: true

@@ -23,11 +23,16 @@
 # In a running cluster, apply/turn.yml takes the place of the bootstrap. It adds, restarts or removes one member in each
 # turn.
 
-# Reports tags that would skip the tasks below. This task only runs with --tags or --skip-tags.
+# These two tasks only run with --tags or --skip-tags. They report tags that would skip the tasks below.
+- name: Gather the facts that the variables use
+  quorum.etcd.needed_facts:
+  register: __etcd_facts
+  tags: &only_with_tags "{{ 'never' if ansible_run_tags | list == ['all'] and not ansible_skip_tags else 'always' }}"
+
 - name: Validate the tags and variables
   quorum.etcd.validate:
     required_tag: install
-  tags: "{{ 'never' if ansible_run_tags | list == ['all'] and not ansible_skip_tags else 'always' }}"
+  tags: *only_with_tags
 
 # All tasks have the tag, because the plan decides what --tags install leaves out.
 - name: Converge the clusters

@@ -6,6 +6,10 @@
   vars:
     __etcd_operation: unadopt
   block:
+    - name: Gather the facts that the variables use
+      quorum.etcd.needed_facts:
+      register: __etcd_facts
+
     - name: Return the server to its previous unit
       quorum.etcd.server_state:
         state: unadopted

@@ -128,9 +128,12 @@ def test_a_recovery_has_plays_for_dns_only_with_a_group_for_dns(name: str, group
     assert evaluated(chosen["ansible.builtin.import_playbook"], groups) == f"_{name}{suffix}.yml"
 
 
-def plan_resolvers(directory: Path, member: dict[str, t.Any], *, is_lost: bool = False) -> DnsPlan:
+def plan_resolvers(
+    directory: Path, member: dict[str, t.Any], *, is_lost: bool = False, records: str = "", is_first_stage: bool = False
+) -> DnsPlan:
     """Plan the resolvers for an inventory with a DNS host, and with a member that has these variables."""
-    hosts = {"etcd1": member, "ns1": {"ansible_host": "192.0.2.53", "second_address": "192.0.2.54"}}
+    server = {"ansible_host": "192.0.2.53", "second_address": "192.0.2.54", "dnsmasq_records": records}
+    hosts = {"etcd1": member, "ns1": server}
     (directory / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": hosts}}))
     loader = DataLoader()
     inventory = InventoryManager(loader, [str(directory / "hosts.yml")])
@@ -145,7 +148,16 @@ def plan_resolvers(directory: Path, member: dict[str, t.Any], *, is_lost: bool =
         "groups": {"etcd": ["etcd1"]},
         "ansible_play_hosts": ["ns1"] if is_lost else list(hosts),
     }
-    return plan_dns(RESOLVERS, read_view(variables, variables_of, ["ns1"], is_recovery=is_lost, check_mode=False))
+    view = read_view(
+        variables, variables_of, ["ns1"], is_recovery=is_lost, check_mode=False, is_first_stage=is_first_stage
+    )
+    return plan_dns(RESOLVERS, view)
+
+
+def test_the_first_stage_needs_no_facts_of_a_dns_host(tmp_path: Path) -> None:
+    records = "host-record=gateway.test,{{ hostvars[inventory_hostname].ansible_eth0.ipv4.address }}"
+    plan = plan_resolvers(tmp_path, {"dnsmasq_manage_resolv_conf": True}, records=records, is_first_stage=True)
+    assert list(plan.clients) == ["etcd1"]
 
 
 def test_a_recovery_needs_no_facts_of_a_lost_host(tmp_path: Path) -> None:

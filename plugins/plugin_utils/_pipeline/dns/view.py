@@ -32,10 +32,17 @@ _RESULTS = (*_MODULE_RESULTS, "__dnsmasq_names", "__dnsmasq_task")
 
 
 def read_view(
-    variables: Variables, variables_of: VariablesOf, dns_hosts: t.Sequence[str], *, is_recovery: bool, check_mode: bool
+    variables: Variables,
+    variables_of: VariablesOf,
+    dns_hosts: t.Sequence[str],
+    *,
+    is_recovery: bool,
+    check_mode: bool,
+    is_first_stage: bool = False,
 ) -> DnsView:
     """Describe the members and the DNS hosts.
 
+    :param is_first_stage: whether the role ``dnsmasq`` has yet to gather the facts that ``dnsmasq_records`` may use.
     :raises InvalidInput: a variable for DNS is not valid.
     :raises Refused: a host has facts that replace variables of the roles.
     """
@@ -69,12 +76,13 @@ def read_view(
     except AnsibleUndefinedVariable as error:
         raise InvalidInput(MISSING_FACTS.format(error=error)) from None
     serving = read_trusted_hosts(dns_hosts, hostvars)
+    with_other_records = serving if view.clients and not is_first_stage else []
     return dataclasses.replace(
         view,
         nameservers=tuple(list_nameservers(serving, without_absent=True)),
         domains=tuple(domains),
         other_records=tuple(
-            line for host, own in serving if view.clients for line in _read_list(host, own, "dnsmasq_records", to_lines)
+            line for host, own in with_other_records for line in _read_list(host, own, "dnsmasq_records", to_lines)
         ),
         absent_names=tuple(name for names in absent.values() for name in names),
         desired_names={

@@ -16,38 +16,11 @@ from ansible.playbook.task import Task
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.action.validate import ActionModule, find_unapplied_include_tags
-from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.arguments import find_argument_errors, lacks_facts
-from ansible_collections.quorum.etcd.tests.unit.plugins.action.validating import FACTS, validate
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.arguments import find_argument_errors
+from ansible_collections.quorum.etcd.tests.unit.plugins.action.validating import validate
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 
 ROLE = Path(__file__).parents[4] / "roles" / "etcd"
-
-
-def test_no_facts_are_gathered_if_no_variable_uses_them() -> None:
-    result, module = validate(etcd_address="{{ ansible_host | default(inventory_hostname) }}")
-    assert result == {"changed": False}
-    module.assert_not_called()
-
-
-@pytest.mark.parametrize(
-    "address",
-    [
-        "{{ ansible_default_ipv4.address }}",
-        "{{ ansible_facts['default_ipv4']['address'] }}",
-        "{{ ansible_facts.eth1.ipv4.address }}",
-        "{{ ansible_eth1.ipv4.address | default(ansible_host) }}",
-        "{{ hostvars[inventory_hostname]['ansible_' ~ 'eth1'].ipv4.address | default('x') }}",
-    ],
-)
-def test_facts_are_gathered_if_a_variable_uses_them(address: str) -> None:
-    result, module = validate(etcd_address=address)
-    assert result == {"changed": False, "ansible_facts": FACTS}
-    module.assert_called_once()
-
-
-def test_facts_are_not_templated() -> None:
-    facts = {"ansible_facts": {"ansible_fqdn": "{{ nowhere }}"}}
-    assert validate(facts, etcd_address="{{ ansible_fqdn }}")[0] == {"changed": False, **facts}
 
 
 def test_the_tag_of_all_tasks_cannot_be_skipped() -> None:
@@ -59,16 +32,6 @@ def test_the_tag_of_all_tasks_cannot_be_skipped() -> None:
     result = plugin.run(task_vars=known)
     assert result["failed"]
     assert "Run without --skip-tags install" in result["msg"]
-
-
-def test_a_host_that_gives_no_facts_fails() -> None:
-    failed = {"failed": True, "msg": "no Python"}
-    assert validate(failed, etcd_address="{{ ansible_default_ipv4.address }}")[0] == failed
-
-
-def test_errors_do_not_print_facts() -> None:
-    result, _module = validate(etcd_address="{{ ansible_facts.eth1.ipv4.address }}", etcd_client_port="x")
-    assert result.keys() == {"changed", "failed", "msg"}
 
 
 def test_errors_do_not_print_the_specification() -> None:
@@ -83,22 +46,6 @@ def test_rules_of_the_role_are_checked_once_types_are_right() -> None:
     assert validate(role="proxy", proxy_endpoints="etcd1:2379")[0] == {"changed": False}
     assert "Set either proxy_endpoints or" in validate(role="proxy")[0]["msg"]
     assert "Set either proxy_endpoints or" not in validate(role="proxy", proxy_port="x")[0]["msg"]
-
-
-@pytest.mark.parametrize(
-    ("variables", "expected"),
-    [
-        ({"a": "{{ b }}", "b": ["{{ ansible_fqdn }}"]}, True),
-        ({"a": "{{ b }}", "b": ["{{ ansible_fqdn }}"], "ansible_fqdn": "x"}, False),
-        ({"a": "{{ ansible_facts['fqdn'] }}", "ansible_facts": {"fqdn": "x"}}, False),
-        ({"a": "{{ b }}", "b": "{{ a }}"}, False),
-        ({"a": "ansible_fqdn"}, False),
-        ({"a": 1, "c": "{{ ansible_fqdn }}"}, False),
-    ],
-    ids=["by way of another", "injected", "gathered", "circle", "not a template", "not asked for"],
-)
-def test_variables_that_need_missing_facts_are_detected(variables: dict[str, t.Any], expected: bool) -> None:
-    assert lacks_facts(["a"], variables) is expected
 
 
 def options(role: str) -> dict[str, t.Any]:

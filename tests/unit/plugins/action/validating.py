@@ -21,12 +21,13 @@ FACTS = {"ansible_default_ipv4": {"address": "192.0.2.7"}, "ansible_eth1": {"ipv
 
 
 def validate(
-    shown: dict[str, t.Any] | None = None, *, role: str = "etcd", **given: str
+    shown: dict[str, t.Any] | None = None, *, role: str = "etcd", **given: t.Any
 ) -> tuple[dict[str, t.Any], mock.Mock]:
     """Run the plugin with these role variables, and return its result and the mock module that gathers facts."""
     loader = DataLoader()
     play = {"ansible_facts": {}, "ansible_play_hosts_all": ["etcd1"], "ansible_check_mode": False, "hostvars": {}}
-    known = variables(role, **play, **{name: trust_as_template(value) for name, value in given.items()})
+    trusted = {name: trust_as_template(value) if isinstance(value, str) else value for name, value in given.items()}
+    known = variables(role, **{**play, **trusted})
     plugin = ActionModule(Task(), mock.Mock(), mock.Mock(), loader, Templar(loader, known), mock.Mock())
     with mock.patch.object(plugin, "_execute_module", return_value=shown or {"ansible_facts": FACTS}) as module:
         return plugin.run(task_vars=known), module

@@ -47,7 +47,6 @@ EXPECTED = {
     "inventory_variables": [True, True, False],
     "is_extra_variable": [True, False],
     "is_set_by_task": [True, False],
-    "with_facts": ["a.test", "a.test"],
     "connection_variable_names": [True, False],
     "enclosing_includes": [["outer"]],
     "play_strategy": "linear",

@@ -34,7 +34,7 @@ def play_with_obstacle(**variables: object) -> Play:
 
 @pytest.mark.long
 def test_site_and_the_status_report_the_same_findings() -> None:
-    play = play_with_obstacle(etcd_accepted_findings=["release-has-bugs"])
+    play = play_with_obstacle(etcd_accepted_findings=["open-to-anyone", "release-has-bugs"])
     planned = play.observe_all(installs_client=True).run_once(plan)[0]
     assert play.module.call_args.args[1]["check_start_files"]
     shown = play.observe_all(for_status=True).run_once(status)[0]

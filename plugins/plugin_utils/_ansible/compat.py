@@ -26,7 +26,6 @@ from ansible.plugins.callback.default import CallbackModule
 from ansible.plugins.loader import callback_loader
 from ansible.release import __version__
 from ansible.utils.vars import load_extra_vars
-from ansible.vars.clean import clean_facts, namespace_facts
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
@@ -146,14 +145,6 @@ def is_set_by_task(hostvars: t.Any, host: str, name: str) -> bool:
     """Return whether ``set_fact`` or ``register``, as opposed to a module's facts, has set a variable in this run."""
     manager = getattr(hostvars, "_variable_manager", None)  # a plain dictionary has none
     return manager is not None and name in manager._nonpersistent_fact_cache.get(host, {})
-
-
-def with_facts(variables: t.Mapping[str, t.Any], facts: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """Return the variables with the facts added as Ansible adds them after a task.
-
-    The facts appear at the top level, and they replace the previous content of ``ansible_facts``.
-    """
-    return {**variables, **clean_facts(facts), **namespace_facts(facts)}
 
 
 def connection_variable_names() -> frozenset[str]:

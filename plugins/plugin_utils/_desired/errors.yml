@@ -546,6 +546,10 @@ tls-setting:
     remedy: >-
       Remove {settings}. With managed TLS, clients always need a certificate, even if they log in with a password. To
       accept clients of another CA, put its certificate into accepted/ in etcd_tls_dir.
+  suite:
+    problem: >-
+      {settings} has no {algorithm} suite, which the member's certificate needs, so TLS 1.2 clients cannot connect.
+    remedy: Add TLS_ECDHE_{algorithm}_WITH_AES_128_GCM_SHA256.
 
 tls-min-version:
   problem: "{lowest} is higher than tls-max-version, {highest}."

@@ -25,6 +25,7 @@ from .._controller_state.tls.advice import (
     describe_plaintext_keys,
     warn_of_ci_job,
 )
+from .._controller_state.tls.cipher_suites import list_cipher_suite_faults
 from .._controller_state.tls.client_names import list_client_name_faults
 from .._controller_state.tls.cluster import trusted_by_members
 from .._controller_state.tls.directory import CLIENTS, Directory, Update
@@ -118,18 +119,19 @@ def prepare_tls(cluster: Cluster, open_directory: OpenDirectory, now: dt.datetim
     errors, notes = check_user_certificates(cluster.specs, cluster.observed, now)
     raise_if_invalid(cluster, errors)
     directory = open_directory(cluster_values(cluster.specs).tls_dir)
-    faults = (
-        *list_tls_setting_faults(cluster.specs),
-        *list_client_name_faults(cluster.specs, cluster.observed, directory),
-    )
+    faults = (*_list_setting_faults(cluster), *list_client_name_faults(cluster.specs, cluster.observed, directory))
     cluster, omissions = without_new_faults(cluster, faults)
     refuse_cutting_off_clients(cluster, change)
     return PreparedTls(cluster, change, directory, now, (*notes, *omissions), faults)
 
 
+def _list_setting_faults(cluster: Cluster) -> list[TlsSettingFault]:
+    return [*list_tls_setting_faults(cluster.specs), *list_cipher_suite_faults(cluster.specs, cluster.observed)]
+
+
 def warn_of_ineffective_tls_settings(cluster: Cluster) -> list[str]:
     """Return the Ansible warnings about TLS settings that cannot take effect, given specs with ``connections``."""
-    errors = () if cluster.round else describe_faults(list_tls_setting_faults(cluster.specs))
+    errors = () if cluster.round else describe_faults(_list_setting_faults(cluster))
     return [f"cluster {cluster.name}: {error}" for error in errors]
 
 

@@ -9,42 +9,31 @@ Without such a suite, no TLS 1.2 client can connect. Health checks do not notice
 
 from __future__ import annotations
 
-from ....module_utils._core.model import ObservedHost, ValidationError
+import typing as t
+
+from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.settings.server_settings import ServerSettings
 from ..._desired.settings import settings
-from ..._desired.tls import is_managed
+from ..._desired.tls import server_environment
+from ..._desired.tls_settings import TlsSettingFault
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs
 from . import certificates
 
-_VARIABLE = "ETCD_CIPHER_SUITES"
+_SETTING = "cipher-suites"
 
 
-def check_cipher_suites(specs: Specs, observed: ObservedHosts) -> tuple[list[ValidationError], list[str]]:
-    """Return errors and notes about lists without a usable suite.
-
-    A server that already runs with such a list only gets a note, so that its inventory keeps working.
-    """
-    errors: list[ValidationError] = []
-    notes: list[str] = []
+def list_cipher_suite_faults(specs: Specs, observed: ObservedHosts) -> t.Iterator[TlsSettingFault]:
+    """Yield a fault for each member whose list has no usable suite."""
     for spec in specs:
-        host, desired = observed[spec.host], settings.environment(spec.settings)
-        suites = desired.get(_VARIABLE, "")
-        algorithm = _signature_algorithm(spec, host, desired.get("ETCD_CERT_FILE", "")) if suites else ""
-        if not algorithm or f"_{algorithm}_WITH_" in suites:
-            continue
-        error = ValidationError(
-            f"{spec.host}: etcd_settings: cipher-suites",
-            f"has no {algorithm} suite, which the member's certificate needs, so TLS 1.2 clients cannot connect.",
-            f"Add TLS_ECDHE_{algorithm}_WITH_AES_128_GCM_SHA256.",
-        )
-        if spec.connections.files:
-            keeps_certificate = is_managed(spec, host.running)
-        else:
-            keeps_certificate = host.running.get("ETCD_CERT_FILE") == desired["ETCD_CERT_FILE"]
-        if keeps_certificate and host.running.get(_VARIABLE) == suites:
-            notes.append(str(error))
-        else:
-            errors.append(error)
-    return errors, notes
+        host, desired = observed[spec.host], ServerSettings(settings.environment(spec.settings))
+        suites, path = desired.value(_SETTING), desired.value("cert-file")
+        algorithm = _signature_algorithm(spec, host, path) if suites else ""
+        if algorithm and f"_{algorithm}_WITH_" not in suites:
+            present = server_environment(host)
+            is_replaced = bool(path and present) and ServerSettings(present).value("cert-file") != path
+            yield TlsSettingFault(
+                spec.host, (_SETTING,), "tls-setting/suite", {"algorithm": algorithm}, has_new_certificate=is_replaced
+            )
 
 
 def _signature_algorithm(spec: MemberSpec, observed: ObservedHost, path: str) -> str:

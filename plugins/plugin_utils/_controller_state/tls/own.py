@@ -20,7 +20,6 @@ from ..._desired.tls import server_environment
 from ..._desired.variables import MemberSpec, ObservedHosts, Specs
 from . import certificates
 from .acceptance import LACKS_CLIENT_USAGE, member_certificate_problem, parsing_problem
-from .cipher_suites import check_cipher_suites
 
 EXPIRY_WARNING_PERIOD = dt.timedelta(days=30)
 
@@ -32,7 +31,8 @@ def check_user_certificates(
 
     A problem with a certificate that the running server already uses is only a note.
     """
-    errors, notes = check_cipher_suites(specs, observed)
+    errors: list[ValidationError] = []
+    notes: list[str] = []
     for spec in specs:
         if spec.connections.files:
             continue

@@ -41,6 +41,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import require_linear_strategy
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.cipher_suites import (
+    list_cipher_suite_faults,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.client_names import (
     list_client_name_faults,
 )
@@ -122,8 +125,13 @@ def new_member(**variables: t.Any) -> t.Iterable[object]:
     """Return the errors for the only member of a new cluster, with the TLS mode that it would get."""
     specs = [spec(**variables)]
     connected = with_connections(specs, next_change(specs, {"etcd1": blank_host()}), {})
-    client_faults = list_client_name_faults(connected, {"etcd1": own.observed(own.signed())}, Directory("/missing"))
-    return [*check_cluster(connected), *describe_faults([*list_tls_setting_faults(connected), *client_faults])]
+    observed = {"etcd1": own.observed(own.signed())}
+    faults = [
+        *list_tls_setting_faults(connected),
+        *list_cipher_suite_faults(connected, observed),
+        *list_client_name_faults(connected, observed, Directory("/missing")),
+    ]
+    return [*check_cluster(connected), *describe_faults(faults)]
 
 
 def hosts(**variables: Values) -> t.Iterable[object]:
@@ -844,6 +852,11 @@ CASES: dict[str, Case] = {
                 "settings": {ALLOWED_CLIENTS: value},
             },
         },
+    ),
+    "tls-setting/suite": Case(
+        new_member,
+        {"settings": {"cipher-suites": ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"]}},
+        {"Add `TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256`": lambda suite: {"settings": {"cipher-suites": [suite]}}},
     ),
     "tls-setting/own": Case(
         new_member,

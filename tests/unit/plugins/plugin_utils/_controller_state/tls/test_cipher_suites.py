@@ -13,7 +13,10 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ValidationError
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_user_certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.cipher_suites import (
+    list_cipher_suite_faults,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls_settings import describe_faults
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import own_certificates
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
     Cluster,
@@ -23,9 +26,9 @@ from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 RSA, ECDSA = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
 
 
-def check(cluster: Cluster, *suites: str) -> tuple[list[ValidationError], list[str]]:
+def check(cluster: Cluster, *suites: str) -> list[ValidationError]:
     cluster.set(settings={"cipher-suites": list(suites)})
-    return check_user_certificates(cluster.plan().specs, cluster.observe(), cluster.now)
+    return describe_faults(list_cipher_suite_faults(cluster.plan().specs, cluster.observe()))
 
 
 @pytest.mark.parametrize("exists", [False, True])
@@ -34,22 +37,14 @@ def test_the_collections_certificates_need_an_ecdsa_suite(exists: bool, tmp_path
     if exists:
         cluster.run()
     tried(
-        lambda: check(cluster, RSA)[0][:1],
-        lambda: check(cluster, RSA, ECDSA)[0],
+        lambda: check(cluster, RSA),
+        lambda: check(cluster, RSA, ECDSA),
         mentions=["TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"],
     )
 
 
-def test_a_cluster_that_already_runs_with_the_list_only_gets_notes(tmp_path: Path) -> None:
-    cluster = Cluster(tmp_path, settings={"cipher-suites": [RSA]})
-    cluster.run()
-    errors, notes = check(cluster, RSA)
-    assert not errors
-    assert [ECDSA in note for note in notes] == [True] * 3
-
-
 def test_a_cluster_without_tls_needs_no_suite(tmp_path: Path) -> None:
-    assert check(Cluster(tmp_path, tls="false"), RSA) == ([], [])
+    assert check(Cluster(tmp_path, tls="false"), RSA) == []
 
 
 def test_the_users_rsa_certificate_needs_an_rsa_suite() -> None:
@@ -63,7 +58,7 @@ def test_the_users_rsa_certificate_needs_an_rsa_suite() -> None:
         spec = dataclasses.replace(
             own_certificates.SPEC, settings={**own_certificates.SETTINGS, "cipher-suites": suite}
         )
-        return check_user_certificates([spec], {spec.host: host}, own_certificates.NOW)[0]
+        return describe_faults(list_cipher_suite_faults([spec], {spec.host: host}))
 
     assert [RSA in error.remedy for error in errors_with(ECDSA)] == [True]
     assert not errors_with(RSA)
@@ -78,5 +73,5 @@ def test_a_running_servers_list_is_an_error_once_its_certificate_changes(
     environment = dict(host.running, ETCD_CERT_FILE=running_certificate, ETCD_CIPHER_SUITES=RSA)
     host = dataclasses.replace(host, process=dataclasses.replace(host.process, environment=environment))
     spec = dataclasses.replace(own_certificates.SPEC, settings={**own_certificates.SETTINGS, "cipher-suites": RSA})
-    errors, notes = check_user_certificates([spec], {spec.host: host}, own_certificates.NOW)
-    assert (len(errors), len(notes)) == ((1, 0) if is_error else (0, 1))
+    (fault,) = list_cipher_suite_faults([spec], {spec.host: host})
+    assert fault.has_new_certificate == is_error

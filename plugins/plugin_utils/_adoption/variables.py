@@ -333,6 +333,6 @@ def _to_yaml_value(name: str, text: str, in_one_spelling: str) -> object:
     kind = described.kind if described is not None else ""
     if kind == "bool":
         return in_one_spelling == "true"
-    if kind == "duration" and text.isdigit():
+    if kind == "duration" and INTEGER.match(text):
         return format_nanoseconds(int(text))
     return int(text) if kind in ("int", "uint", "string") and INTEGER.match(text) else text

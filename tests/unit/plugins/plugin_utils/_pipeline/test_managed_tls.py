@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import In
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedData, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import plan_cluster_tls
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import environment
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import NONE, TLS, next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import SecuredPlan, plan_with_tls
@@ -122,10 +123,12 @@ def test_a_new_cluster_is_refused_if_a_setting_cannot_take_effect(variables: Val
 
 
 @pytest.mark.parametrize("members", [3, 2], ids=["running", "join"])
-@pytest.mark.parametrize("settings", [HARDENING, {"trusted-ca-file": "/ca.crt"}])
+@pytest.mark.parametrize("settings", [HARDENING, {"client-crl-file": "/revoked.crl"}])
 def test_an_existing_cluster_stays_without_tls_and_gets_a_warning(members: int, settings: Values) -> None:
     world = World(3, random.Random(3))
-    run(world, [make_desired(number) for number in range(1, members + 1)], PlanOptions("etcd"))
+    existing = [make_desired(number) for number in range(1, members + 1)]
+    existing = [dataclasses.replace(own, environment={**own.environment, **environment(settings)}) for own in existing]
+    run(world, existing, PlanOptions("etcd"))
     variables = {host: {"tls": "", "settings": settings} for host in plans.HOSTS}
     known = {**plans.variables(plans.hostvars(plans.observe(world), **variables)), "playbook_dir": "/missing"}
     run_of_cluster = plans.run_of(plans.HOSTS, {**known, "groups": {"all": plans.HOSTS}}, check_mode=True)

@@ -304,7 +304,7 @@ def test_the_result_of_each_module_passes_the_filter() -> None:
     routes = yaml.safe_load((PLUGINS.parent / "meta" / "runtime.yml").read_text())["plugin_routing"]["modules"]
     assert routes == {path.stem: {"action_plugin": "quorum.etcd.run_module"} for path in modules}
     callers = sorted(path.name for path in SOURCES if "._execute_module(" in path.read_text())
-    assert callers == ["action.py", "arguments.py"]
+    assert callers == ["action.py", "needed_facts.py"]
 
 
 @pytest.mark.parametrize(

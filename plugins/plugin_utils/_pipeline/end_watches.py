@@ -20,7 +20,7 @@ from .._planner.clients.open_watches import ENDS_WATCHES, find_missed_marker
 from .._planner.plan import CONVERGE, HostPlan, Plan
 from .._planner.planned_changes import PlannedChange
 from .changes.planned_work import MARKER, PlanRecord
-from .plan_users import may_reduce_read_access, with_planned_users
+from .plan_users import find_accounts, may_reduce_read_access, with_planned_users
 from .split_by_host import Cluster, is_install_only
 from .turn.reports import PLANS
 
@@ -45,6 +45,8 @@ def with_users_and_markers(
     is_new = (earlier.kind or cluster_plan.kind) in _NEW_CLUSTER_KINDS
     if is_new or cluster.operation != CONVERGE or is_install_only(variables):
         return list(hosts)
+    if any(host.again for host in hosts) and find_accounts(cluster, cluster_plan) is None:
+        return list(hosts)  # the next plan decides, because it can read the users
     reduces = any(host.users for host in hosts) and may_reduce_read_access(cluster, cluster_plan)
     staying = [spec.host for spec in cluster.specs if not spec.is_leaving and spec.host not in cluster_plan.proxies]
     markers = dict.fromkeys(staying, _make_marker(cluster, now)) if reduces else _find_missed_markers(cluster, staying)

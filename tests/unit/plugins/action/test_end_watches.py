@@ -74,6 +74,16 @@ def test_users_that_cannot_be_read_may_lose_access() -> None:
     assert list(list_markers(plan(observe_with_accounts(None), UNCHANGED))) == HOSTS
 
 
+def test_a_cold_start_announces_no_restart_before_the_users_are_read() -> None:
+    stopped = world(formed=True)
+    for host in stopped.hosts:
+        stopped.stop(host)
+    result = plan(observe(stopped), UNCHANGED)
+    assert result["hosts"]["etcd1"]["again"]
+    assert not list_markers(result)
+    assert "server-restart" not in [change["code"] for change in result["changes"]]
+
+
 def test_a_new_cluster_is_not_marked_in_any_round() -> None:
     first = plan(observe(world()), UNCHANGED)
     without_authentication = observe_with_accounts(dataclasses.replace(ACCOUNTS, enabled=False))

@@ -10,3 +10,5 @@ bugfixes:
   - etcd role, server module - if etcd rejects a peer for its source address, as with a wildcard certificate without PTR
     records, the remedy names the ways to correct that.
   - etcd role, dnsmasq role - a failure of apt names the packages that were to be installed.
+  - restore playbook - after a restore without an unreachable host, the summary advises ``quorum.etcd.site``. It advised
+    repeating the restore, which could discard new writes.

@@ -18,14 +18,14 @@ from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STO
 from ..._pipeline.site_hosts import DISCOVERY_GROUP
 from ..._pipeline.turn.reports import PLANS, has_found_replacement, read_reports
 from ..._planner.hosts.roster import Roster
-from ..._planner.plan import CONVERGE, FAILOVER
+from ..._planner.plan import CONVERGE, FAILOVER, RESTORE
 from ..drained import describe_drain
 from ..play_roster import list_names
 from .failures import find_failed_result, read_failure
 from .judge import ClusterState, Failure, Progress, judge_progress, update_state
 from .observed_state import classify_members, read_latest_roster
 from .text import Summary
-from .unreachable import advise_on_unreachable_hosts
+from .unreachable import advise_on_hosts_without_restore, advise_on_unreachable_hosts
 
 Variables = t.Mapping[str, t.Any]
 Hosts = t.Mapping[str, Variables]  # the raw variables, by host
@@ -63,6 +63,8 @@ def collect_summaries(
             specs = [_result(host_variables, OBSERVED).get("spec") for host_variables in own.values()]
             summary = advise_on_unreachable_hosts(summary, roster, list_names(specs, "remove"))
             summary = _with_drained_members(summary, roster)
+        elif operation == RESTORE:
+            summary = advise_on_hosts_without_restore(summary)
         summaries.append(dataclasses.replace(summary, command=_make_command(own, variables)))
     return [*summaries, *_summarize_lost_discovery_service(operation, variables, check_mode=check_mode)]
 

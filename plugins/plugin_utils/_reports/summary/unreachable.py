@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Say what to do about the hosts that a run of ``site`` could not reach. This module does no I/O."""
+"""Say what to do about the hosts that a run of ``site`` or a restore could not reach. This module does no I/O."""
 
 from __future__ import annotations
 
@@ -11,8 +11,14 @@ import typing as t
 
 from ..._planner.hosts.roster import Roster
 from ..._planner.member_options import format_remove_option
+from ..._planner.plan import RESTORE
 from .judge import Failure
 from .text import Summary
+
+_DO_NOT_REPEAT = (
+    "Do not repeat the restore, which would discard the writes since then. Make the unreachable hosts reachable, or "
+    "replace them in the inventory, and run quorum.etcd.site."
+)
 
 
 def advise_on_unreachable_hosts(summary: Summary, roster: Roster, given: t.Sequence[str]) -> Summary:
@@ -33,6 +39,16 @@ def advise_on_unreachable_hosts(summary: Summary, roster: Roster, given: t.Seque
         else:
             failures.append(failure)
     return dataclasses.replace(summary, failures=tuple(failures), reminders=tuple(reminders))
+
+
+def advise_on_hosts_without_restore(summary: Summary) -> Summary:
+    """Advise against repeating a restore that has only lacked unreachable hosts, which would discard new writes."""
+    progress = summary.progress
+    is_complete = summary.record.kind == RESTORE and not (progress.not_done or progress.unknown or summary.check_mode)
+    if not is_complete or not all(failure.is_unreachable for failure in summary.failures):
+        return summary
+    failures = tuple(dataclasses.replace(failure, remedies=(_DO_NOT_REPEAT,)) for failure in summary.failures)
+    return dataclasses.replace(summary, failures=failures)
 
 
 def list_removed_hosts(summary: Summary) -> set[str]:

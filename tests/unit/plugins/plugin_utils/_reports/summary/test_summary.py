@@ -297,6 +297,14 @@ def test_restarts_in_several_plans_are_counted() -> None:
     assert "restart etcd1 (2 times); restart etcd2, etcd3" in run.text()
 
 
+@pytest.mark.parametrize(("work", "is_complete"), [(RESTARTS[:2], True), (RESTARTS, False)])
+def test_a_restore_that_has_not_needed_an_unreachable_host_leads_to_site(
+    work: tuple[Work, ...], is_complete: bool
+) -> None:
+    text = Run(*work, kind="restore").register("__etcd_task", UNREACHABLE, "etcd3").text("restore")
+    assert ("quorum.etcd.site" in text) == is_complete
+
+
 def test_a_restore_keeps_its_source_and_its_reports_through_later_plans() -> None:
     first = PlanRecord("restore", RESTARTS, source="the repository", continues=True)
     run = Run()

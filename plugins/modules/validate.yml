@@ -29,4 +29,9 @@ DOCUMENTATION:
 EXAMPLES: |
   - name: Validate the variables
     quorum.etcd.validate:
-RETURN: {}
+RETURN:
+  msg:
+    description: The errors in the variables, one on each line.
+    returned: failure
+    type: str
+    sample: "Variables are not valid, and nothing was changed:\netcd_client_port is not an integer: x"

@@ -48,6 +48,7 @@ KEPT_SETTINGS: list[Values] = [
     {"peer-client-cert-auth": False},
     {"trusted-ca-file": "/pki/ca.crt"},
     {"trusted-ca-file": None},
+    {"cipher-suites": "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"},
     {ALLOWED: "shop.example.com,localhost"},
 ]
 HARMFUL_SETTINGS = [*BLOCKING_SETTINGS, *KEPT_SETTINGS]

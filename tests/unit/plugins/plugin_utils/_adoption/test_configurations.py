@@ -155,3 +155,12 @@ def test_a_member_with_several_peer_urls_is_told_how_to_have_one() -> None:
     (spec,) = specs_of(written([server]), [server])
     ((_reason, remedy),) = find_adoption_obstacles(desired_member(spec), server.member, server.observed, None)
     assert f"etcdctl member update {server.member.id} --peer-urls=http://192.0.2.11:2380" in remedy
+
+
+@pytest.mark.parametrize("duration", ["²", "9" * 5000], ids=["superscript", "enormous"])
+def test_an_unreadable_duration_is_written_as_text_and_named_by_the_validation(duration: str) -> None:
+    server = server_of(Case(f"--name=kv --grpc-keepalive-interval={duration}"))
+    (spec,) = specs_of(written([server]), [server])
+    assert spec.settings["grpc-keepalive-interval"] == duration
+    (error,) = check_cluster([spec])
+    assert "grpc-keepalive-interval" in error.subject

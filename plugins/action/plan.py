@@ -11,6 +11,7 @@ import typing as t
 import uuid
 
 from ..module_utils._core.errors import QuorumError
+from ..module_utils._core.model import decode
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.excluded_hosts import with_excluded_hosts
 from ..plugin_utils._ansible.hosts import PlayHost, play_hosts
@@ -18,7 +19,7 @@ from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter, require_linear_strategy
 from ..plugin_utils._controller_state.identification import has_served
 from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
-from ..plugin_utils._pipeline.changes.planned_work import continue_records
+from ..plugin_utils._pipeline.changes.planned_work import PlanRecord, continue_records
 from ..plugin_utils._pipeline.changes.proxy_unit import render_proxy_unit
 from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._pipeline.plan_cluster import Run
@@ -137,12 +138,11 @@ def _collect_remedies(result: Result, cluster: str, run: Run) -> PlannedRemedies
         version, environment = desired.get("version", ""), desired.get("environment", {})
         record = result["hosts"].get(host.known.host, {}).get("server", {}).get("fence_record")
         members.append(PlannedMember(host.known.host, host.known.name, host.observed, version, environment, record))
-    return PlannedRemedies(members, [change for change in result["changes"] if change["cluster"] == cluster])
+    changes = [change for change in result["changes"] if change["cluster"] == cluster]
+    return PlannedRemedies(members, changes, decode(PlanRecord, result["records"].get(cluster, {})).noted_findings)
 
 
 def _with_findings(result: Result, reports: list[Protection], run: Run) -> Result:
     """Return the result of planning with the findings as data, and as text after the plans."""
-    texts = [
-        format_protection(report, result["msg"], _collect_remedies(result, report.cluster, run)) for report in reports
-    ]
+    texts = [format_protection(report, _collect_remedies(result, report.cluster, run)) for report in reports]
     return {**result, **encode_protection(reports), "msg": "\n".join(filter(None, [result["msg"], *texts]))}

@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 import time
 
-from ..module_utils._core.model import encode
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.inventory_dir import inventory_sources, move_out_of_inventory
 from ..plugin_utils._ansible.output import show
@@ -18,6 +17,7 @@ from ..plugin_utils._controller_state.tls.directory import open_ca_directory
 from ..plugin_utils._planner.member_options import with_advice_on_combining
 from ..plugin_utils._reports.protection import describe_failure
 from ..plugin_utils._reports.status.collect import CaAccess, build_cluster_statuses
+from ..plugin_utils._reports.status.status import encode_status
 from ..plugin_utils._reports.status.table import format_status
 
 
@@ -45,7 +45,7 @@ class ActionModule(Action):
         return {
             "changed": False,
             "msg": text,
-            "clusters": [encode(cluster) for cluster in clusters],
+            "clusters": [encode_status(cluster) for cluster in clusters],
             "failure": describe_failure(clusters) if arguments["report_failure"] else "",
             **({"warnings": warnings} if warnings else {}),
         }

@@ -15,7 +15,7 @@ from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import raw_variables
 from ..plugin_utils._ansible.hosts import read_observations
 from ..plugin_utils._ansible.task_variables import make_variables_getter
-from ..plugin_utils._reports.status.status import ClusterStatus
+from ..plugin_utils._reports.status.status import decode_status
 from ..plugin_utils._reports.stop_plan import StoppingHost, plan_stop
 
 
@@ -33,7 +33,7 @@ class ActionModule(Action):
             for host, observed in read_observations(variables["ansible_play_batch"], hostvars).items()
         }
         planned = plan_stop(
-            [decode(ClusterStatus, cluster) for cluster in variables[arguments["status"]]["clusters"]],
+            [decode_status(cluster) for cluster in variables[arguments["status"]]["clusters"]],
             hosts,
             has_limit="ansible_limit" in variables,
             check_mode=self._task.check_mode,

@@ -1060,6 +1060,28 @@ server:
           type: list
           elements: str
           sample: []
+        peer_problems:
+          description: The entries of RV(server.fence.problems) that are about another member, each with that member.
+          type: list
+          elements: dict
+          version_added: 2.0.0
+          contains:
+            problem:
+              description: The text of the entry.
+              type: str
+              sample: the address of etcd3 (https://etcd3:2380) cannot be resolved
+            name:
+              description: The name of the other member.
+              type: str
+              sample: etcd3
+            url:
+              description: The peer URL at which the other member was asked.
+              type: str
+              sample: https://etcd3:2380
+            is_listed:
+              description: V(false) if the other member only belonged to the cluster before a restore.
+              type: bool
+              sample: true
         related_ids:
           description: The IDs of other clusters that answer and were restored from the same origin.
           type: list

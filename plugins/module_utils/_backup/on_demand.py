@@ -18,12 +18,20 @@ from .point_in_time import plan_replay, write_snapshot_from_archive
 from .schedule import write_snapshot_metrics
 from .snapshot.binaries import Binaries
 from .snapshot.directory import lock_backup_directory, require_mounted, service_user_name, verify_directory
-from .snapshot.files import PARTIAL, Snapshot, SnapshotError, list_local_snapshots, move_snapshot_into, safe_file_name
+from .snapshot.files import (
+    PARTIAL,
+    BackupDiskFull,
+    Snapshot,
+    SnapshotError,
+    list_local_snapshots,
+    move_snapshot_into,
+    safe_file_name,
+)
 from .snapshot.repository import record_stored_snapshot, verify_and_record_store
 from .snapshot.restic import Restic
 from .snapshot.room import count_stored_seconds, expire_snapshots
 from .snapshot.stored_note import note_path
-from .snapshot.verification import NO_SPACE_REMEDY, Cluster, take_verified_snapshot
+from .snapshot.verification import Cluster, take_verified_snapshot
 from .wal_archive.pieces import format_timestamp
 
 
@@ -102,8 +110,8 @@ def take_and_prune(request: BackupRequest, programs: Binaries) -> tuple[Snapshot
     take = functools.partial(take_verified_snapshot, programs, request.path, request.cluster, prove=request.prove)
     try:
         snapshot = take()
-    except SnapshotError as error:
-        if request.keep_seconds and error.remedy == NO_SPACE_REMEDY:
+    except BackupDiskFull:
+        if request.keep_seconds:
             own_id, present = Cluster.known_ids(programs)[:1], list_local_snapshots(request.path, request.cluster)
             previous = next((each for each in present if each.ids[:1] == own_id), None)
             removed = _expire(request, previous) if previous else []

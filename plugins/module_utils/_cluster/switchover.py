@@ -126,6 +126,7 @@ class Switchover:
         """
         is_settled = dry
         for _attempt in attempts(0 if dry else timeout, PAUSE_SECONDS):
+            holder = ""
             members, now, reasons = self._find_obstacles()
             if not (reasons or is_settled or self._has_begun(members)):
                 time.sleep(MIN_CONNECTED_SECONDS)
@@ -142,7 +143,7 @@ class Switchover:
                 return members, now.leader.id, clients
         raise Refused(
             f"The other data center cannot take over: {'; '.join(reasons)}. Nothing was changed.",
-            remedy=LOCK_HELD_REMEDY if "another run" in reasons[0] else _OBSTACLE_REMEDY,
+            remedy=LOCK_HELD_REMEDY if holder else _OBSTACLE_REMEDY,
         )
 
     def _find_obstacles(self) -> tuple[tuple[Member, ...], ClusterHealth, list[str]]:

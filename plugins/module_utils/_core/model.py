@@ -629,6 +629,19 @@ class ServerAtLeftBehindAddress:
 
 
 @dataclasses.dataclass(frozen=True)
+class PeerProblem:
+    """One of ``ObservedFence.problems``, and the peer whose answer has shown it.
+
+    :ivar is_listed: false if the peer only belonged to the cluster before a restore.
+    """
+
+    problem: str
+    name: str
+    url: str
+    is_listed: bool
+
+
+@dataclasses.dataclass(frozen=True)
 class ObservedFence:
     """The state of fencing on the host of a member whose unit has fencing."""
 
@@ -639,6 +652,7 @@ class ObservedFence:
     related_ids: t.Tuple[str, ...] = ()
     serving_peers: t.Tuple[str, ...] = ()
     watcher: str = ""
+    peer_problems: t.Tuple[PeerProblem, ...] = ()
 
 
 MOUNT_POINT = "it is a mount point"

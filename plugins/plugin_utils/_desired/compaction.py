@@ -15,6 +15,7 @@ import typing as t
 
 from ...module_utils._core.model import ObservedHost, reported_leader_id
 from ...module_utils._core.version import Version
+from .finding_note import FindingNote
 from .settings.setting_rules import validate
 from .settings.settings import Settings, effective_value, environment_variable
 from .spec_fields import cluster_values
@@ -51,13 +52,14 @@ def with_default_compaction(specs: Specs, observed: ObservedHosts, *, restores: 
     return tuple(_with_compaction(spec, choose(spec.host), version) for spec in specs)
 
 
-def note_unknown_compaction(specs: Specs, starting_hosts: t.Container[str]) -> t.Iterator[str]:
+def note_unknown_compaction(specs: Specs, starting_hosts: t.Container[str]) -> t.Iterator[FindingNote]:
     """Yield a note if servers start without compaction because the cluster's setting is unknown or mixed."""
     hosts = [spec.host for spec in specs if spec.compaction is None and spec.host in starting_hosts]
     if hosts:
-        yield (
+        yield FindingNote(
+            "history-kept",
             f"compaction is off on {', '.join(hosts)}, because the cluster's setting is unknown or differs between "
-            f"its members. To turn it on, set {RETENTION} in etcd_settings [history-kept]"
+            f"its members. To turn it on, set {RETENTION} in etcd_settings",
         )
 
 

@@ -33,6 +33,7 @@ from .._controller_state.tls.secure import Secured, with_connections
 from .._controller_state.tls.trust_changes import DesiredCas
 from .._desired.compaction import note_unknown_compaction
 from .._desired.datacenters import check_failover, check_fencing, check_switchover, datacenter_names
+from .._desired.finding_note import FindingNote
 from .._desired.member import desired_member
 from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_restore_setting
 from .._desired.serving_hosts import PlannedHost
@@ -311,9 +312,8 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     cluster = with_tls_mode_of_original(cluster, open_directory)
     cluster, authorities_note = with_own_ca_directory(cluster, open_directory, check_mode=run.check_mode)
     cluster = with_record(_with_absent_datacenters(cluster, run), run.hosts, run.variables, open_directory)
-    others = list_other_member_names(cluster, run)
     secured, desired, cluster_plan, directory = plan_with_tls(
-        cluster, open_directory, now, others, check_mode=run.check_mode
+        cluster, open_directory, now, list_other_member_names(cluster, run), check_mode=run.check_mode
     )
     specs, desired = _with_kept_names(secured.specs, desired, cluster_plan.names)
     cluster = cluster._replace(specs=specs, targets=cluster_plan.targets)
@@ -321,7 +321,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     common = cluster_values(specs)
     voters = count_voters_after_run(cluster, cluster_plan.proxies)
     changes_resolvers = may_change_nameservers(decode_changes(run.variables.get(DNS_PLAN)), cluster.observed)
-    notes = [
+    notes: list[str | FindingNote] = [
         *note_unread_variable_files(cluster, run),
         *_warn_of_variables(cluster, voters, is_new=cluster_plan.kind == "bootstrap"),
         *note_single_dns_host(common, voters, cluster.observed.values(), changes_resolvers=changes_resolvers),
@@ -331,6 +331,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *secured.notes,
         *filter(None, [authorities_note]),
         *cluster_plan.warnings,
+        *cluster_plan.finding_notes,
         *note_kept_nameservers(common, cluster_plan),
         *note_unread_users(cluster, cluster_plan),
         *note_hosts_without_address(cluster.discovery_sources),
@@ -339,7 +340,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *list_client_notes(cluster, cluster_plan, desired, run.variables, secured.client_ca),
     ]
     accepted = set.intersection(*(set(spec.accepted_findings) for spec in specs))
-    notes = [note for note in notes if not any(note.endswith(f"[{code}]") for code in accepted)]
+    notes = [note for note in notes if not (isinstance(note, FindingNote) and note.code in accepted)]
     if run.operation == FAILOVER and cluster.round and cluster.absent:
         notes.append("once the lost data center is back, quorum.etcd.site makes it the standby")
     if cluster.operation == CONVERGE and any(spec.backup_every for spec in specs):
@@ -374,16 +375,22 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     is_printed = shown.turns or changes or notes or not continues
     text = plan_text(shown, notes, changes, diff=run.diff, continues=continues) if is_printed else ""
     if install_only:
-        return _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies, ca_advice=ca_advice)
+        planned = _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies, ca_advice=ca_advice)
+        return _with_noted_findings(planned, cluster_plan)
     table = _format_remaining_members(cluster, cluster_plan, desired) if run.operation == CONVERGE else []
     changes += tuple(list_step_changes(shown, desired, cluster.observed))
     planned = _make_cluster_plan(
         cluster, text, hosts, changes, table, proxies=cluster_plan.proxies, ca_advice=ca_advice
     )
     planned = planned._replace(record=dataclasses.replace(planned.record, lacks_consent=cluster_plan.lacks_consent))
-    if "tls-setting-ineffective" in accepted:
-        return planned
-    return planned._replace(warnings=warn_of_ineffective_tls_settings(cluster))
+    tls_warnings = () if "tls-setting-ineffective" in accepted else warn_of_ineffective_tls_settings(cluster)
+    return _with_noted_findings(planned._replace(warnings=tls_warnings), cluster_plan)
+
+
+def _with_noted_findings(planned: ClusterPlan, cluster_plan: Plan) -> ClusterPlan:
+    """Record which findings the plan has as notes, so that the run does not print these findings twice."""
+    findings = tuple(found for note in cluster_plan.finding_notes for found in note.findings)
+    return planned._replace(record=dataclasses.replace(planned.record, noted_findings=findings))
 
 
 def _with_absent_datacenters(cluster: Cluster, run: Run) -> Cluster:
@@ -405,7 +412,7 @@ def _note_postponed_changes(cluster: Cluster, secured: Secured, *, install_only:
         yield "with --tags install the run only installs releases and changes no server"
 
 
-def _warn_of_variables(cluster: Cluster, voters: int, *, is_new: bool) -> t.Iterator[str]:
+def _warn_of_variables(cluster: Cluster, voters: int, *, is_new: bool) -> t.Iterator[str | FindingNote]:
     """Yield the warnings about the cluster's variables, given what its hosts say about authentication."""
     without_auth = [host for host in cluster.observed.values() if host.auth_enabled is False and not host.unused]
     is_open = any(list_open_client_urls(host.running) for host in without_auth)

@@ -15,7 +15,7 @@ from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.settings.data_directories import DataDirectories
 from .checks.addresses import address_warnings
 from .checks.start_checks import check_start
-from .checks.storage import warn_of_unfit_storage
+from .checks.storage import note_unfit_storage
 from .draft import Draft
 from .messages import Message, MissingConsent, PlanNote, PlanWarning, raise_if_refused
 from .plan import CONVERGE, Plan, Step, Turn, classify_host
@@ -43,7 +43,6 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
         messages.append(PlanWarning(describe_skipped_checks(view.options.skip_start_checks)))
     new_hosts = [step.host for step in steps if step.starts_new_member]
     messages += map(PlanWarning, address_warnings(view.desired, view.observed, new_hosts))
-    messages += warn_of_unfit_storage(view, steps)
 
     turns = [
         dataclasses.replace(
@@ -63,6 +62,7 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
         fence_record=draft.fence_record,
         lacks_consent=any(isinstance(message, MissingConsent) for message in messages),
         targets=view.targets,
+        finding_notes=tuple(note_unfit_storage(view, steps)),
     )
 
 

@@ -21,6 +21,7 @@ from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.settings.flags import flag_changes
 from ...module_utils._core.settings.unit import unit_changes, unit_drift
 from ...module_utils._core.text import escape_unprintable
+from .._desired.finding_note import FindingNote
 from .._desired.member import client_tls_options
 from .step_options import (
     BackupOptions,
@@ -192,6 +193,7 @@ class PlanOptions:
     skip_version_snapshot: bool = False
     remove: tuple[str, ...] = ()
     targets: RemovalTargets = RemovalTargets()
+    finding_notes: tuple[FindingNote, ...] = ()
     replace: tuple[str, ...] = ()
     replace_lost: bool = False
     size: int = 0
@@ -383,6 +385,7 @@ class Plan:
     fence_record: FenceRecord | None = None
     lacks_consent: bool = False
     targets: RemovalTargets = RemovalTargets()
+    finding_notes: tuple[FindingNote, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)

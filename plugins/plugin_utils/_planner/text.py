@@ -10,6 +10,7 @@ import typing as t
 
 from ...module_utils._core.model import Desired
 from ...module_utils._core.text import format_table
+from .._desired.finding_note import FindingNote
 from .plan import CONVERGE, Plan, Step, Turn
 from .planned_changes import PlannedChange
 from .titles import join_phrases, step_phrase
@@ -20,7 +21,7 @@ _ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates", "sy
 
 def plan_text(
     plan: Plan,
-    warnings: t.Sequence[str] = (),
+    warnings: t.Sequence[str | FindingNote] = (),
     changes: t.Sequence[PlannedChange] = (),
     *,
     diff: bool = False,
@@ -28,8 +29,8 @@ def plan_text(
 ) -> str:
     """Format a plan: a title with its notes, the ``warnings``, the ``changes`` besides the turns, and each turn.
 
-    The changes of a first start are only shown with ``diff``. ``plan.warnings`` are only shown if the caller passes
-    them in ``warnings``.
+    The changes of a first start are only shown with ``diff``. ``plan.warnings`` and ``plan.finding_notes`` are only
+    shown if the caller passes them in ``warnings``.
 
     :param continues: whether the run has already changed the cluster.
     """

@@ -26,6 +26,7 @@ from ...module_utils._core.model import (
     Versions,
 )
 from ...module_utils._core.version import Version
+from .._desired.finding_note import FindingNote
 from .._desired.releases.etcd_releases import RECOMMENDED_RELEASES, describe_serious_bugs, list_serious_bugs
 from .hosts.matching import read_roster
 from .hosts.removal_targets import with_removal_targets
@@ -117,17 +118,18 @@ def plan_upgrade_steps(
 def _with_known_bugs(
     first: Plan, steps: t.Sequence[t.Sequence[Desired]], observed: t.Mapping[str, ObservedHost]
 ) -> Plan:
-    """Return the plan with a warning for each new release that has known bugs. Findings cover the present releases."""
+    """Return the plan with a note for each new release that has known bugs. Findings cover the present releases."""
     started_hosts = _list_started_hosts(first, *first.later)
     new = {Version.parse(desired.version) for step in steps for desired in step if desired.host in started_hosts}
     present = {host.version for host in observed.values() if host.data.initialised}
-    warnings = [_describe_all_bugs(version) for version in sorted(new - present) if list_serious_bugs(version)]
-    return dataclasses.replace(first, warnings=(*first.warnings, *warnings)) if warnings else first
+    notes = [_note_all_bugs(version) for version in sorted(new - present) if list_serious_bugs(version)]
+    return dataclasses.replace(first, finding_notes=(*first.finding_notes, *notes))
 
 
-def _describe_all_bugs(version: Version) -> str:
+def _note_all_bugs(version: Version) -> FindingNote:
     further = "; ".join(bug.summary for bug in list_serious_bugs(version)[1:])
-    return describe_serious_bugs(version) + (f". Its other bugs: {further}" if further else "") + " [release-has-bugs]"
+    text = describe_serious_bugs(version) + (f". Its other bugs: {further}" if further else "")
+    return FindingNote("release-has-bugs", text)
 
 
 def _list_started_hosts(*plans: Plan) -> set[str]:

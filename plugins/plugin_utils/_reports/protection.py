@@ -21,6 +21,7 @@ from .._desired.parse import is_off
 from .._desired.variables import MemberSpec
 from .._pipeline.schedule_tasks import find_default_obstacle, takes_backups
 from .findings import backup_space
+from .findings.diagnosis import NotChecked
 from .findings.planned_remedies import PlannedRemedies
 from .status.collect import CaAccess, build_status, group_selected_clusters
 from .status.status import ClusterStatus
@@ -31,7 +32,7 @@ class Protection(t.NamedTuple):
 
     cluster: str
     findings: tuple[Problem, ...] = ()
-    not_checked: tuple[str, ...] = ()
+    not_checked: tuple[NotChecked, ...] = ()
     notes: tuple[str, ...] = ()
 
 
@@ -48,7 +49,7 @@ def assess_clusters(hosts: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any
             status = build_status(name, members, variables, cas)
             forecasts = _forecast_desired_schedules(members)
         except Exception as error:  # noqa: BLE001 - a report must not keep a run from repairing the cluster
-            reports.append(Protection(name, not_checked=(f"all findings, because of an error: {error!r}",)))
+            reports.append(Protection(name, not_checked=(NotChecked("all findings", f"of an error: {error!r}"),)))
         else:
             present = (found for found in list_protection_findings(status) if found.code != backup_space.CODE)
             findings = sort_by_urgency([*present, *backup_space.diagnose_forecasts(forecasts)])
@@ -102,22 +103,21 @@ def _forecast_desired_schedules(members: t.Sequence[PlayHost]) -> list[backup_sp
     return [forecast for forecast in forecasts if forecast.host.name not in accepting]
 
 
-def format_protection(report: Protection, plan_text: str, remedies: PlannedRemedies) -> str:
+def format_protection(report: Protection, remedies: PlannedRemedies) -> str:
     """Format the lines that follow the plans, or return an empty string if there is nothing to report.
 
-    :param plan_text: the plans, whose notes already show some findings about disks.
-    :param remedies: what the plan does, which the lines do not advise again.
+    :param remedies: what the plan does and notes, which the lines do not repeat.
     """
-    lines = [str(found) for found in report.findings if found.reason not in plan_text and not remedies.covers(found)]
-    lines += [f"not checked: {subject}" for subject in report.not_checked if not _is_moot(subject, remedies)]
+    lines = [str(found) for found in report.findings if not (remedies.notes(found) or remedies.covers(found))]
+    lines += [f"not checked: {check}" for check in report.not_checked if not _is_moot(check, remedies)]
     lines += [f"note: {note}" for note in report.notes]
     title = f"cluster {report.cluster}: findings" + (" before the changes of this run" if remedies.changes else "")
     return "\n  ".join([title, *lines]) if lines else ""
 
 
-def _is_moot(not_checked: str, remedies: PlannedRemedies) -> bool:
-    """Return whether the text of a ``NotChecked`` only names members that the plan removes."""
-    return all(map(remedies.removes, not_checked.partition(", because ")[0].split(", ")))
+def _is_moot(check: NotChecked, remedies: PlannedRemedies) -> bool:
+    """Return whether a missing check is only about members that the plan removes."""
+    return bool(check.members) and all(map(remedies.removes, check.members))
 
 
 def encode_protection(reports: t.Iterable[Protection]) -> dict[str, list[dict[str, str]]]:
@@ -125,7 +125,9 @@ def encode_protection(reports: t.Iterable[Protection]) -> dict[str, list[dict[st
     encoded: dict[str, list[dict[str, str]]] = {"findings": [], "not_checked": []}
     for report in reports:
         encoded["findings"] += [{"cluster": report.cluster, **dataclasses.asdict(found)} for found in report.findings]
-        encoded["not_checked"] += [{"cluster": report.cluster, "description": text} for text in report.not_checked]
+        encoded["not_checked"] += [
+            {"cluster": report.cluster, "description": str(check)} for check in report.not_checked
+        ]
     return encoded
 
 

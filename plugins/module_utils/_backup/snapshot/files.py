@@ -40,6 +40,10 @@ class DamagedBackup(SnapshotError):
     """A backup is certainly damaged, as opposed to unreadable or in an unsupported format."""
 
 
+class BackupDiskFull(SnapshotError):
+    """The backup directory lacks the space for a new backup, so deleting expired backups may help."""
+
+
 class RepositoryMissing(SnapshotError):
     """The restic repository does not exist. The message is restic's reason.
 

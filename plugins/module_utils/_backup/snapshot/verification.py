@@ -34,7 +34,16 @@ from ..._machine.files import list_directory, require_free_space
 from .binaries import Binaries
 from .difference_note import read_difference, record_comparison
 from .directory import lock_backup_directory, make_directory, require_mounted, service_user_name
-from .files import PARTIAL, Snapshot, SnapshotError, move_snapshot_into, required_space, safe_file_name, verify
+from .files import (
+    PARTIAL,
+    BackupDiskFull,
+    Snapshot,
+    SnapshotError,
+    move_snapshot_into,
+    required_space,
+    safe_file_name,
+    verify,
+)
 from .order import read_position
 from .pacing import remove_in_steps
 from .server import Hash, run_temporary_server
@@ -245,7 +254,7 @@ def take_verified_snapshot(
     with lock_backup_directory(directory):
         needs = room(seen) if room else calculate_snapshot_needs(seen.size)
         purpose = "the snapshot, with the space that stays free for etcd," if room else "the snapshot"
-        free = require_free_space(directory, needs.unverified, purpose, SnapshotError, NO_SPACE_REMEDY)
+        free = require_free_space(directory, needs.unverified, purpose, BackupDiskFull, NO_SPACE_REMEDY)
         prove = prove and free > needs.restored
         attempts = 0
         while True:

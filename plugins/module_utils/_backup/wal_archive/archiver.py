@@ -49,7 +49,7 @@ from ..._machine.owner_files import read_file
 from ..disk_usage import measure_temporary_files
 from ..snapshot.binaries import Binaries
 from ..snapshot.directory import NotMounted, make_directory, require_mounted
-from ..snapshot.files import PARTIAL, RESTORED_FROM, SnapshotError, list_local_snapshots
+from ..snapshot.files import PARTIAL, RESTORED_FROM, BackupDiskFull, SnapshotError, list_local_snapshots
 from ..snapshot.metrics import write_gauges
 from ..snapshot.repository import verify_and_record_store
 from ..snapshot.reserve import measure_demand, read_member, require_room_for_upload
@@ -492,7 +492,7 @@ def _verify_space(config: BackupConfig) -> None:
     directory = config.directory
     make_directory(directory)
     needed_bytes = measure_demand(config, read_last_turn(config)).count_piece_bytes(measure_temporary_files(directory))
-    require_free_space(directory, needed_bytes, "etcd on the disk of the WAL archive", SnapshotError, NO_SPACE_REMEDY)
+    require_free_space(directory, needed_bytes, "etcd on the disk of the WAL archive", BackupDiskFull, NO_SPACE_REMEDY)
 
 
 class _Helper:
@@ -668,11 +668,7 @@ def archive_with_retries(config: BackupConfig, stopping: threading.Event) -> Non
         except (Gap, SnapshotError, OSError) as error:
             if isinstance(error, NotMounted) or (isinstance(error, OSError) and error.errno == errno.EROFS):
                 raise
-            if (
-                isinstance(error, SnapshotError)
-                and error.remedy == NO_SPACE_REMEDY
-                and began - cleaned > _INITIAL_PERIOD_SECONDS
-            ):
+            if isinstance(error, BackupDiskFull) and began - cleaned > _INITIAL_PERIOD_SECONDS:
                 cleaned = began  # otherwise only `keep` makes room, and it only runs after a piece was written
                 tidy_directory(config)
             text = (

@@ -27,7 +27,7 @@ from ..._cluster.fencing_rules import (
 )
 from ..._core.errors import DataError, QuorumError
 from ..._core.lineage import is_related
-from ..._core.model import FenceRecord, ObservedFence
+from ..._core.model import FenceRecord, ObservedFence, PeerProblem
 from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.datadir import read_members
 from ..._data_directory.fence_record import PEER_URL, read_record
@@ -132,12 +132,18 @@ def judge_answers(
     related = [answer for answer in answers if answer.cluster_id and is_related(member.cluster_id, answer.cluster_id)]
     stop = reason_to_stop(member, answers)
     doubt = "" if start is None else reason_to_wait(member, start, answers)
+    peer_problems = tuple(
+        PeerProblem(problem, answer.peer.name, answer.peer.url, answer.peer.is_listed)
+        for answer in answers
+        for problem in find_problems(member, [answer])
+    )
     return ObservedFence(
         record,
         stop=stop,
         # The plan must also learn of a fenced member that its restore has never served.
         doubt="" if stop and doubt != PENDING_RESTORE else doubt,
-        problems=tuple(find_problems(member, answers)),
+        problems=tuple(each.problem for each in peer_problems),
+        peer_problems=peer_problems,
         related_ids=tuple(sorted({answer.cluster_id for answer in related} - {member.cluster_id})),
         serving_peers=tuple(answer.peer.name for answer in related if answer.has_quorum),
     )

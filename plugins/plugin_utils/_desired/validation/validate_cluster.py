@@ -21,6 +21,7 @@ from ....module_utils._core.version import Version
 from ..datacenters import check_datacenters, check_fencing
 from ..errors import make_validation_error
 from ..field_marks import Scope
+from ..finding_note import FindingNote
 from ..host_addresses import list_peer_names
 from ..settings import setting_rules
 from ..spec_fields import cluster_values, fields_with, is_discovery_service
@@ -132,7 +133,7 @@ def warnings(
     is_new: bool = False,
     is_open: bool = False,
     may_have_auth: bool = False,
-) -> t.Iterator[str]:
+) -> t.Iterator[str | FindingNote]:
     """Yield warnings about a valid cluster.
 
     :param members: the number of the cluster's hosts in the inventory.
@@ -154,9 +155,10 @@ def warnings(
         yield (f"clients may also connect to {', '.join(plain)} without TLS; once all use TLS, set etcd_tls to true")
     elif plain and is_discovery_service(specs):
         if is_new:
-            yield (
+            yield FindingNote(
+                "open-to-anyone",
                 "the discovery service has no TLS: let a firewall admit only the members to the client port of "
-                f"{', '.join(plain)} [open-to-anyone]"
+                f"{', '.join(plain)}",
             )
     elif plain and (wants_auth or (wants_auth is None and may_have_auth)):
         yield (

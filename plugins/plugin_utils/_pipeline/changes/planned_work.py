@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import decode, encode
 from ..._planner.plan import RESTORE, HostPlan, RemovalTargets, Step
 from ..._planner.step_options import PrepareOptions, StartWithoutWaiting
@@ -62,6 +63,7 @@ class PlanRecord:
     :ivar restores_copy: whether the user has declared the restored cluster a copy.
     :ivar lacks_consent: whether the plan is a dry run, which needs etcd_allow_data_loss to be carried out.
     :ivar targets: what etcd_remove_members refers to, for the next plan.
+    :ivar noted_findings: the findings that the plan has as notes, each with a host as its subject.
     """
 
     kind: str = ""
@@ -81,6 +83,7 @@ class PlanRecord:
     restores_copy: bool = False
     lacks_consent: bool = False
     targets: RemovalTargets = dataclasses.field(default_factory=RemovalTargets)
+    noted_findings: tuple[Problem, ...] = ()
 
     @property
     def work_before_next_plan(self) -> tuple[Work, ...]:

@@ -13,13 +13,13 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedDisk, ObservedHost
 from ....module_utils._core.storage import Storage, diagnose_storage, locate_named_files
-from ..messages import PlanWarning
+from ..._desired.finding_note import FindingNote
 from ..plan import CONVERGE, RESTORE, Step
 from ..view import ClusterView
 
 
-def warn_of_unfit_storage(view: ClusterView, steps: t.Sequence[Step]) -> t.Iterator[PlanWarning]:
-    """Yield the findings for the desired directories as warnings. Hosts with the same finding share a warning."""
+def note_unfit_storage(view: ClusterView, steps: t.Sequence[Step]) -> t.Iterator[FindingNote]:
+    """Yield the findings for the desired directories as notes. Hosts with the same finding share a note."""
     if view.options.operation not in (CONVERGE, RESTORE) or view.options.keys:
         return
     replaced = {step.host for step in steps if step.decommission}
@@ -33,7 +33,8 @@ def warn_of_unfit_storage(view: ClusterView, steps: t.Sequence[Step]) -> t.Itera
         for found in diagnose_storage("", _forecast_storage(desired, observed, database_bytes, keeps_data=keeps_data)):
             hosts.setdefault(found, []).append(desired.host)
     for found, names in hosts.items():
-        yield PlanWarning(str(dataclasses.replace(found, subject=", ".join(names))))
+        findings = tuple(dataclasses.replace(found, subject=name) for name in names)
+        yield FindingNote(found.code, f"{', '.join(names)}: {found.reason}. {found.remedy}", findings)
 
 
 def _forecast_storage(desired: Desired, observed: ObservedHost, database_bytes: int, *, keeps_data: bool) -> Storage:

@@ -6,17 +6,23 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import sort_by_urgency
 
 
-class NotChecked(t.NamedTuple):
-    """Something that a run could not check, which is neither good news nor a finding."""
+@dataclasses.dataclass(frozen=True)
+class NotChecked:
+    """Something that a run could not check, which is neither good news nor a finding.
+
+    :ivar members: the names of the members that it is about, if the check is needless once they are removed.
+    """
 
     subject: str
     reason: str
+    members: tuple[str, ...] = ()
 
     def __str__(self) -> str:
         return f"{self.subject}, because {self.reason}"
@@ -30,7 +36,7 @@ class Diagnosis(t.NamedTuple):
 
     findings: tuple[Problem, ...]
     accepted: tuple[Problem, ...]
-    not_checked: tuple[str, ...]
+    not_checked: tuple[NotChecked, ...]
 
 
 def sort_results(results: t.Iterable[Problem | NotChecked], accepted: t.Mapping[str, t.Container[str]]) -> Diagnosis:
@@ -49,5 +55,5 @@ def sort_results(results: t.Iterable[Problem | NotChecked], accepted: t.Mapping[
     return Diagnosis(
         tuple(found for found in findings if not is_accepted(found)),
         tuple(filter(is_accepted, findings)),
-        tuple(str(result) for result in distinct if isinstance(result, NotChecked)),
+        tuple(result for result in distinct if isinstance(result, NotChecked)),
     )

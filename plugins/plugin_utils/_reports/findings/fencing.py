@@ -12,7 +12,7 @@ import typing as t
 from ....module_utils._cluster.fencing_rules import FAILING, MISSING
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import finding
-from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.model import ObservedHost, PeerProblem
 from ....module_utils._core.text import escape_unprintable
 from ..._planner.pending_restore import find_unused_restores
 
@@ -33,7 +33,17 @@ def diagnose_fencing(observed: t.Mapping[str, ObservedHost], names: t.Mapping[st
         for problem in () if is_fenced else each.fence.problems:
             names_by_problem.setdefault(problem, []).append(names[host])
     for problem, members in names_by_problem.items():
-        yield finding("fencing-incomplete", ", ".join(members), escape_unprintable(problem))
+        yield _report_incomplete(", ".join(members), problem)
+
+
+def find_peer_problem(found: Problem, observed: t.Iterable[ObservedHost]) -> PeerProblem | None:
+    """Return the observation from which a finding ``fencing-incomplete`` was built, if it is about a peer."""
+    candidates = (each for host in observed if host.fence for each in host.fence.peer_problems)
+    return next((each for each in candidates if _report_incomplete(found.subject, each.problem) == found), None)
+
+
+def _report_incomplete(subject: str, problem: str) -> Problem:
+    return finding("fencing-incomplete", subject, escape_unprintable(problem))
 
 
 def _diagnose_watcher(name: str, unit: str, state: str) -> t.Iterator[Problem]:

@@ -11,10 +11,13 @@ import typing as t
 
 from ....module_utils._core.backup_schedule import LOGIN_PASSWORD, LOGIN_USER, variable_difference
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.model import ObservedHost, Space
+from ....module_utils._core.left_behind_members import address_of
+from ....module_utils._core.model import ObservedHost, PeerProblem, Space
 from ....module_utils._core.settings.exposure import list_open_client_urls, list_open_peer_urls
+from ....module_utils._core.settings.server_settings import ServerSettings
 from ..._planner.left_behind_members import list_server_addresses
 from ..._planner.pending_restore import find_unused_restores
+from .fencing import find_peer_problem
 from .previous_cluster import find_returned_members
 from .releases import diagnose_releases
 
@@ -53,10 +56,20 @@ class PlannedMember:
 
 @dataclasses.dataclass(frozen=True)
 class PlannedRemedies:
-    """The hosts of one cluster, and the changes of its plan as ``encode_changes`` returns them."""
+    """The hosts of one cluster, and the changes of its plan as ``encode_changes`` returns them.
+
+    :ivar noted_findings: the findings that the plan has as notes, each with a host as its subject.
+    """
 
     members: t.Sequence[PlannedMember] = ()
     changes: t.Sequence[t.Mapping[str, t.Any]] = ()
+    noted_findings: t.Sequence[Problem] = ()
+
+    def notes(self, found: Problem) -> bool:
+        """Return whether the plan already shows a finding as a note."""
+        hosts = [noted.subject for noted in self.noted_findings if noted.reason == found.reason]
+        member = self._find_member(found.subject)  # unknown if the server has another name than in the inventory
+        return bool(hosts) if member is None else member.host in hosts
 
     def covers(self, found: Problem) -> bool:
         """Return whether the plan does what a finding advises, or removes the member that the finding is about."""
@@ -71,7 +84,7 @@ class PlannedRemedies:
             return not any(map(self._stays_nearly_full, self.members))
         if found.code in _CLUSTER_REMEDIES:
             return any(change["code"] in _CLUSTER_REMEDIES[found.code] for change in self.changes)
-        member = next((member for member in self.members if found.subject in (member.name, member.host)), None)
+        member = self._find_member(found.subject)
         return member is not None and self._covers_member(found, member)
 
     def _covers_member(self, found: Problem, member: PlannedMember) -> bool:
@@ -87,9 +100,13 @@ class PlannedRemedies:
 
     def removes(self, name: str) -> bool:
         """Return whether the plan removes the member with this name."""
-        return any(
-            change["code"] in _LEAVING_CODES and change["subject"] == f"member {name}" for change in self.changes
-        )
+        return self._has_member_change(name, _LEAVING_CODES)
+
+    def _find_member(self, subject: str) -> PlannedMember | None:
+        return next((member for member in self.members if subject in (member.name, member.host)), None)
+
+    def _has_member_change(self, name: str, codes: t.Container[str]) -> bool:
+        return any(change["code"] in codes and change["subject"] == f"member {name}" for change in self.changes)
 
     def _has_change(self, member: PlannedMember, codes: t.Container[str]) -> bool:
         return any(change["code"] in codes and member.host in change["hosts"] for change in self.changes)
@@ -99,16 +116,12 @@ class PlannedRemedies:
             return self._stops_all_returned_members()
         if found.code in ("restore-pending", "restore-replaced"):
             return self._ends_unused_restores()
-        return any(f" {name} (" in found.reason for name in self._list_repaired_peers())
+        peer = find_peer_problem(found, (member.observed for member in self.members if member.observed))
+        return peer is not None and self._repairs_peer(peer)
 
     def _stops_all_returned_members(self) -> bool:
         observed = [member.observed for member in self.members if member.observed]
-        stopped = {
-            address
-            for member in self.members
-            if member.observed and self._has_change(member, ("member-add", *_LEAVING_CODES))
-            for address in list_server_addresses(member.observed)
-        }
+        stopped = set(self._list_stopped_addresses())
         return stopped.issuperset(member.address for member in find_returned_members(observed))
 
     def _ends_unused_restores(self) -> bool:
@@ -118,14 +131,30 @@ class PlannedRemedies:
         codes = (*_START_CODES, *_LEAVING_CODES)
         return all(self._has_change(member, codes) for member in self.members if member.host in unused)
 
-    def _list_repaired_peers(self) -> t.Iterator[str]:
-        """Yield the names of the members that the plan replaces, removes, certifies or drops from the record."""
-        for change in self.changes:
-            if change["code"] in ("member-add", "member-peer-url", "certificates", *_LEAVING_CODES):
-                yield change["subject"].removeprefix("member ")
+    def _repairs_peer(self, peer: PeerProblem) -> bool:
+        """Return whether the plan replaces, removes or certifies a peer, or drops the peer from the record.
+
+        Only its address identifies a left-behind member, because a new member may have its name.
+        """
+        if peer.is_listed:
+            codes = ("member-add", "member-peer-url", "certificates", *_LEAVING_CODES)
+            return self._has_member_change(peer.name, codes)
+        return address_of(peer.url) in {*self._list_stopped_addresses(), *self._list_released_addresses()}
+
+    def _list_stopped_addresses(self) -> t.Iterator[str]:
+        """Yield the peer addresses of the servers that the plan removes, or replaces with new members."""
         for member in self.members:
+            if member.observed and self._has_change(member, ("member-add", *_LEAVING_CODES)):
+                yield from list_server_addresses(member.observed)
+
+    def _list_released_addresses(self) -> t.Iterator[str]:
+        """Yield the peer addresses that the plan gives to new members, or drops from the record."""
+        for member in self.members:
+            if self._has_change(member, ("member-add", "member-peer-url")):
+                yield from map(address_of, ServerSettings(member.environment).peer_urls)
             if member.observed is not None and member.record is not None:
-                yield from member.observed.fence_record.members.keys() - member.record["members"].keys()
+                recorded = set(map(address_of, member.observed.fence_record.members.values()))
+                yield from recorded.difference(map(address_of, member.record["members"].values()))
 
     def _closes_all_ports(self) -> bool:
         """Return whether neither peers nor clients get in without a certificate or a login after the plan."""

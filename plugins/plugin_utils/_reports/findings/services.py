@@ -20,7 +20,8 @@ def diagnose_services(members: t.Iterable[tuple[str, ObservedHost]]) -> Results:
     for name, host in members:
         service, crashes = host.service, host.internal.recent_crashes
         if crashes is None:
-            yield NotChecked(f"the crashes of {name}", f"the journal does not show its {service.restarts} restarts")
+            reason = f"the journal does not show its {service.restarts} restarts"
+            yield NotChecked(f"the crashes of {name}", reason, members=(name,))
         elif crashes >= REPEATED_CRASHES:
             found = finding("member-crashing", name, f"it has exited at least {crashes} times in the last 24 hours")
             remedy = (

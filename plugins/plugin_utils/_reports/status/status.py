@@ -16,7 +16,7 @@ from ....module_utils._core.duration import HOUR_SECONDS
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.finding import ObservedPerformance
 from ....module_utils._core.identity import Identity, known_ids
-from ....module_utils._core.model import Member, ObservedHost, Space
+from ....module_utils._core.model import Member, ObservedHost, Space, decode, encode
 from ....module_utils._data_directory.catching_up import is_term_of_healthy_member, rejection_text
 from ..._controller_state.tls.inspection import CaState
 from ..._desired.variables import cluster_id_history, observed_cluster_id
@@ -164,9 +164,20 @@ class ClusterStatus:
     not_backed_up: tuple[str, ...] = ()
     repository: Repository | None = None
     accepted_findings: tuple[Problem, ...] = ()
-    not_checked: tuple[str, ...] = ()
+    not_checked: tuple[NotChecked, ...] = ()
     has_no_data: bool = False
     applications: tuple[ApplicationStatus, ...] = ()
+
+
+def encode_status(status: ClusterStatus) -> dict[str, t.Any]:
+    """Return the status as the plain data that scripts read, in which ``not_checked`` is a list of texts."""
+    parts = list(map(encode_status, status.parts))
+    return {**encode(status), "not_checked": list(map(str, status.not_checked)), "parts": parts}
+
+
+def decode_status(data: t.Mapping[str, t.Any]) -> ClusterStatus:
+    """Convert the result of ``encode_status`` back to a status, which lacks ``not_checked``."""
+    return decode(ClusterStatus, data, not_checked=(), parts=tuple(map(decode_status, data.get("parts", ()))))
 
 
 def _find_own_backups(observed: t.Mapping[str, ObservedHost], names: t.Iterable[str]) -> OwnBackups:
@@ -277,7 +288,7 @@ def cluster_status(
         rows=tuple(row for part in parts for row in part.rows),
         findings=tuple(finding for part in parts for finding in part.findings),
         accepted_findings=tuple(finding for part in parts for finding in part.accepted_findings),
-        not_checked=tuple(dict.fromkeys(text for part in parts for text in part.not_checked)),
+        not_checked=tuple(dict.fromkeys(check for part in parts for check in part.not_checked)),
         backup=None,
         repository=None,
         moments=(),
@@ -513,7 +524,7 @@ def _note_unobserved_members(rows: t.Sequence[Row], checked_elsewhere: t.Contain
     """Name the members whose hosts were not observed. A previous cluster still lists the survivors of a restore."""
     unobserved = [row.name for row in rows if "unobserved" in row.role and row.name not in checked_elsewhere]
     if unobserved:
-        yield NotChecked(", ".join(unobserved), "only observed hosts can be checked")
+        yield NotChecked(", ".join(unobserved), "only observed hosts can be checked", members=tuple(unobserved))
 
 
 def _may_serve(entry: RosterEntry) -> bool:

@@ -218,7 +218,7 @@ def _stored_text(status: ClusterStatus, now: float, *, is_partial: bool) -> str:
         return "not checked" if is_partial else "never (see etcd_backup_restic)"
     proof, doubt = status.repository.proof, status.repository.doubt
     if proof is None or doubt:
-        is_explained = any(doubt in text for text in status.not_checked)
+        is_explained = any(check.reason == doubt for check in status.not_checked)
         return "not checked" if is_explained else f"not checked, because {doubt}"
     state = f"the state of {_ago(proof.restorable_until, now)}" if proof.snapshot_time else "no snapshot"
     return f"{state}, in {proof.location}, checked {_ago(proof.checked, now)}"

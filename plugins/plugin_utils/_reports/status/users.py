@@ -16,6 +16,7 @@ from ....module_utils._core.text import key_text
 from ..._ansible.hosts import PlayHost, VariablesOf
 from ..._desired.parse import to_dict
 from ..._desired.users import list_present_users
+from ..findings.diagnosis import NotChecked
 from .status import ClusterStatus
 
 
@@ -31,7 +32,7 @@ def with_unlisted_users(
     try:
         listed = {*list_present_users(to_dict(variables.get("etcd_users") or {})), variables.get("etcd_auth_user")}
     except (AnsibleError, ValueError):  # the message could quote a password
-        unknown = "which users the inventory lacks, because etcd_users cannot be evaluated"
+        unknown = NotChecked("which users the inventory lacks", "etcd_users cannot be evaluated")
         return dataclasses.replace(status, not_checked=(*status.not_checked, unknown))
     unlisted = (key_text(name.encode(errors="replace")) for name in sorted(names - listed))
     return dataclasses.replace(status, unlisted_users=tuple(unlisted))

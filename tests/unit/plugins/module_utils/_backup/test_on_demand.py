@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.on_demand impo
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import NotMounted
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
+    BackupDiskFull,
     Snapshot,
     SnapshotError,
     list_local_snapshots,
@@ -136,24 +137,26 @@ def test_a_shorter_time_to_keep_frees_a_full_disk(tmp_path: Path, monkeypatch: p
 
     def take_snapshot(*_arguments: object, **_options: t.Any) -> Snapshot:
         if len(list_local_snapshots(str(tmp_path))) >= 5:
-            raise SnapshotError("The disk is full.", remedy=NO_SPACE_REMEDY)
+            raise BackupDiskFull("The disk is full.")
         return write(tmp_path, now, cluster_id="ff")
 
     monkeypatch.setattr(on_demand, "take_verified_snapshot", take_snapshot)
-    with pytest.raises(SnapshotError, match="etcd_backup_keep"):
+    with pytest.raises(BackupDiskFull):
         take_and_prune(BackupRequest(str(tmp_path), "etcd", keep_seconds=int(7 * DAY)), FakePrograms(1, {}))
     assert len(list_local_snapshots(str(tmp_path))) == 5
     take_and_prune(BackupRequest(str(tmp_path), "etcd", keep_seconds=int(2.5 * DAY)), FakePrograms(1, {}))
     assert [round((now - each.time) / DAY) for each in list_local_snapshots(str(tmp_path))] == [0, 1, 2]
 
 
-@pytest.mark.parametrize(("keep", "remedy"), [(0, NO_SPACE_REMEDY), (60, "")], ids=["no retention", "other failure"])
+@pytest.mark.parametrize(
+    ("keep", "kind"), [(0, BackupDiskFull), (60, SnapshotError)], ids=["no retention", "other failure"]
+)
 def test_a_failed_snapshot_removes_nothing_unless_pruning_can_help(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, keep: int, remedy: str
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, keep: int, kind: type[SnapshotError]
 ) -> None:
     for day in range(3):
         write(tmp_path, day * DAY, cluster_id="ff")
-    take_snapshot = mock.Mock(side_effect=SnapshotError("failure", remedy=remedy))
+    take_snapshot = mock.Mock(side_effect=kind("failure", remedy=NO_SPACE_REMEDY))
     monkeypatch.setattr(on_demand, "take_verified_snapshot", take_snapshot)
     with pytest.raises(SnapshotError):
         take_and_prune(BackupRequest(str(tmp_path), "etcd", keep_seconds=keep), FakePrograms(1, {}))

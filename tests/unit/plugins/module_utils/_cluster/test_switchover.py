@@ -13,6 +13,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import ClusterClient, ObservedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import switchover as _switchover
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.lock import LOCK_HELD_REMEDY
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import quorum
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import Switchover, VoteChange, next_change
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, Unreachable
@@ -261,3 +262,10 @@ def test_switchover_needs_a_current_member_list_and_a_leader(
     with pytest.raises(Refused, match="leader"):
         change(cluster)
     assert len(cluster.members) == 6
+
+
+@pytest.mark.parametrize("error", [None, Unreachable("another run timed out.")], ids=["held", "unreachable"])
+def test_only_a_held_lock_has_the_remedy_for_locks(error: Exception | None) -> None:
+    with pytest.raises(Refused) as caught:
+        change(two_sides(), FakeLock(others=1000, error=error))
+    assert (caught.value.remedy == LOCK_HELD_REMEDY) is (error is None)

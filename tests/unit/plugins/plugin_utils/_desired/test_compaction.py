@@ -143,8 +143,9 @@ def test_an_invalid_answer_is_not_copied_to_other_hosts(settings: Settings) -> N
 def test_only_a_start_with_an_unknown_value_is_noted() -> None:
     specs = choose_specs(running(HOURLY), BLANK)
     (note,) = note_unknown_compaction(specs, {"etcd1", "etcd2"})
-    assert "etcd2" in note
-    assert "etcd1" not in note
+    assert note.code == "history-kept"
+    assert "etcd2" in note.text
+    assert "etcd1" not in note.text
     assert not list(note_unknown_compaction(specs, {"etcd1"}))
     assert not list(note_unknown_compaction(choose_specs(leader(OFF), BLANK), {"etcd2"}))
     assert not list(note_unknown_compaction(choose_specs(BLANK, restores=True, settings=HOURLY), {"etcd1"}))

@@ -198,5 +198,5 @@ def test_remedies_for_invalid_user_variables() -> None:
 def test_a_name_that_is_too_long_for_a_certificate_is_a_warning(
     name: str, options: dict[str, t.Any], warned: bool
 ) -> None:
-    notes = warnings([spec(users={name: options})], 1)
+    notes = map(str, warnings([spec(users={name: options})], 1))
     assert any(mentions(note, name, "etcd_users", "64 bytes") for note in notes) == warned

@@ -162,7 +162,7 @@ def test_a_stopped_member_changes_its_version_without_a_snapshot_if_other_hosts_
 def test_the_plan_names_the_known_bugs_of_new_releases(
     scene: t.Callable[[], Scene], versions: list[str], named: list[str]
 ) -> None:
-    warnings = [text for text in planned(scene(), *versions).warnings if text.endswith("[release-has-bugs]")]
+    warnings = [note.text for note in planned(scene(), *versions).finding_notes if note.code == "release-has-bugs"]
     assert [text.split()[1] for text in warnings] == named
     for text, version in zip(warnings, named):
         assert all(bug.summary in text for bug in list_serious_bugs(Version.parse(version)))

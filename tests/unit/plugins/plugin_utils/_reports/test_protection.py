@@ -13,10 +13,13 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.action import plan, status
 from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import finding
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, ObservedHost, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports import protection
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.diagnosis import NotChecked
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.outcome import extract_protection
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import decode_status, encode_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.counted_play import Play
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.checks.disks import MEMORY, holding
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
     host,
     status_of,
@@ -82,3 +85,21 @@ def test_a_finding_lacks_the_given_names() -> None:
     play.answers["etcd1"]["server"]["obstacles"] = [{**OBSTACLE, "remedy": "Add -e etcd_replace_members=etcd1."}]
     planned = play.observe_all(installs_client=True).run_once(plan)[0]
     assert "etcd_replace_members=etcd1." in planned["msg"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("accepted", "count"), [([], 1), (["data-in-memory"], 0)])
+def test_a_finding_that_the_plan_notes_is_printed_once_unless_it_is_accepted(accepted: list[str], count: int) -> None:
+    play = Play(1, etcd_accepted_findings=accepted)
+    play.answers["etcd1"]["server"]["disks"] = encode(dataclasses.replace(host(1), disks=holding(MEMORY)))["disks"]
+    planned = play.observe_all(installs_client=True).run_once(plan)[0]
+    assert [found["code"] for found in planned["findings"]].count("data-in-memory") == count
+    assert planned["msg"].count("[data-in-memory]") == count
+
+
+def test_scripts_get_the_missing_checks_as_texts() -> None:
+    check = NotChecked("etcd2", "it is hidden", ("etcd2",))
+    part = dataclasses.replace(status_of({"etcd1": host(1)}), not_checked=(check,))
+    encoded = encode_status(dataclasses.replace(part, parts=(part,)))
+    assert encoded["not_checked"] == encoded["parts"][0]["not_checked"] == [str(check)]
+    assert decode_status(encoded).parts[0].rows == part.rows

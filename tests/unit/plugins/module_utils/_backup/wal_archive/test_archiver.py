@@ -28,6 +28,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     RESTORED_FROM,
+    BackupDiskFull,
     RepositoryLocked,
     Snapshot,
     SnapshotError,
@@ -1159,8 +1160,8 @@ def test_only_a_full_disk_starts_a_cleanup_and_at_most_once_a_minute(
 ) -> None:
     cleanups: list[float] = []
     monkeypatch.setattr(archiver, "tidy_directory", lambda _config: cleanups.append(clock.now - 10_000))
-    full = SnapshotError("full", remedy=NO_SPACE_REMEDY)
-    retry(monkeypatch, clock, (1, Gap()), (1, SnapshotError("other")), (60, full), (1, full), (1, full))
+    full, other = BackupDiskFull("full"), SnapshotError("other", remedy=NO_SPACE_REMEDY)
+    retry(monkeypatch, clock, (1, Gap()), (1, other), (60, full), (1, full), (1, full))
     assert cleanups == [62, 64]
 
 

@@ -317,7 +317,7 @@ def test_settings_that_proxies_do_not_support_are_errors(changes: dict[str, t.An
     ],
 )
 def test_risky_variables_cause_warnings(changes: dict[str, t.Any], members: int, pattern: str) -> None:
-    assert any(re.search(pattern, warning) for warning in warnings([spec(**changes)], members))
+    assert any(re.search(pattern, str(warning)) for warning in warnings([spec(**changes)], members))
 
 
 @pytest.mark.parametrize(
@@ -337,7 +337,7 @@ def test_risky_variables_cause_warnings(changes: dict[str, t.Any], members: int,
     ],
 )
 def test_variables_of_another_bootstrap_method_are_named(variables: dict[str, t.Any], ignored: list[str]) -> None:
-    notes = [note for note in warnings([member_spec(**variables)], 3) if note.startswith("etcd_bootstrap")]
+    notes = [note for note in map(str, warnings([member_spec(**variables)], 3)) if note.startswith("etcd_bootstrap")]
     assert re.findall(r"etcd_\w+_\w+", " ".join(notes)) == ignored
 
 
@@ -356,7 +356,7 @@ def test_loopback_members_cause_no_warning() -> None:
 )
 def test_no_warnings_about_what_a_unit_grants(changes: dict[str, t.Any]) -> None:
     granted = spec(client_port=443, settings={"memory-mlock": True}, **changes)
-    assert not [text for text in warnings([granted], 3) if "TLS" not in text]
+    assert not [text for text in warnings([granted], 3) if "TLS" not in str(text)]
 
 
 @pytest.mark.parametrize(
@@ -381,14 +381,14 @@ def test_members_must_listen_at_their_peer_url(changes: dict[str, t.Any], expect
 
 def test_the_discovery_service_is_not_advised_to_use_tls() -> None:
     service = [spec(discovery_hosts=("etcd1",))]
-    (note,) = warnings(service, 1, is_new=True)
+    (note,) = map(str, warnings(service, 1, is_new=True))
     assert "etcd_tls" not in note
     assert not list(warnings(service, 1))
 
 
 @pytest.mark.parametrize(("members", "tolerated"), [(2, "no failure"), (4, "only 1 failure,"), (6, "only 2 failures")])
 def test_an_even_number_of_members_is_noted_with_the_tolerated_failures(members: int, tolerated: str) -> None:
-    (note,) = warnings([spec()], members, is_open=True)
+    (note,) = map(str, warnings([spec()], members, is_open=True))
     assert tolerated in note
 
 
@@ -399,5 +399,5 @@ def test_an_even_number_of_members_is_noted_with_the_tolerated_failures(members:
 def test_only_a_cluster_without_authentication_is_called_open(
     auth: bool | None, may_have_auth: bool, is_called_open: bool
 ) -> None:
-    (note,) = warnings([spec(auth=auth)], 3, may_have_auth=may_have_auth)
+    (note,) = map(str, warnings([spec(auth=auth)], 3, may_have_auth=may_have_auth))
     assert ("anyone" in note) == is_called_open

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 import typing as t
 
 import pytest
@@ -27,7 +26,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
 
 def warnings(made: Plan) -> list[tuple[str, list[str]]]:
     """Return the code and the hosts of each warning that has a code."""
-    return [(code, hosts_in(text)) for text in made.warnings for code in re.findall(r"\[([a-z-]+)\]$", text)]
+    return [(note.code, hosts_in(note.text)) for note in made.finding_notes]
 
 
 def assert_needs(needed_bytes: int, plan_with_free_bytes: t.Callable[[int], Plan], host: str = "etcd2") -> None:

@@ -205,7 +205,7 @@ def test_a_survivor_that_the_previous_cluster_still_lists_counts_as_checked() ->
     del scene.observed["etcd3"]
     status = status_of(scene)
     assert len(status.parts) == 2
-    assert [host for host in ("etcd1", "etcd2", "etcd3") if host in " ".join(status.not_checked)] == ["etcd3"]
+    assert [host for host in ("etcd1", "etcd2", "etcd3") if host in " ".join(map(str, status.not_checked))] == ["etcd3"]
 
 
 def test_the_remedy_never_replaces_a_current_member() -> None:

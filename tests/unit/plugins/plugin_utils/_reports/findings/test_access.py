@@ -71,7 +71,7 @@ def test_a_cluster_is_open_without_certificates_and_authentication(observed: Obs
 def test_unknown_authentication_is_not_checked(observed: ObservedHost) -> None:
     status = status_of({"etcd1": observed})
     assert not status.findings
-    assert status.not_checked[0].startswith("who can write")
+    assert status.not_checked[0].subject.startswith("who can write")
 
 
 def test_remedy_for_an_open_cluster() -> None:

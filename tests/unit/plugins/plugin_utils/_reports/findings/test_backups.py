@@ -112,7 +112,7 @@ def test_a_proof_is_shown_with_its_location_and_age() -> None:
 def test_without_a_proof_the_repository_is_not_checked(observed: ObservedHost) -> None:
     found = status(observed)
     assert (found.findings, found.stored) == ((), 0)
-    assert "repository" in found.not_checked[-1]
+    assert "repository" in found.not_checked[-1].subject
     assert stored_text(observed) == "not checked"
 
 
@@ -200,7 +200,7 @@ def test_a_new_member_does_not_hide_overdue_backups() -> None:
 def test_an_absent_host_may_have_a_later_backup(age_hours: int, is_overdue: bool) -> None:
     found = status_of({"etcd1": member(1, time=NOW - age_hours * HOUR)}, {"etcd2": "is unreachable"})
     assert bool(found.findings) is is_overdue
-    assert "etcd2" in found.not_checked[0]
+    assert "etcd2" in found.not_checked[0].subject
 
 
 @pytest.mark.parametrize(

@@ -116,7 +116,7 @@ def test_remedy_for_keys_that_a_rekey_has_missed(project: Project) -> None:
 
 def test_keys_are_not_checked_without_a_vault_password(project: Project) -> None:
     assert project.codes(None) == []
-    assert "vault password" in project.status(None).not_checked[0]
+    assert "vault password" in project.status(None).not_checked[0].reason
 
 
 @pytest.mark.parametrize("content", ["nothing", "other CAs", "damaged"])
@@ -128,7 +128,7 @@ def test_a_directory_without_the_members_cas_is_not_checked(project: Project, co
         (project.path / "ca.crt").write_text("<<<<<<< HEAD")
     status = project.status(NEW_VAULT)
     assert not status.findings
-    assert str(project.path) in status.not_checked[0]
+    assert str(project.path) in status.not_checked[0].reason
     assert project.path.exists() == (content != "nothing")
 
 

@@ -227,7 +227,7 @@ def test_remedy_for_repeated_crashes() -> None:
 
 def test_crashes_without_a_journal_are_not_checked() -> None:
     assert not list_findings(crashed(None))
-    assert any("crashes of etcd1" in text for text in status_of(crashed(None).observed).not_checked)
+    assert ("etcd1",) in [check.members for check in status_of(crashed(None).observed).not_checked]
 
 
 @pytest.mark.parametrize(

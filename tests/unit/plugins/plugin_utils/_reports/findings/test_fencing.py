@@ -8,8 +8,10 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules import Answer, LocalMember, Peer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Problem
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import judge_answers
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_changes import list_step_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.planned_remedies import (
     PlannedMember,
@@ -64,8 +66,11 @@ def test_site_reports_a_watcher_that_keeps_failing() -> None:
 @pytest.mark.parametrize("name", ["etcd3", "fra1"], ids=["member", "left-behind member"])
 def test_a_peer_that_cannot_be_checked_is_one_finding_until_it_is_removed(name: str) -> None:
     scene = after_failover()
+    record = scene.observed["etcd1"].fence_record
+    peer = Peer(name, record.members.get(name, f"http://{name}:2380"), is_listed=name not in record.members)
+    fence = judge_answers(LocalMember("c1"), record, [Answer(peer, rejection="unknown CA")], None)
     for number in (1, 2):
-        scene.change(number, "fence", problems=(f"the address of {name} (http://{name}:2380) cannot be resolved",))
+        scene.change(number, "fence", problems=fence.problems, peer_problems=fence.peer_problems)
     (found,) = findings_of(scene)
     assert (found.code, found.subject) == ("fencing-incomplete", "etcd1, etcd2")
     assert "quorum" in found.remedy.partition("etcd_remove_members")[0]

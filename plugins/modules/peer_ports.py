@@ -129,19 +129,19 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.finding import (
-    MAX_WAL_WRITE_SECONDS,
-    cpu_wait_share,
-    finding,
-    slow_writes_text,
-    write_latency_limit,
-)
+from ..module_utils._core.errors import Problem
+from ..module_utils._core.finding import MAX_WAL_WRITE_SECONDS, cpu_wait_share, slow_writes_text, write_latency_limit
 from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._core.text import escape_unprintable
 from ..module_utils._machine.disk_latency import time_writes
 from ..module_utils._machine.progress import cpu_times
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 from ..module_utils._rollout.port_check import PortCheck, verify_ports
+
+
+def report_slow_disk(host: str, evidence: str) -> Problem:
+    """Build the finding ``disk-slow``. Its texts are repeated here, because hosts do not have ``findings.yml``."""
+    return Problem("disk-slow", host, f"the disk is slow: {evidence}", "Give etcd a faster disk, or a dedicated disk.")
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
@@ -161,7 +161,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         evidence = slow_writes_text(
             times.writes, f"writes in {times.directory}", times.percentile, MAX_WAL_WRITE_SECONDS
         )
-        warnings.append(escape_unprintable(str(finding("disk-slow", params["host"], evidence))))
+        warnings.append(escape_unprintable(str(report_slow_disk(params["host"], evidence))))
     return {"disk": None if times is None else times._asdict(), "warnings": warnings}
 
 

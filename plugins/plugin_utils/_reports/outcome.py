@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._core.finding import PERFORMANCE_CODES
+from .._planner.finding_kinds import list_performance_codes
 
 
 def extract_protection(result: t.Mapping[str, t.Any]) -> dict[str, list[t.Mapping[str, t.Any]]]:
     """Return the keys ``findings`` and ``not_checked`` of the outcome, from the result of a plan or a status."""
     findings, not_checked = list(result.get("findings", ())), list(result.get("not_checked", ()))
     for cluster in result.get("clusters", ()):
-        own = [found for found in cluster["findings"] if found["code"] not in PERFORMANCE_CODES]
+        own = [found for found in cluster["findings"] if found["code"] not in list_performance_codes()]
         findings += [{"cluster": cluster["name"], **found} for found in own]
         not_checked += [{"cluster": cluster["name"], "description": text} for text in cluster["not_checked"]]
     return {"findings": findings, "not_checked": not_checked}

@@ -13,13 +13,13 @@ import typing as t
 
 from ...module_utils._core.duration import parse_duration
 from ...module_utils._core.errors import Problem
-from ...module_utils._core.finding import PERFORMANCE_CODES, sort_by_urgency
 from ...module_utils._core.model import ObservedHost
 from .._ansible.hosts import PlayHost
 from .._desired.backup import timer_options, wants_default_schedule
 from .._desired.parse import is_off
 from .._desired.variables import MemberSpec
 from .._pipeline.schedule_tasks import find_default_obstacle, takes_backups
+from .._planner.finding_kinds import list_performance_codes, sort_by_urgency
 from .findings import backup_space
 from .findings.diagnosis import NotChecked
 from .findings.planned_remedies import PlannedRemedies
@@ -38,7 +38,7 @@ class Protection(t.NamedTuple):
 
 def list_protection_findings(status: ClusterStatus) -> tuple[Problem, ...]:
     """Return the findings that are about protection, and that the user has not accepted."""
-    return tuple(found for found in status.findings if found.code not in PERFORMANCE_CODES)
+    return tuple(found for found in status.findings if found.code not in list_performance_codes())
 
 
 def assess_clusters(hosts: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any], cas: CaAccess) -> list[Protection]:

@@ -16,8 +16,8 @@ from pathlib import Path
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import PERFORMANCE_CODES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.finding_kinds import list_performance_codes
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, Run, eventually
 
 pytestmark = pytest.mark.soak
@@ -125,7 +125,7 @@ def test_the_status_and_site_report_a_lost_repository_and_locked_keys(cluster: C
     assert list_positive_lines(status) == [HEALTHY, VERIFIED, RECOVERABLE]
     assert read_codes(cluster) == expected
     (saved,) = json.loads(file.read_text())
-    assert ({found["code"] for found in saved["findings"]} - PERFORMANCE_CODES, saved["stored"]) == (expected, 0)
+    assert ({found["code"] for found in saved["findings"]} - list_performance_codes(), saved["stored"]) == (expected, 0)
 
     site = cluster.site(vault)
     assert read_codes(cluster) == expected

@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import PERFORMANCE_CODES
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.finding_kinds import list_performance_codes
 from ansible_collections.quorum.etcd.tests.integration.support import skip_if_unavailable
 from ansible_collections.quorum.etcd.tests.system.compatibility.hand_over import create, hand_over
 from ansible_collections.quorum.etcd.tests.system.harness import (
@@ -43,7 +43,7 @@ RELEASE_1_2 = "8ff112c4"
 IMAGE = f"localhost/etcd:v{VERSION}"
 NAME_IN_HOSTS_FILE = "{{ inventory_hostname }}.members.test"
 # The test machine may really be busy or slow.
-LOAD_CODES = PERFORMANCE_CODES - {"versions-differ", "settings-differ"}
+LOAD_CODES = list_performance_codes() - {"versions-differ", "settings-differ"}
 
 StartHosts = t.Callable[[int], Cluster]
 Plays = t.Union[str, t.Sequence[t.Any]]

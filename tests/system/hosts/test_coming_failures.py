@@ -12,7 +12,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import PERFORMANCE_CODES
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.finding_kinds import list_performance_codes
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, eventually
 from ansible_collections.quorum.etcd.tests.system.steps import MIB, fill
 
@@ -36,7 +36,7 @@ def read_findings(cluster: Cluster, *, fails: bool = True) -> dict[tuple[str, st
     return {
         (found["code"], found["subject"]): found["remedy"]
         for found in findings
-        if found["code"] not in PERFORMANCE_CODES
+        if found["code"] not in list_performance_codes()
     }
 
 

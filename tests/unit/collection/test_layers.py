@@ -47,7 +47,7 @@ LAYERS = (*PACKAGES, "modules", "action", "filter", "lookup", "inventory", "call
 
 # The files and subpackages of the planner. Each may import only the entries before it.
 PLANNER_LAYERS = (
-    "member_options",
+    *("member_options", "finding_kinds"),
     *("step_options", "plan", "refusals", "view", "messages", "broken_links", "clients"),
     *("restore_state", "left_behind_members", "pending_restore"),
     *("planned_changes", "differences", "step_changes", "protection", "users", "titles", "text"),
@@ -70,6 +70,7 @@ PURE_PATHS = (
 PURE = {
     "__future__",
     "abc",
+    "ansible.module_utils.common.yaml",
     "ansible.module_utils.parsing.convert_bool",
     "base64",
     "binascii",

@@ -257,6 +257,13 @@ def test_the_page_of_refusals_has_their_texts() -> None:
 
 
 @pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
+def test_the_page_of_findings_has_their_texts() -> None:
+    from ansible_collections.quorum.etcd.tests.tools.findings_page import page
+
+    assert (ROOT / "docs" / "reference" / "findings.md").read_text() == page(), "Run tests/tools/findings_page.py"
+
+
+@pytest.mark.skipif(not TOOL.exists(), reason="needs a checkout")
 def test_the_manual_lists_the_codes_of_all_changes() -> None:
     from ansible_collections.quorum.etcd.tests.tools.change_codes_table import HEADER, page
 

@@ -14,7 +14,10 @@ from pathlib import Path
 import yaml
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core import finding
-from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import KINDS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.finding_kinds import (
+    list_performance_codes,
+    read_kinds,
+)
 
 FILES = Path(__file__).resolve().parents[3] / "playbooks" / "files"
 LIMITS = {
@@ -32,20 +35,20 @@ UNMEASURED = {"memory-high", "processors-busy", "clock-differs", "settings-diffe
 def test_each_measured_finding_has_an_alert_with_its_limit_and_remedy() -> None:
     (group,) = yaml.safe_load((FILES / "etcd.rules.yml").read_text())["groups"]
     alerts = {rule["labels"]["finding"]: rule for rule in group["rules"] if "finding" in rule["labels"]}
-    assert set(alerts) == finding.PERFORMANCE_CODES - UNMEASURED
+    assert set(alerts) == list_performance_codes() - UNMEASURED
     for code, alert in alerts.items():
         assert {float(limit) for limit in re.findall(r"> ([\d.]+)", alert["expr"])} == LIMITS.get(code, {1})
-        assert alert["annotations"]["summary"].endswith(f": {KINDS[code].problem}.")
-        assert alert["annotations"]["description"].startswith(KINDS[code].remedy)
+        assert alert["annotations"]["summary"].endswith(f": {read_kinds()[code].problem}.")
+        assert alert["annotations"]["description"].startswith(read_kinds()[code].remedy)
 
 
 def test_the_dashboard_shows_the_limits_of_the_findings() -> None:
     limits: dict[str, set[float]] = {}
     panels: list[dict[str, t.Any]] = json.loads((FILES / "etcd-dashboard.json").read_text())["panels"]
     for panel in panels:
-        code = next((code for code in KINDS if f"({code})" in panel["description"]), "")
+        code = next((code for code in read_kinds() if f"({code})" in panel["description"]), "")
         if code:
-            assert panel["description"] == f"Above the line, {KINDS[code].problem} ({code})."
+            assert panel["description"] == f"Above the line, {read_kinds()[code].problem} ({code})."
             _below, above = panel["fieldConfig"]["defaults"]["thresholds"]["steps"]
             limits.setdefault(code, set()).add(above["value"])
     assert limits == LIMITS

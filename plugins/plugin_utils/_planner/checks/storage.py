@@ -12,10 +12,11 @@ import typing as t
 
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedDisk, ObservedHost
-from ....module_utils._core.storage import Storage, diagnose_storage, locate_named_files
+from ....module_utils._core.storage import Storage
 from ..._desired.finding_note import FindingNote
 from ..plan import CONVERGE, RESTORE, Step
 from ..view import ClusterView
+from .storage_findings import diagnose_storage, locate_named_files
 
 
 def note_unfit_storage(view: ClusterView, steps: t.Sequence[Step]) -> t.Iterator[FindingNote]:

@@ -6,31 +6,21 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
 from ....module_utils._core.settings.exposure import list_open_client_urls, list_open_peer_urls
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ..._desired.tls_settings import list_ineffective_settings
 from ..._planner.clients.open_watches import find_missed_marker, has_old_watches
+from ..._planner.finding_kinds import finding
 from .diagnosis import NotChecked, Results
 
 OPEN_WATCHES = "watches-open"
 
 _SUBJECT = "who can write to the cluster"
-_PEER_REMEDY = (
-    "Require certificates with etcd_tls, beginning with the value optional. With your own certificates, use https and "
-    "peer-trusted-ca-file for the peers. Authentication does not protect the peer port."
-)
-_DISCOVERY_SERVICE_REMEDY = (
-    "The discovery service ignores etcd_tls. Let a firewall admit only the members, as etcd_firewall does, and add "
-    "open-to-anyone to the service's etcd_accepted_findings. Or remove the service with quorum.etcd.destroy, because "
-    "only new clusters need it (docs/guides/discovery.md)."
-)
 
 
 def diagnose_access(
@@ -72,9 +62,8 @@ def _diagnose_open_urls(
     if open_peers:
         reasons.append(f"the peer port of {', '.join(open_peers)} needs no certificate")
     if reasons:
-        found = finding("open-to-anyone", cluster, "; ".join(reasons))
-        remedy = _DISCOVERY_SERVICE_REMEDY if is_discovery_service else _PEER_REMEDY if open_peers else found.remedy
-        yield dataclasses.replace(found, remedy=remedy)
+        case = "discovery-service" if is_discovery_service else "peers" if open_peers else ""
+        yield finding("open-to-anyone", cluster, "; ".join(reasons), case=case)
 
 
 def _diagnose_tls_settings(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:

@@ -11,7 +11,6 @@ import shlex
 import typing as t
 
 from ....module_utils._core.duration import time_text
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_table
 from ..._controller_state.tls import certificates
@@ -19,6 +18,7 @@ from ..._controller_state.tls.directory import CLIENTS
 from ..._controller_state.tls.inspection import CaState, has_managed_certificates, read_trusted_cas
 from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD
 from ..._controller_state.tls.revocation import list_enforced_revocations
+from ..._planner.finding_kinds import finding
 from .diagnosis import NotChecked, Results
 
 
@@ -86,6 +86,5 @@ def diagnose_applications(cluster: str, hosts: t.Iterable[ObservedHost], state: 
         expiries = [entry.expires for entry in application.list_newest() if entry.serial_number not in revoked]
         if expiries and max(expiries) - now < EXPIRY_WARNING_PERIOD.total_seconds():
             evidence = f"according to the record, the validity of {application.name} ends at {time_text(max(expiries))}"
-            found = finding("application-certificate-expiring", cluster, escape_unprintable(evidence))
             command = f"rm -r {shlex.quote(f'{state.path}/{application.directory}')}"
-            yield dataclasses.replace(found, remedy=f"{found.remedy} To forget the application, run `{command}`.")
+            yield finding("application-certificate-expiring", cluster, escape_unprintable(evidence), command=command)

@@ -6,18 +6,13 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ....module_utils._core.backup_schedule import LOGIN_USER
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
+from ..._planner.finding_kinds import finding
 from ..._planner.plan import classify_host
-
-_UNMANAGED_REMEDY = (
-    "Run the module quorum.etcd.backup_schedule with the name and password of a user with the role root."
-)
 
 
 def diagnose_backup_logins(hosts: t.Iterable[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
@@ -28,5 +23,5 @@ def diagnose_backup_logins(hosts: t.Iterable[tuple[str, ObservedHost]]) -> t.Ite
             continue
         user = host.schedule.variables.get(LOGIN_USER)
         problem = f"etcd rejects their user {user}" if user else "authentication is on, and they have no password"
-        found = finding("backup-login-rejected", name, f"{problem} ({rejection})")
-        yield dataclasses.replace(found, remedy=_UNMANAGED_REMEDY) if classify_host(host) == "unmanaged" else found
+        case = "unmanaged" if classify_host(host) == "unmanaged" else ""
+        yield finding("backup-login-rejected", name, f"{problem} ({rejection})", case=case)

@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
+from ..._planner.finding_kinds import finding
 
 
 def diagnose_backup_metrics(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:

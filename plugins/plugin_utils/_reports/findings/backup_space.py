@@ -17,9 +17,9 @@ from ....module_utils._core.backup_schedule import BackupUsage, KeptSnapshot
 from ....module_utils._core.backup_space import Demand, count_margin_bytes
 from ....module_utils._core.duration import DAY_SECONDS, HOUR_SECONDS, format_duration
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost, format_size
 from ....module_utils._core.storage import count_needed_bytes, count_wal_growth_bytes, count_wal_surplus_bytes
+from ..._planner.finding_kinds import finding
 from .hosts import describe_present_storage
 
 CODE = "backup-disk-too-small"
@@ -151,9 +151,8 @@ def diagnose_forecasts(forecasts: t.Sequence[Forecast]) -> t.Iterator[Problem]:
     for forecast in forecasts:
         host = forecast.host
         if not forecast.fits(host.keep_seconds, has_repository=host.has_repository):
-            found = finding(CODE, host.name, _describe_demand(forecast))
             alternatives, deletion = _describe_alternatives(forecast, forecasts), _advise_deletion(forecast)
-            yield dataclasses.replace(found, remedy=f"{found.remedy}{alternatives}{deletion}")
+            yield finding(CODE, host.name, _describe_demand(forecast), alternatives=alternatives, deletion=deletion)
 
 
 def note_early_deletions(forecasts: t.Iterable[Forecast]) -> t.Iterator[str]:

@@ -6,24 +6,18 @@
 
 from __future__ import annotations
 
-import dataclasses
 import datetime as dt
 import typing as t
 
 from ....module_utils._core.duration import time_text
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ..._controller_state.tls import certificates
 from ..._controller_state.tls.directory import KINDS
 from ..._controller_state.tls.inspection import CaState, read_trusted_cas
 from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD, expiry_by_path
+from ..._planner.finding_kinds import finding
 from .diagnosis import NotChecked, Results
-
-_RENEW_CA = (
-    "Run quorum.etcd.site, which renews a self-signed CA in etcd_tls_dir. Replace any other CA certificate beforehand, "
-    "by a renewed certificate with the same key and name."
-)
 
 
 def diagnose_expiry(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
@@ -36,10 +30,11 @@ def diagnose_expiry(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[P
         remaining_seconds = expiry.timestamp() - host.clock
         if remaining_seconds < EXPIRY_WARNING_PERIOD.total_seconds():
             code = "certificate-expired" if remaining_seconds < 0 else "certificate-expiring"
-            found = finding(code, name, f"the validity of {path} ends at {time_text(expiry.timestamp())}")
+            evidence = f"the validity of {path} ends at {time_text(expiry.timestamp())}"
             if _has_ca_until(host, expiry):
-                found = dataclasses.replace(found, reason=f"{found.reason}, together with its CA", remedy=_RENEW_CA)
-            yield found
+                yield finding(code, name, f"{evidence}, together with its CA", case="with-ca")
+            else:
+                yield finding(code, name, evidence)
 
 
 def _has_ca_until(host: ObservedHost, expiry: dt.datetime) -> bool:

@@ -6,13 +6,12 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ....module_utils._core.duration import DAY_SECONDS
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import NOSPACE, ObservedHost, Space, format_size
+from ..._planner.finding_kinds import finding
 from ..._planner.plan import classify_host
 from .findings import has_auto_compaction
 
@@ -35,8 +34,7 @@ def diagnose_database(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]])
     space, name, host = max(nearly_full, key=lambda candidate: candidate[0].percent)
     cause = _find_cause(host, space)
     evidence = f"{name} uses {space.percent} % of its quota ({space}), {cause.description}"
-    found = finding("database-nearly-full", cluster, evidence)
-    yield dataclasses.replace(found, remedy=f"{found.remedy} {cause.remedy}")
+    yield finding("database-nearly-full", cluster, evidence, advice=cause.remedy)
 
 
 def _find_cause(host: ObservedHost, space: Space) -> _Cause:

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import sort_by_urgency
+from ..._planner.finding_kinds import sort_by_urgency
 
 
 @dataclasses.dataclass(frozen=True)

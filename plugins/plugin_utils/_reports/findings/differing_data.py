@@ -6,14 +6,13 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ....module_utils._core.comparison import Comparison
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import format_extra_vars_option
+from ..._planner.finding_kinds import finding
 from ..._planner.hosts.data_directory import move_aside_hint
 from ..._planner.plan import classify_host
 from .links import Peer
@@ -40,10 +39,7 @@ def diagnose_differing_data(cluster: str, peers: t.Sequence[Peer]) -> t.Iterator
         return
     for member in (members[each] for group in groups for each in group if each not in comparison.majority):
         evidence = f"at revision {comparison.revision:,}, it differs from the majority ({', '.join(agreeing)})"
-        found = finding(_CODE, member.name, evidence)
-        steps = _describe_replacement(member.name, member.observed)
-        remedy = f"{found.remedy} While all other voters are running, {steps}"
-        yield dataclasses.replace(found, remedy=remedy)
+        yield finding(_CODE, member.name, evidence, steps=_describe_replacement(member.name, member.observed))
 
 
 def _describe_replacement(name: str, observed: ObservedHost | None) -> str:
@@ -68,10 +64,4 @@ def _report_undecided(cluster: str, comparison: Comparison, members: t.Mapping[s
     """
     groups = (", ".join(members[each].name for each in group) for group in comparison.remaining_groups(members))
     evidence = f"at revision {comparison.revision:,}, no majority agrees ({' against '.join(groups)})"
-    found = finding(_CODE, cluster, evidence)
-    remedy = (
-        f"{found.remedy} It is unknown which member is wrong, so replace none yet. Once all voters are running, run "
-        f"quorum.etcd.backup with --limit {host}, which compares them again. If there is still no majority, compare "
-        "the keys with `etcdctl get --consistency=s` on each member, or restore a verified snapshot."
-    )
-    return dataclasses.replace(found, remedy=remedy)
+    return finding(_CODE, cluster, evidence, case="undecided", host=host)

@@ -6,14 +6,13 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ....module_utils._cluster.fencing_rules import FAILING, MISSING
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost, PeerProblem
 from ....module_utils._core.text import escape_unprintable
+from ..._planner.finding_kinds import finding
 from ..._planner.pending_restore import find_unused_restores
 
 
@@ -51,6 +50,4 @@ def _diagnose_watcher(name: str, unit: str, state: str) -> t.Iterator[Problem]:
     if state == MISSING:
         yield finding("fencing-stopped", name, f"{unit}.service is missing")
     elif state == FAILING:
-        found = finding("fencing-stopped", name, f"{unit}.service fails")
-        remedy = f"Remove the cause that `journalctl --unit={unit}` shows. systemd retries every ten seconds."
-        yield dataclasses.replace(found, remedy=remedy)
+        yield finding("fencing-stopped", name, f"{unit}.service fails", case="failing", unit=unit)

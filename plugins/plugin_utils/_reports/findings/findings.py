@@ -27,7 +27,6 @@ from ....module_utils._core.finding import (
     ObservedPeer,
     ObservedPerformance,
     cpu_wait_share,
-    finding,
     format_milliseconds,
     slow_writes_text,
     write_latency_limit,
@@ -37,6 +36,7 @@ from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.settings.numbers import parse_integer
 from ..._desired.releases.etcd_releases import RECOMMENDED_RELEASES
 from ..._desired.settings.settings import effective_value, environment_variable
+from ..._planner.finding_kinds import finding
 
 # --- Prometheus histograms ---
 

@@ -6,20 +6,20 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ....module_utils._core.address import url_host
 from ....module_utils._core.deleted_files import DELETED_WHILE_RUNNING, RESTORE_LATEST
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.container_mappings import containing_volume
 from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ....module_utils._core.settings.unit import parse_managed_unit
-from ....module_utils._core.storage import Storage, diagnose_storage, locate_named_files
+from ....module_utils._core.storage import Storage
 from ..._controller_state.tls.source_addresses import rejected_source_addresses
+from ..._planner.checks.storage_findings import diagnose_storage, locate_named_files
+from ..._planner.finding_kinds import finding
 from ..._planner.hosts.majority import are_needed_for_quorum
 
 
@@ -29,15 +29,10 @@ def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Pr
     needs_restore = _has_quorum_only_with_deleted_files([host for _name, host in hosts])
     for name, host in hosts:
         for obstacle in host.obstacles:
-            found = finding("start-blocked", name, obstacle.problem)
             if needs_restore and obstacle.problem.endswith(DELETED_WHILE_RUNNING):
-                yield dataclasses.replace(
-                    found,
-                    remedy="Stop no member, because too few voters could start again. Run quorum.etcd.backup now. "
-                    f"Then pause the clients' writes, take another backup, and run {RESTORE_LATEST}.",
-                )
+                yield finding("start-blocked", name, obstacle.problem, case="needs-restore", command=RESTORE_LATEST)
             else:
-                yield dataclasses.replace(found, remedy=f"{obstacle.remedy} {found.remedy}")
+                yield finding("start-blocked", name, obstacle.problem, advice=obstacle.remedy)
         if host.data.initialised:
             yield from diagnose_storage(name, describe_present_storage(host, max(voter_bytes, host.db_size)))
             volume = containing_volume(host.data.path)

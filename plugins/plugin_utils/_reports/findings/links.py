@@ -6,13 +6,12 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
-from ....module_utils._core.links import CLOSED, TLS, UNRESOLVED, WRONG_SCHEME, ObservedLink
+from ....module_utils._core.links import CLOSED, TLS, UNRESOLVED, WRONG_SCHEME, ObservedLink, link_remedy
 from ....module_utils._core.model import ObservedHost
+from ..._planner.finding_kinds import finding
 
 _CODES = {UNRESOLVED: "peer-name-unresolved", TLS: "peer-tls-failed", WRONG_SCHEME: "peer-tls-failed"}
 
@@ -65,8 +64,10 @@ def diagnose_links(failures: t.Iterable[FailedConnection], lacking_address: t.Co
             code = _CODES.get(failure.link.fault, "peer-unreachable")
             groups.setdefault((code, failure.source.name), []).append(failure)
     for (code, name), group in groups.items():
-        found, link = finding(code, name, "; ".join(map(str, group))), group[0].link
-        yield dataclasses.replace(found, remedy=link.remedy) if link.fault in (UNRESOLVED, WRONG_SCHEME) else found
+        link = group[0].link
+        case = "wrong-scheme" if link.fault == WRONG_SCHEME else ""
+        remedy = link.remedy if link.fault in (UNRESOLVED, WRONG_SCHEME) else link_remedy(link.fault)
+        yield finding(code, name, "; ".join(map(str, group)), case=case, link_remedy=remedy)
 
 
 def explain_isolation(member_id: str, peers: t.Sequence[Peer], failures: t.Sequence[FailedConnection]) -> str:

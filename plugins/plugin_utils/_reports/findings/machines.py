@@ -12,9 +12,9 @@ import typing as t
 from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.address import is_loopback
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, WRONG_SCHEME
 from ....module_utils._core.model import ObservedHost
+from ..._planner.finding_kinds import finding
 from ..status.rows import Row, why_unobservable
 from .diagnosis import NotChecked, Results
 from .links import Peer

@@ -15,6 +15,7 @@ from ....module_utils._core.left_behind_members import address_of
 from ....module_utils._core.model import ObservedHost, PeerProblem, Space
 from ....module_utils._core.settings.exposure import list_open_client_urls, list_open_peer_urls
 from ....module_utils._core.settings.server_settings import ServerSettings
+from ..._planner.finding_kinds import read_kinds
 from ..._planner.left_behind_members import list_server_addresses
 from ..._planner.pending_restore import find_unused_restores
 from .fencing import find_peer_problem
@@ -23,21 +24,6 @@ from .releases import diagnose_releases
 
 _START_CODES = ("server-start", "server-restart")
 _LEAVING_CODES = ("member-remove", "server-remove")
-# By the code of a finding, the codes of the changes that its remedy asks for.
-_CLUSTER_REMEDIES = {"ca-rotation-unfinished": ("ca-distrust",)}
-_MEMBER_REMEDIES = {
-    "backup-not-stored": ("backup-repository", "backup-credentials", "backups-end"),
-    "backup-stopped": ("backup-units", "backups-end"),
-    "certificate-expired": ("certificates",),
-    "certificate-expiring": ("certificates",),
-    "fencing-stopped": ("server-files", *_START_CODES),
-    "package-scripts": ("server-files", *_START_CODES),
-    "peer-address-missing": ("certificates",),
-    "peer-tls-failed": ("certificates",),
-    "proxy-down": ("proxy-start", "proxy-remove"),
-    "unit-disabled": ("server-files", *_START_CODES, *_LEAVING_CODES),
-    "watches-open": ("server-restart", *_LEAVING_CODES),
-}
 # The plan has its own notes if the new directory is no better.
 _REMEDIED_BY_A_MOVE = ("data-in-memory", "data-in-volume", "disk-space-low")
 
@@ -82,8 +68,8 @@ class PlannedRemedies:
             return self._covers_split_brain_risk(found)
         if found.code == "database-nearly-full":
             return not any(map(self._stays_nearly_full, self.members))
-        if found.code in _CLUSTER_REMEDIES:
-            return any(change["code"] in _CLUSTER_REMEDIES[found.code] for change in self.changes)
+        if codes := read_kinds()[found.code].cluster_changes:
+            return any(change["code"] in codes for change in self.changes)
         member = self._find_member(found.subject)
         return member is not None and self._covers_member(found, member)
 
@@ -96,7 +82,7 @@ class PlannedRemedies:
             return self._repairs_backup_login(member)
         if found.code in _REMEDIED_BY_A_MOVE:
             return bool(member.observed and member.observed.data.moves) and self._has_change(member, _START_CODES)
-        return self._has_change(member, _MEMBER_REMEDIES.get(found.code, ()))
+        return self._has_change(member, read_kinds()[found.code].member_changes)
 
     def removes(self, name: str) -> bool:
         """Return whether the plan removes the member with this name."""

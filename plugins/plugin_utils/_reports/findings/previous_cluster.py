@@ -6,16 +6,15 @@
 
 from __future__ import annotations
 
-import dataclasses
 import re
 import typing as t
 
 from ....module_utils._core.duration import time_text
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.left_behind_members import LeftBehindMember
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
+from ..._planner.finding_kinds import finding
 from ..._planner.left_behind_members import describe_left_behind_members, find_left_behind_members
 from ..._planner.pending_restore import UnusedRestore, describe_members, find_serving_members, find_unused_restores
 from ..._planner.restore_state import RestoreState, collect_servers, find_unused_ids
@@ -41,8 +40,7 @@ def diagnose_unused_restores(
         option = format_extra_vars_option("etcd_replace_members", members)
         rejoin = f"list its members in the inventory, and run quorum.etcd.site with {option}"
         if restore.state is RestoreState.REPLACED:
-            found = finding("restore-replaced", cluster, evidence)
-            yield dataclasses.replace(found, remedy=f"{found.remedy} To keep the later cluster, {rejoin}.")
+            yield finding("restore-replaced", cluster, evidence, rejoin=rejoin)
         else:
             yield _diagnose_pending_restore(cluster, restore, observed.values(), evidence, rejoin)
 
@@ -54,11 +52,10 @@ def _diagnose_pending_restore(
     serving = find_serving_members(restore.left_behind, observed)
     if serving:
         evidence += f". The previous cluster serves on {describe_members(serving)}"
-    found = finding("restore-pending", cluster, evidence)
     # Only a cluster with a quorum can take these hosts back.
     if serving or any(host.local is not None and host.local.healthy for host in observed):
-        return dataclasses.replace(found, remedy=f"{found.remedy} To keep the previous cluster, {rejoin}.")
-    return found
+        return finding("restore-pending", cluster, evidence, case="previous-serves", rejoin=rejoin)
+    return finding("restore-pending", cluster, evidence)
 
 
 def diagnose_previous_cluster(cluster: str, observed: t.Collection[ObservedHost]) -> t.Iterator[Problem]:
@@ -67,8 +64,7 @@ def diagnose_previous_cluster(cluster: str, observed: t.Collection[ObservedHost]
     if not returned:
         return
     evidence = f"{describe_members(returned)}. Writes to that cluster are lost"
-    found = finding("previous-cluster-running", cluster, evidence)
-    yield dataclasses.replace(found, remedy=f"{found.remedy} {_describe_rejoin(returned)}")
+    yield finding("previous-cluster-running", cluster, evidence, rejoin=_describe_rejoin(returned))
 
 
 def note_left_behind_members(observed: t.Collection[ObservedHost]) -> t.Iterator[str]:

@@ -10,9 +10,9 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import ObservedHost
 from ..._desired.releases.etcd_releases import describe_serious_bugs
+from ..._planner.finding_kinds import finding
 
 
 def diagnose_releases(cluster: str, hosts: t.Iterable[ObservedHost]) -> t.Iterator[Problem]:

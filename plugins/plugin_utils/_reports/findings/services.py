@@ -6,12 +6,11 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
-from ....module_utils._core.finding import finding
 from ....module_utils._core.model import REPEATED_CRASHES, ObservedHost
 from ....module_utils._core.settings.unit import parse_managed_unit
+from ..._planner.finding_kinds import finding
 from .diagnosis import NotChecked, Results
 
 
@@ -23,12 +22,8 @@ def diagnose_services(members: t.Iterable[tuple[str, ObservedHost]]) -> Results:
             reason = f"the journal does not show its {service.restarts} restarts"
             yield NotChecked(f"the crashes of {name}", reason, members=(name,))
         elif crashes >= REPEATED_CRASHES:
-            found = finding("member-crashing", name, f"it has exited at least {crashes} times in the last 24 hours")
-            remedy = (
-                f"{found.remedy} Run `journalctl --unit={service.name}` on its host to see the log, and after the "
-                f"repair `systemctl reset-failed {service.name}` to reset the count."
-            )
-            yield dataclasses.replace(found, remedy=remedy)
+            evidence = f"it has exited at least {crashes} times in the last 24 hours"
+            yield finding("member-crashing", name, evidence, service=service.name)
         if _is_disabled(host):
             yield finding("unit-disabled", name, f"{service.name}.service is not enabled")
 

@@ -12,8 +12,8 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.action import plan, status
-from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import finding
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Alarm, ObservedHost, encode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.finding_kinds import finding
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports import protection
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.diagnosis import NotChecked
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.outcome import extract_protection

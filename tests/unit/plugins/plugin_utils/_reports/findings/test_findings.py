@@ -7,18 +7,15 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import (
-    KINDS,
-    PERFORMANCE_CODES,
-    Metrics,
-    ObservedPeer,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import Metrics, ObservedPeer
+from ansible_collections.quorum.etcd.plugins.modules.peer_ports import report_slow_disk
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.argument_specs import read_main_options
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.finding_kinds import finding, read_kinds
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import CODES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.findings import Server, diagnose_cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.findings.measured_servers import (
@@ -220,16 +217,15 @@ def test_members_without_metrics_have_none() -> None:
     assert codes(server()._replace(performance=empty)) == []
 
 
-@pytest.mark.skipif(not (ROOT / "docs").is_dir(), reason="not in a checkout")
-def test_each_code_is_documented() -> None:
-    def read_codes(section: str) -> list[str]:
-        return re.findall(r"(?m)^### ([a-z-]+)$", section)
+def test_the_catalog_only_names_changes_that_exist() -> None:
+    named = {code for kind in read_kinds().values() for code in (*kind.member_changes, *kind.cluster_changes)}
+    assert named <= set(CODES)
 
-    protection, performance = (ROOT / "docs/reference/findings.md").read_text().split("## Findings about performance")
-    assert read_codes(performance) == [code for code in KINDS if code in PERFORMANCE_CODES]
-    assert read_codes(protection) == [code for code in KINDS if code not in PERFORMANCE_CODES]
+
+def test_hosts_describe_a_slow_disk_as_the_catalog_does() -> None:
+    assert report_slow_disk("etcd1", "evidence") == finding("disk-slow", "etcd1", "evidence")
 
 
 def test_each_code_can_be_accepted() -> None:
     options = read_main_options(str(ROOT / "roles/etcd"))
-    assert options["etcd_accepted_findings"]["choices"] == sorted(KINDS)
+    assert options["etcd_accepted_findings"]["choices"] == sorted(read_kinds())

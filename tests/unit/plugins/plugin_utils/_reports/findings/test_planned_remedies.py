@@ -10,8 +10,8 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import finding
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFence, PeerProblem
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.finding_kinds import finding
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange, encode_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.diagnosis import NotChecked
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.planned_remedies import (

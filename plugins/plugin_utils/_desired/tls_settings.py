@@ -71,7 +71,7 @@ class TlsSettingFault:
     host: str
     settings: tuple[str, ...]
     code: str
-    values: t.Mapping[str, object] = dataclasses.field(default_factory=dict)
+    values: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
     blocks_runs: bool = False
     is_ineffective: bool = False
     prepares_tls: bool = False

@@ -139,7 +139,11 @@ def test_a_running_cluster_may_load_certificates_before_its_peers_use_them() -> 
 
 @pytest.mark.parametrize("is_required", [True, False])
 def test_certificate_authentication_does_not_keep_tls_from_going_off(is_required: bool) -> None:
-    assert prepare(cluster_of(member(tls="optional"), tls="false", settings={"client-cert-auth": is_required}))
+    settings = {"client-cert-auth": is_required}
+    assert (
+        prepare(cluster_of(member(tls="optional"), tls="false", settings=settings)).cluster.specs[0].settings
+        == settings
+    )
 
 
 @pytest.mark.parametrize("recovery", [{"operation": RESTORE}, {"round": 1}], ids=str)
@@ -220,7 +224,9 @@ def test_closing_a_plain_listener_needs_consent(before: Values, after: Values) -
     with pytest.raises(PlanRefused) as caught:
         prepare(cluster_of(member(**before), **after))
     assert set(refusal_cases(caught.value)) == {"clients-would-be-cut-off/listener"}
-    assert prepare(cluster_of(member(**before), **after, allow_downtime=True))
+    assert prepare(cluster_of(member(**before), **after, allow_downtime=True)).cluster.specs[0].settings == after.get(
+        "settings", {}
+    )
 
 
 @pytest.mark.parametrize(
@@ -236,4 +242,4 @@ def test_closing_a_plain_listener_needs_consent(before: Values, after: Values) -
     ],
 )
 def test_other_changes_of_listeners_need_no_consent(before: Values, after: Values) -> None:
-    assert prepare(cluster_of(member(**before), **after))
+    assert prepare(cluster_of(member(**before), **after)).cluster.specs[0].settings == after.get("settings", {})

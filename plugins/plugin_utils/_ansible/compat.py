@@ -26,7 +26,7 @@ from ansible.plugins.callback.default import CallbackModule
 from ansible.plugins.loader import callback_loader
 from ansible.release import __version__
 from ansible.utils.vars import load_extra_vars
-from ansible.vars.hostvars import HostVars
+from ansible.vars.hostvars import HostVars, HostVarsVars
 from ansible.vars.manager import VariableManager
 
 T = t.TypeVar("T")
@@ -109,6 +109,17 @@ def raw_variables(hostvars: t.Any, host: str) -> t.Mapping[str, t.Any]:
     A plain dictionary, which a user may pass to a filter instead of ``hostvars``, has only evaluated variables.
     """
     return t.cast("t.Mapping[str, t.Any]", hostvars.raw_get(host) if hasattr(hostvars, "raw_get") else hostvars[host])
+
+
+def evaluated_variables(hostvars: t.Any, host: str) -> t.Mapping[str, t.Any]:
+    """Return ``hostvars[host]``, whose templates can use ``hostvars`` too.
+
+    Ansible leaves that name undefined there, although the same variables can use it in the host's own tasks.
+    """
+    variables = hostvars[host]
+    if isinstance(variables, HostVarsVars):
+        variables._vars["hostvars"] = hostvars  # each lookup of a host creates a new dictionary
+    return t.cast("t.Mapping[str, t.Any]", variables)
 
 
 def task_variables(task: t.Any, hostvars: t.Any, host: str) -> dict[str, t.Any]:

@@ -33,6 +33,7 @@ from .._planner.hosts.roster import (
     IS_IN_OTHER_BATCH,
     IS_UNREACHABLE,
 )
+from .compat import evaluated_variables
 from .injected_facts import read_trusted_variables
 
 OBSERVED = "__etcd_observed"  # the role's registered result: the observation, with the host's spec
@@ -199,7 +200,7 @@ def _identify(
 
     A host on which the role does not run is left out, unless the member list of an observed host has its member name.
     """
-    variables_of = variables_of or variables["hostvars"].__getitem__
+    variables_of = variables_of or functools.partial(evaluated_variables, variables["hostvars"])
     running = set(map(str, variables.get("ansible_play_hosts", ())))
     batch = running.intersection(map(str, variables.get("ansible_play_batch", running)))
     left_out = {host for host in running.intersection(records) if _is_left_out(records[host], in_batch=host in batch)}
@@ -307,4 +308,4 @@ def read_member_name(host: str, hostvars: t.Any) -> str:
     :raises Refused: the host has facts that replace variables of the roles.
     """
     read_trusted_variables(hostvars, host)
-    return member_name(host, hostvars[host])
+    return member_name(host, evaluated_variables(hostvars, host))

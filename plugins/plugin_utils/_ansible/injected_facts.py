@@ -15,7 +15,7 @@ import typing as t
 
 from ...module_utils._core.errors import Refused
 from .argument_specs import list_role_variables
-from .compat import is_set_by_task, raw_variables, setting_with_origin
+from .compat import evaluated_variables, is_set_by_task, raw_variables, setting_with_origin
 
 _PUBLIC_PREFIXES = ("etcd_", "proxy_", "dnsmasq_")
 _PRIVATE_PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
@@ -79,7 +79,7 @@ def read_trusted_hosts(hosts: t.Iterable[str], hostvars: t.Any) -> list[tuple[st
     names = [str(host) for host in hosts]
     for name in names:
         read_trusted_variables(hostvars, name)
-    return [(name, hostvars[name]) for name in names]
+    return [(name, evaluated_variables(hostvars, name)) for name in names]
 
 
 def _describe_injected_facts(host: str, variables: t.Mapping[str, t.Any], hostvars: t.Any) -> str:

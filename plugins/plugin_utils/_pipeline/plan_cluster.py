@@ -24,7 +24,7 @@ from ...module_utils._core.duration import time_text
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
 from ...module_utils._core.settings.exposure import list_open_client_urls
 from ...module_utils._core.settings.server_settings import ServerSettings
-from .._ansible.compat import command_line_option
+from .._ansible.compat import command_line_option, evaluated_variables
 from .._ansible.host_consents import HostConsents
 from .._ansible.hosts import PlayHost, VariablesOf, find_ignored_variable_files, read_member_name
 from .._controller_state.ownership import claim_snapshot_directory
@@ -647,7 +647,9 @@ def count_voters_after_run(cluster: Cluster, proxies: t.Container[str] = ()) -> 
 def with_datacenters(absent: t.Iterable[AbsentHost], hostvars: t.Any) -> t.Iterator[AbsentHost]:
     """Yield the absent hosts with their ``datacenter`` filled in from ``etcd_datacenter``, or empty if it is unset."""
     for host in absent:
-        yield dataclasses.replace(host, datacenter=str(hostvars[host.host].get("etcd_datacenter") or ""))
+        yield dataclasses.replace(
+            host, datacenter=str(evaluated_variables(hostvars, host.host).get("etcd_datacenter") or "")
+        )
 
 
 def list_other_member_names(cluster: Cluster, run: Run) -> tuple[str, ...]:

@@ -165,6 +165,16 @@ def test_a_recovery_needs_no_facts_of_a_lost_host(tmp_path: Path) -> None:
     assert plan_resolvers(tmp_path, member, is_lost=True).intent.absent_names == ()
 
 
+def test_the_records_can_use_a_variable_that_reads_hostvars(tmp_path: Path) -> None:
+    member = {
+        "etcd_bootstrap": "dns",
+        "etcd_dns_domain": "etcd.test",
+        "etcd_dns_addresses": ["{{ hostvars[inventory_hostname]['ansible_' + 'eth0'].ipv4.address }}"],
+        "ansible_eth0": {"ipv4": {"address": "192.0.2.7"}},
+    }
+    assert "etcd1.etcd.test" in plan_resolvers(tmp_path, member, is_lost=True).intent.absent_names
+
+
 def test_an_invalid_dns_variable_is_named(tmp_path: Path) -> None:
     member = {"etcd_bootstrap": "dns", "etcd_dns_domain": "etcd.test", "etcd_dns_service_name": "_etcd-server._tcp"}
     with pytest.raises(InvalidInput, match="etcd_dns_service_name"):

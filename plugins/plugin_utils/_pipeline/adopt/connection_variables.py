@@ -11,7 +11,14 @@ import os
 import re
 import typing as t
 
-from ..._ansible.compat import ansible_setting, command_line_option, inventory_variables, is_vaulted, raw_variables
+from ..._ansible.compat import (
+    ansible_setting,
+    command_line_option,
+    evaluated_variables,
+    inventory_variables,
+    is_vaulted,
+    raw_variables,
+)
 from ..._ansible.task_variables import find_templates, variables_used_by
 from ..._ansible.vault_files import VaultFile
 from ..._desired.parse import to_text
@@ -48,7 +55,7 @@ def connection_variables(
             connection[name] = value
     names = [name for name in inventory_variables(hostvars, host) if name.startswith("ansible_")]
     secrets = [name for name in names if _may_be_secret(name, raw, vault_files)]
-    values = {name: hostvars[host][name] for name in names if name not in secrets}
+    values = {name: evaluated_variables(hostvars, host)[name] for name in names if name not in secrets}
     connection.update(json.loads(json.dumps(values, default=str)))  # removes ansible-core's data tags
     return connection, tuple(secrets)
 
@@ -76,4 +83,4 @@ def _may_be_secret(name: str, raw: t.Mapping[str, t.Any], vault_files: t.Sequenc
 def connect_file_variables(hostvars: t.Any, host: str) -> dict[str, str]:
     """Return the ``etcd_connect_*`` variables that are set for a host, because later runs also need them."""
     names = [f"etcd_connect_{option}" for option in CONNECT_OPTIONS if f"etcd_connect_{option}" in hostvars[host]]
-    return {name: path for name in names for path in [to_text(hostvars[host][name])] if path}
+    return {name: path for name in names for path in [to_text(evaluated_variables(hostvars, host)[name])] if path}

@@ -15,6 +15,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ....module_utils._core.address import is_loopback, parse_ip
 from ....module_utils._core.model import ObservedHost, decode
 from ....module_utils._dns.names.usage import DerivedRecord, HostAddress, Usage, is_record_address
+from ..._ansible.compat import evaluated_variables
 from ..._ansible.dns_group import asks_for_dns, choose_group
 from ..._ansible.hosts import OBSERVED
 from ..._ansible.injected_facts import read_trusted_variables
@@ -43,7 +44,7 @@ def describe_usage(variables: Variables, state: str, *, dns_hosts: t.Sequence[st
     observed = [_read_host(name, hostvars, is_member=False) for name in others if name not in groups.get("etcd", ())]
     hosts += [host for host in observed if host.observed is not None]
     own_name = str(variables["inventory_hostname"])
-    own_address = _read_address(host_address, own_name, hostvars[own_name])
+    own_address = _read_address(host_address, own_name, evaluated_variables(hostvars, own_name))
     derives_nameservers = dns_hosts is not None and "dnsmasq_nameservers" not in hostvars[own_name]
     derived_from = dns_hosts or () if derives_nameservers else ()
     return Usage(
@@ -53,9 +54,15 @@ def describe_usage(variables: Variables, state: str, *, dns_hosts: t.Sequence[st
         is_site=dns_hosts is not None,
         can_defer=can_defer,
         address=own_address.own or own_address.connection,
-        can_probe=all(_verifies_ports(hostvars[name]) for name in (own_name, *groups.get("etcd", ()))),
-        derived_records=tuple(filter(None, (_find_derived_record(host, hostvars[host.name]) for host in hosts))),
-        dns_hosts=tuple(_read_address(nameserver_address, name, hostvars[name]) for name in derived_from),
+        can_probe=all(
+            _verifies_ports(evaluated_variables(hostvars, name)) for name in (own_name, *groups.get("etcd", ()))
+        ),
+        derived_records=tuple(
+            filter(None, (_find_derived_record(host, evaluated_variables(hostvars, host.name)) for host in hosts))
+        ),
+        dns_hosts=tuple(
+            _read_address(nameserver_address, name, evaluated_variables(hostvars, name)) for name in derived_from
+        ),
     )
 
 
@@ -91,7 +98,7 @@ def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> DnsClient:
     result = registered.get(OBSERVED) or {}
     if not is_member and not result.get("server"):
         return DnsClient(name)
-    spec, variables = result.get("spec") or {}, hostvars[name]
+    spec, variables = result.get("spec") or {}, evaluated_variables(hostvars, name)
     cluster = spec.get("cluster") or evaluate_variable(variables, "etcd_cluster_name") or "etcd"
     port = str(spec.get("peer_port") or evaluate_variable(variables, "etcd_peer_port"))
     address, listed = _read_address(host_address, name, variables), []
@@ -136,16 +143,18 @@ def _find_other_nameservers(
     """Return the addresses of the hosts that may go on serving the records after this host has stopped."""
     hostvars = variables["hostvars"]
     # A variable of the play is not in hostvars, and applies to all hosts of the play.
-    is_for_play = evaluate_variable(hostvars[variables["inventory_hostname"]], "dnsmasq_state") != "absent"
+    is_for_play = (
+        evaluate_variable(evaluated_variables(hostvars, variables["inventory_hostname"]), "dnsmasq_state") != "absent"
+    )
     if dns_hosts is not None:
         candidates = [] if is_for_play else list(dns_hosts)
     else:
         known = (*choose_group(variables["groups"], None).hosts, *(host.name for host in members))
         candidates = [name for name in known if not is_for_play or name not in variables["ansible_play_hosts_all"]]
     serving = [
-        _read_address(nameserver_address, name, hostvars[name])
+        _read_address(nameserver_address, name, evaluated_variables(hostvars, name))
         for name in candidates
-        if evaluate_variable(hostvars[name], "dnsmasq_state") != "absent"
+        if evaluate_variable(evaluated_variables(hostvars, name), "dnsmasq_state") != "absent"
     ]
     addresses = [address.own or address.connection for address in serving]
     return tuple(address for address in dict.fromkeys(addresses) if parse_ip(address) and not is_loopback(address))

@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ..._ansible.compat import evaluated_variables
 from ..._ansible.dns_group import REQUESTS, DnsGroup, asks_for_dns, marker_path
 from ..._ansible.injected_facts import read_trusted_variables
 
@@ -31,7 +32,7 @@ def select_dns_hosts(
     def asks(host: str) -> bool:
         """Return whether the inventory variables of a host ask for DNS service."""
         read_trusted_variables(hostvars, host)
-        return asks_for_dns(hostvars[host])
+        return asks_for_dns(evaluated_variables(hostvars, host))
 
     in_play = {name: evaluate(name) for name in REQUESTS}
     if asks_for_dns(in_play) or any(map(asks, (*members, *group.hosts))):

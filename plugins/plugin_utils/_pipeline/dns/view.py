@@ -15,7 +15,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ....module_utils._core.branches import COPY, REPLACEMENT
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import decode
-from ..._ansible.compat import raw_variables
+from ..._ansible.compat import evaluated_variables, raw_variables
 from ..._ansible.hosts import OBSERVED, VariablesOf
 from ..._ansible.injected_facts import read_trusted_hosts, read_trusted_variables
 from ..._desired.dns_records import MISSING_FACTS, build_domain_records
@@ -86,9 +86,9 @@ def read_view(
         ),
         absent_names=tuple(name for names in absent.values() for name in names),
         desired_names={
-            host: _read_desired_names(host, hostvars[host])
+            host: _read_desired_names(host, evaluated_variables(hostvars, host))
             for host in with_records
-            if str(hostvars[host].get("etcd_bootstrap")) == "dns"
+            if str(evaluated_variables(hostvars, host).get("etcd_bootstrap")) == "dns"
         },
     )
 
@@ -107,7 +107,7 @@ def _read_desired_names(host: str, variables: Variables) -> DesiredNames:
 def _read_names(host: str, hostvars: t.Any) -> list[str]:
     """Return the names in an absent host's records, which are unknown if they need that host's facts."""
     try:
-        return list(list_desired_addresses(build_domain_records([(host, hostvars[host])])))
+        return list(list_desired_addresses(build_domain_records([(host, evaluated_variables(hostvars, host))])))
     except (AnsibleUndefinedVariable, InvalidInput):
         return []
 

@@ -66,6 +66,7 @@ OMISSIONS: dict[str, tuple[str, ...]] = {
         "etcd_bootstrap_token",
         "etcd_discovery_*",
         "etcd_former_data_dir",
+        "etcd_proxy_allow_shared_cache",
         "etcd_proxy_kind",
     ),
     "It is only used to download a release that a host lacks.": (

@@ -19,7 +19,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
-from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import digest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import FENCING_OFF_COMMENT, digest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit as unit_text
@@ -199,7 +199,10 @@ def test_variables_given_as_strings_render_the_same_unit(deployment: str, given:
 )
 def test_released_units_stay_the_same(deployment: str, settings: dict[str, t.Any], expected: str) -> None:
     """A changed unit restarts the members of existing clusters, unless the digest ignores the changed lines."""
-    lines = unit_of(deployment, **settings)
+    without_fencing = unit_of(deployment, {"etcd_fencing": False}, **settings)
+    lines = [line for line in without_fencing if line != FENCING_OFF_COMMENT.strip()]
+    assert digest("\n".join(unit_of(deployment, **settings))) == digest("\n".join(lines))
+    assert digest("\n".join(without_fencing)) == digest("\n".join(lines))
     later = [line for line in lines if line.startswith("RestartForceExitStatus=")]
     later += render_template("resume.conf", service="etcd").splitlines()
     assert digest("\n".join(lines)) == digest("\n".join(line for line in lines if line not in later))

@@ -158,7 +158,7 @@ def test_the_disk_of_the_backups_is_observed_before_a_schedule_exists(instance: 
     assert disk is not None
     assert disk.path == place.directory
     (tmp_path / "backups/etcd.log").mkdir(parents=True)
-    (tmp_path / "backups/etcd.log/piece").write_bytes(os.urandom(1 << 16))
+    (tmp_path / "backups/etcd.log/piece.gz").write_bytes(os.urandom(1 << 16))
     assert (
         observe(instance, run=no_command, connect=no_server, backup=place).internal.backup_usage.total_bytes == 1 << 16
     )

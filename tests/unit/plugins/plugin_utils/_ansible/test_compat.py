@@ -44,6 +44,8 @@ EXPECTED = {
     "flatten_terms": ["a", "b", "c"],
     "raw_variables": "{{ 6 * 7 }}",
     "task_variables": ["play", "two"],
+    "list_hosts_without_limit": ["one", "two"],
+    "evaluated_variables": "two",
     "inventory_variables": [True, True, False],
     "is_extra_variable": [True, False],
     "is_set_by_task": [True, False],
@@ -72,7 +74,7 @@ def answers(tmp_path_factory: pytest.TempPathFactory) -> dict[str, t.Any]:
     """Return what the probing plugins have found, by function."""
     directory = tmp_path_factory.mktemp("compat")
     vaulted = VaultLib([("default", VaultSecret(b"the vault password"))]).encrypt("hidden").decode()
-    hosts = "{one: {template: '{{ 6 * 7 }}'}, two: {}}"
+    hosts = "{one: {template: '{{ 6 * 7 }}'}, two: {indirect: '{{ hostvars.two.inventory_hostname }}'}}"
     files = {
         "password": "the vault password",
         "ansible.cfg": "",

@@ -32,7 +32,7 @@ from .._desired.settings.settings import (
     setting_names,
 )
 from .._desired.tls import USER_TLS_SETTINGS, is_managed
-from .._desired.variables import Connections, MemberSpec, listen_address, role_settings
+from .._desired.variables import Connections, MemberSpec, listen_address, revocation_list_path, role_settings
 from .._planner.hosts.adoption import must_move_data, separate_config_dir
 from .managed_unit import find_managed_unit, find_published_address, unit_variables
 
@@ -302,6 +302,13 @@ def _connections(environment: t.Mapping[str, str]) -> Connections:
     return Connections(tuple(scheme for scheme in ("http", "https") if scheme in clients), peers, files=True)
 
 
+def _list_managed_tls_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> list[str]:
+    """Return the settings that managed TLS provides. A user's own revocation list stays in the inventory."""
+    names = [name for name in USER_TLS_SETTINGS if not name.endswith(("-urls", "-crl-file"))]
+    has_managed_list = ServerSettings(environment).value("client-crl-file") == revocation_list_path(spec)
+    return [*names, "client-crl-file"] if has_managed_list else names
+
+
 def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> Variables:
     """Return the settings whose effective values in the environment differ from what the role derives from the spec.
 
@@ -309,7 +316,7 @@ def _differing_settings(spec: MemberSpec, environment: t.Mapping[str, str]) -> V
     """
     version = Version.parse(spec.version)
     own = role_settings(spec)
-    certificates = [name for name in USER_TLS_SETTINGS if not name.endswith("-urls")] if spec.connections.files else []
+    certificates = _list_managed_tls_settings(spec, environment) if spec.connections.files else []
     settings: Variables = {}
     # The TLS and URL settings come last, in a fixed order.
     for name in sorted(

@@ -47,6 +47,7 @@ DEFAULTS: dict[str, t.Any] = {
 PODMAN: dict[str, t.Any] = {"deployment": "podman", "release": f"gcr.io/etcd-development/etcd:v{VERSION}"}
 TLS = Connections(("https",), "https", files=True, client_trust="a" * 12, peer_trust="b" * 12)
 SCHEDULE = ObservedSchedule("etcd", 3600, 60, 7 * 86400, "/var/backups/etcd", "/var/lib/prometheus/node-exporter")
+OWN_LISTS = {"client-crl-file": "/etc/etcd/tls/revoked.crl", "peer-crl-file": "/etc/etcd/tls/peers.crl"}
 SECRETS = {
     "RESTIC_REPOSITORY": "/srv/restic",
     "RESTIC_PASSWORD": MASK,
@@ -82,6 +83,8 @@ def summary(servers: t.Sequence[ObservedServer]) -> str:
         ({}, {}),
         ({"cluster": "orders: eu"}, {"etcd_cluster_name": "orders: eu"}),
         ({"config_dir": "/etc/orders", "connections": TLS}, {"etcd_config_dir": "/etc/orders"}),
+        ({"connections": dataclasses.replace(TLS, has_revocation_list=True)}, {}),
+        ({"connections": TLS, "settings": OWN_LISTS}, {"etcd_settings": OWN_LISTS}),
         ({"fencing": True}, {"etcd_fencing": True}),
         ({"fencing": False}, {"etcd_fencing": False}),
         ({"shutdown_wait": 30}, {"etcd_shutdown_wait": 30}),

@@ -19,6 +19,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import inventory_loader, lookup_loader
 from ansible.template import Templar
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import NO_WITNESS
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 from ansible_collections.quorum.etcd.tests.integration.support import FRUGAL_GO_RUNTIME, Cluster, free_port, release
 
@@ -47,6 +48,8 @@ class Site:
         listed = self.read_json("member", "list")
         self.cluster_id = format(listed["header"]["cluster_id"], "x")
         self.member_ids = {member["name"]: format(member["ID"], "x") for member in listed["members"]}
+        client_urls = {tuple(member["clientURLs"]) for member in listed["members"]}
+        self.has_shared_client_url = len(client_urls) < len(self.member_ids)
 
     def etcdctl(self, *words: str) -> str:
         environment = {
@@ -175,7 +178,8 @@ def create_role(cell: Cell) -> None:
 def take_snapshot(cell: Cell) -> None:
     programs = str(release(cell.site.cluster.version))
     snapshot = cell.run("snapshot", path=str(cell.directory / "backups"), programs=programs)["snapshot"]
-    assert (snapshot["cluster_id"], snapshot["problem"]) == (cell.site.cluster_id, "")
+    problem = NO_WITNESS if cell.site.has_shared_client_url else ""
+    assert (snapshot["cluster_id"], snapshot["problem"]) == (cell.site.cluster_id, problem)
     assert snapshot["revision"] == cell.site.read_json("get", "/color")["header"]["revision"]
 
 

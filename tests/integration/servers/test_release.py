@@ -44,6 +44,13 @@ def install(**options: t.Any) -> dict[str, t.Any]:
     return ModuleProcess("release", options).result
 
 
+def from_mirror(version: str, dest: Path, *sources: str) -> dict[str, t.Any]:
+    """Return the options for a release from HTTP sources, which need a pinned checksum."""
+    release(version)
+    checksum = (CACHE / "mirror" / f"v{version}" / "SHA256SUMS").read_text().split()[0]
+    return {"version": version, "dest": str(dest), "sources": list(sources), "checksums": {version: {ARCH: checksum}}}
+
+
 class Handler(http.server.SimpleHTTPRequestHandler):
     """An HTTP handler that serves files, and records the requested paths."""
 
@@ -84,13 +91,11 @@ def silent() -> t.Iterator[str]:
 def test_a_release_comes_from_the_next_source_if_the_first_is_silent(
     tmp_path: Path, served: str, silent: str, version: str
 ) -> None:
-    release(version)
-    dest = tmp_path / "opt" / version
-    params = {"version": version, "dest": str(dest), "sources": [silent, served], "timeout": 3}
+    params = {**from_mirror(version, tmp_path / "opt" / version, silent, served), "timeout": 3}
     made = install(**params)
     assert made["changed"], made
     assert [(attempt["source"], attempt["ok"]) for attempt in made["attempts"]] == [(silent, False), (served, True)]
-    assert re.search(r"SHA256SUMS .* 3 s", made["attempts"][0]["reason"])
+    assert re.search(r"\.tar\.gz .* 3 s", made["attempts"][0]["reason"])
     assert set(made["binaries"]) == set(binary_names(Version.parse(version)))
     output = subprocess.run([made["binaries"]["etcd"], "--version"], check=True, capture_output=True, text=True).stdout
     assert output.startswith(f"etcd Version: {version}\n")
@@ -113,7 +118,7 @@ def test_a_release_from_a_directory_needs_the_right_checksum(tmp_path: Path, mir
 
 
 def test_concurrent_installations_download_once(tmp_path: Path, served: str) -> None:
-    options = {"version": VERSION, "dest": str(tmp_path / "opt"), "sources": [served]}
+    options = from_mirror(VERSION, tmp_path / "opt", served)
     runs = [ModuleProcess("release", options) for _number in range(3)]
     results = [run.result for run in runs]
     assert sorted(result["changed"] for result in results) == [False, False, True], results
@@ -135,7 +140,7 @@ def kill_while_there_is(pattern: str, directory: Path, params: dict[str, t.Any])
 
 @pytest.mark.parametrize("observed", [".opt.lock", ".opt.*.tmp", ".opt.*.tmp/*/*.gz", ".opt.*.tmp/*/unpacked/etcdctl"])
 def test_a_killed_installation_is_completed_by_the_next_run(tmp_path: Path, served: str, observed: str) -> None:
-    params = {"version": VERSION, "dest": str(tmp_path / "opt"), "sources": [served]}
+    params = from_mirror(VERSION, tmp_path / "opt", served)
     kill_while_there_is(observed, tmp_path, params)
     assert not (tmp_path / "opt").exists() or installed_release(str(tmp_path / "opt"))
     assert install(**params)["version"] == VERSION
@@ -147,11 +152,11 @@ def test_a_killed_installation_is_completed_by_the_next_run(tmp_path: Path, serv
 def test_a_release_in_use_is_replaced_without_harm(tmp_path: Path, served: str) -> None:
     """Another version is installed into the same directory, while a process keeps running the old binary."""
     dest = tmp_path / "opt"
-    install(version=ETCD_3_5, dest=str(dest), sources=[served])
+    install(**from_mirror(ETCD_3_5, dest, served))
     command = [str(dest / "etcd"), "gateway", "start", "--endpoints=127.0.0.1:1", "--listen-addr=127.0.0.1:0"]
     running = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:
-        result = install(version=VERSION, dest=str(dest), sources=[served])
+        result = install(**from_mirror(VERSION, dest, served))
         assert result["changed"], result
         assert running.poll() is None
     finally:

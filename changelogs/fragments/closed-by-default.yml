@@ -5,11 +5,12 @@ breaking_changes:
     them, or to ``false`` to keep the previous behaviour.
   - etcd role - a new cluster whose peers would listen on the network without TLS is refused (``peer-port-open``) unless
     ``etcd_tls`` is ``false``. An ``http`` URL in ``etcd_settings``, or certificates only for clients, opened the peer
-    port without notice. Set ``etcd_tls`` to ``false`` to keep the previous behaviour. Existing clusters keep their mode.
+    port without notice. Set ``etcd_tls`` to ``false`` to keep the previous behaviour. Existing clusters keep their
+    mode.
   - etcd role - the finding ``open-to-anyone`` also reports a peer port that needs no certificate, even with
     authentication, and then fails ``etcd_status_fail``. Enable TLS, or add the code to ``etcd_accepted_findings``.
-  - etcd role - ``etcd_proxy_kind=grpc-proxy`` is refused with authentication (``proxy-shares-cache``), because the proxy
-    answers all users from one cache. Use ``gateway``, or set ``etcd_proxy_allow_shared_cache`` to keep the proxy.
+  - etcd role - ``etcd_proxy_kind=grpc-proxy`` is refused with authentication (``proxy-shares-cache``), because the
+    proxy answers all users from one cache. Use ``gateway``, or set ``etcd_proxy_allow_shared_cache`` to keep the proxy.
   - proxy role and module - a gRPC proxy with ``proxy_client_cert`` must have ``proxy_server_cert`` and
     ``proxy_server_ca_path``, because every local user could use its certificate. A gRPC proxy is also refused if its
     members have authentication, and a new gRPC proxy if no member answers. To keep the previous behaviour, set
@@ -26,8 +27,8 @@ security_fixes:
 minor_changes:
   - auth, role, user - warn that open watches continue if a change takes read access away.
   - status - list the users that ``etcd_users`` does not have, also in ``unlisted_users``.
-  - status - the finding ``backup-metrics-missing`` reports a host without ``etcd_backup_metrics_dir`` if another member's
-    host has that directory. Install node_exporter there, or add the code to ``etcd_accepted_findings``.
+  - status - the finding ``backup-metrics-missing`` reports a host without ``etcd_backup_metrics_dir`` if another
+    member's host has that directory. Install node_exporter there, or add the code to ``etcd_accepted_findings``.
 bugfixes:
   - etcd role - a plan that changes the members names the new endpoints, even if no client is connected to a member that
     leaves.

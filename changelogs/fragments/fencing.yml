@@ -2,8 +2,9 @@
 breaking_changes:
   - etcd - without ``etcd_fencing``, members now have fencing on proof. A member stops, or does not start, if it finds a
     newer restore of its cluster, and only a run completes a failed restore. The first run turns this on without a
-    restart, and adds one Python process to each host. A Procfile and etcd 3.4 stay without fencing. To keep the previous
-    behaviour, set ``etcd_fencing`` to ``false``. The value ``true`` and data centers keep their stricter rules.
+    restart, and adds one Python process to each host. A Procfile and etcd 3.4 stay without fencing. To keep the
+    previous behaviour, set ``etcd_fencing`` to ``false``. The value ``true`` and data centers keep their stricter
+    rules.
 bugfixes:
   - status - no longer advise repeating a failed restore that a later restore has replaced, which lost the later writes.
     The new finding ``restore-replaced`` names the members to replace.

@@ -1217,8 +1217,8 @@ Versions:
 
   version-change-needs-snapshot:
     page: |
-      A [change of the minor version](../guides/upgrades.md#the-snapshot-before-the-change) begins with a snapshot, which
-      needs a quorum and a member that the collection manages.
+      A [change of the minor version](../guides/upgrades.md#the-snapshot-before-the-change) begins with a snapshot,
+      which needs a quorum and a member that the collection manages.
     no-quorum:
       reason: the minor version changes, but the cluster has no quorum for the snapshot that comes first
       remedy: >-

@@ -845,8 +845,8 @@ argument_specs:
         description:
           - The maximum time that a machine delays its shutdown until all other voting members are healthy, in
             seconds. V(0) disables the delay.
-          - If authentication is enabled, the host needs scheduled backups (O(etcd_backup_every)), because it only stores
-            credentials for them.
+          - If authentication is enabled, the host needs scheduled backups (O(etcd_backup_every)), because it only
+            stores credentials for them.
         type: int
         default: 0
   backup:

@@ -8,3 +8,6 @@ breaking_changes:
   - etcd role - ``quorum.etcd.site`` refuses ``etcd_backup_restic`` without ``etcd_backup_every``, which scheduled no
     backups. To upload backups, set ``etcd_backup_every`` to an interval. To keep the previous behaviour, set it to
     ``off``. Restores and Procfiles are not affected.
+security_fixes:
+  - etcd role, backup_schedule - write ``backup.json``, the units of the backups and their link to Python again if
+    another user can change them, because root's backups rely on these files.

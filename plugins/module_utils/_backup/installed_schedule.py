@@ -36,7 +36,7 @@ from .._core.model import RunCommand
 from .._deployment.host_tool.installer import HostTool, is_stable_interpreter
 from .._machine.files import modification_time, read_text
 from .._machine.systemd.properties import show_unit
-from .._machine.trust import find_untrusted
+from .._machine.trust import find_untrusted, is_changeable_by_others
 
 # The Python files that earlier releases installed instead of the host tool.
 _LEGACY_SCRIPTS = (
@@ -55,6 +55,11 @@ def read_config(config_dir: str) -> BackupConfig:
 def is_managed_unit(unit_path: str) -> bool:
     """Return whether the unit file starts with the header that any release of this collection writes."""
     return read_text(unit_path).startswith(_MANAGED)
+
+
+def _is_untrusted(path: str) -> bool:
+    """Return whether this process is root, and another user can change a file that root's units rely on."""
+    return os.geteuid() == 0 and is_changeable_by_others(path)
 
 
 class InstalledSchedule:
@@ -104,12 +109,17 @@ class InstalledSchedule:
 
         :param desired_digests: the result of ``compute_digests`` for the desired files.
         """
+        differences = compare_digests(compute_digests(self._read_files()), desired_digests)
         return (
-            *compare_digests(compute_digests(self._read_files()), desired_digests),
+            *dict.fromkeys((*differences, *self._list_untrusted_kinds())),
             *([] if self._is_running else [STOPPED]),
             *([HOST_TOOL] if self._is_outdated() else []),
             *([SECRETS_EXPOSED] if self._are_secrets_exposed() else []),
         )
+
+    def _list_untrusted_kinds(self) -> list[str]:
+        """Return the kinds of the files without secrets that must be written again, because others can change them."""
+        return [kind for kind, path in self._paths.items() if kind != "environment" and _is_untrusted(path)]
 
     def _are_secrets_exposed(self) -> bool:
         """Return whether the owner or the mode of ``backup.env`` gives another user access."""
@@ -162,9 +172,9 @@ class InstalledSchedule:
 
     @property
     def _has_python(self) -> bool:
-        """Whether ``CONFIG/python`` links to an existing interpreter other than a versioned alias of ``python3``."""
+        """Whether ``CONFIG/python`` is root's link to an interpreter other than a versioned alias of ``python3``."""
         python = os.readlink(self._python) if os.path.islink(self._python) else ""
-        return is_stable_interpreter(python)
+        return is_stable_interpreter(python) and not _is_untrusted(self._python)
 
     def has_failed(self) -> bool:
         """Return whether the last scheduled snapshot has failed, according to systemd."""

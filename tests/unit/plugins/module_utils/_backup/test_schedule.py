@@ -455,6 +455,16 @@ def test_certificate_metrics_are_updated_if_the_instance_has_a_timer(installed: 
     assert not list(tmp_path.glob("*.prom")), "the instance has no certificates any more"
 
 
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root has privileges to protect")
+@pytest.mark.parametrize("name", ["backup.json", "python", "etc/systemd/system/etcd-backup.service"])
+def test_a_file_of_another_user_is_written_again(installed: Schedule, tmp_path: Path, name: str) -> None:
+    installed.write(FILES, check_mode=False)
+    os.lchown(tmp_path / name, 65534, 0)
+    assert installed.write(FILES, check_mode=False)
+    assert (tmp_path / name).lstat().st_uid == 0
+    assert not installed.write(FILES, check_mode=False)
+
+
 @pytest.mark.parametrize("damage", ["missing link", "other target", "killed before the rename", "writable directory"])
 def test_the_link_to_the_host_tool_is_repaired(tmp_path: Path, systemd: FakeSystemd, damage: str) -> None:
     config_dir = tmp_path / "etcd"

@@ -180,7 +180,9 @@ def test_no_output_journal_or_leftover_file_has_a_secret(cluster: Cluster) -> No
             assert not [secret for secret in secrets if secret in text], path
     search = (
         "cat >/dev/shm/secrets; journalctl | grep -aFf /dev/shm/secrets;"
-        " grep -rlaFf /dev/shm/secrets --exclude-dir=tls /etc /opt/etcd /root /run /tmp /var"
+        " grep -rlaFf /dev/shm/secrets --exclude-dir=tls --exclude=backup.env /etc /opt/etcd /root /run /tmp /var"
     )
     for host in cluster.hosts.values():
         assert not host.run(search, given="\n".join(secrets), check=False), host
+        # The daily snapshot needs the login, so only root may read it.
+        assert not host.run("find /etc -name backup.env '(' ! -user root -o -perm /077 ')'"), host

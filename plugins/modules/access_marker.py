@@ -43,7 +43,7 @@ options:
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
-  - module: quorum.etcd.users
+  - module: quorum.etcd.auth
 """
 
 EXAMPLES = r"""

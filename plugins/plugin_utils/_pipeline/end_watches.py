@@ -14,15 +14,13 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members, tolerates_restart
-from ...module_utils._core.model import decode
 from .._desired.spec_fields import cluster_values
 from .._planner.clients.open_watches import ENDS_WATCHES, find_missed_marker
 from .._planner.plan import CONVERGE, HostPlan, Plan
 from .._planner.planned_changes import PlannedChange
 from .changes.planned_work import MARKER, PlanRecord
 from .plan_users import find_accounts, may_reduce_read_access, with_planned_users
-from .split_by_host import Cluster, is_install_only
-from .turn.reports import PLANS
+from .split_by_host import Cluster
 
 _NEW_CLUSTER_KINDS = ("bootstrap", "resume")
 _NEEDS_DOWNTIME = (
@@ -31,19 +29,25 @@ _NEEDS_DOWNTIME = (
 
 
 def with_users_and_markers(
-    hosts: t.Sequence[HostPlan], cluster: Cluster, cluster_plan: Plan, variables: t.Mapping[str, t.Any], now: float
+    hosts: t.Sequence[HostPlan],
+    cluster: Cluster,
+    cluster_plan: Plan,
+    records: t.Mapping[str, PlanRecord],
+    now: float,
+    *,
+    install_only: bool,
 ) -> list[HostPlan]:
     """Return the hosts' plans with only the users that change, and with the markers that the members need.
 
-    :param variables: the task's variables, which have the run's earlier plans.
+    :param records: by cluster name, the record of the run's previous plan.
     :param now: the controller's Unix time.
     """
-    earlier = _read_earlier_record(cluster, variables)
+    earlier = records.get(cluster.name, PlanRecord()) if cluster.round else PlanRecord()
     if any(work.stage == MARKER for work in earlier.work_before_next_plan):  # the run has changed the users already
         return [dataclasses.replace(host, users=False, user_names=()) for host in hosts]
     hosts = with_planned_users(hosts, cluster, cluster_plan)
     is_new = (earlier.kind or cluster_plan.kind) in _NEW_CLUSTER_KINDS
-    if is_new or cluster.operation != CONVERGE or is_install_only(variables):
+    if is_new or cluster.operation != CONVERGE or install_only:
         return list(hosts)
     if any(host.again for host in hosts) and find_accounts(cluster, cluster_plan) is None:
         return list(hosts)  # the next plan decides, because it can read the users
@@ -55,11 +59,6 @@ def with_users_and_markers(
     return [
         dataclasses.replace(host, access_marker=markers.get(host.desired.host, {}), ends_watches=True) for host in hosts
     ]
-
-
-def _read_earlier_record(cluster: Cluster, variables: t.Mapping[str, t.Any]) -> PlanRecord:
-    records = variables.get(PLANS, {}).get("records", {}) if cluster.round else {}
-    return decode(PlanRecord, records.get(cluster.name, {}))
 
 
 def _make_marker(cluster: Cluster, now: float) -> dict[str, t.Any]:

@@ -362,7 +362,9 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         hosts = list(map(without_turns, hosts))
     elif run.operation != CONVERGE and not cluster.round:
         hosts = list(map(without_users_and_schedule, hosts))  # left to the later rounds
-    hosts = with_users_and_markers(hosts, cluster, cluster_plan, run.variables, now.timestamp())
+    hosts = with_users_and_markers(
+        hosts, cluster, cluster_plan, run.records, now.timestamp(), install_only=install_only
+    )
     hosts = with_undone_work(hosts, cluster, cluster_plan, secured)
     hosts, proxy_changes = plan_proxies(hosts, cluster.observed, run.render_proxy_unit)
     cas = DesiredCas(secured.trusts, now if run.check_mode else None)

@@ -46,7 +46,7 @@ class Storage:
     backup_usage: BackupUsage = dataclasses.field(default_factory=BackupUsage)
 
 
-class Demand(t.NamedTuple):
+class ContentDemand(t.NamedTuple):
     """The free space that ``content``, which is the database or the WAL, needs on a disk."""
 
     content: str
@@ -73,15 +73,15 @@ def count_wal_surplus_bytes(storage: Storage, device: str) -> int:
     return min(max(storage.wal_bytes - usual_bytes, 0), _WAL_FILE_BYTES)
 
 
-def group_demands_by_device(storage: Storage) -> t.Iterable[list[Demand]]:
+def group_demands_by_device(storage: Storage) -> t.Iterable[list[ContentDemand]]:
     """Return the demands on each known file system."""
-    devices: dict[str, list[Demand]] = {}
+    devices: dict[str, list[ContentDemand]] = {}
     for content, disk, needed_bytes in (
         ("the database", storage.data, _bytes_for_database(storage)),
         ("the WAL", storage.wal, _bytes_for_wal(storage)),
     ):
         if disk is not None:
-            devices.setdefault(disk.device, []).append(Demand(content, disk, needed_bytes))
+            devices.setdefault(disk.device, []).append(ContentDemand(content, disk, needed_bytes))
     return devices.values()
 
 

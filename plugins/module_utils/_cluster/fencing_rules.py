@@ -279,9 +279,8 @@ def _reason_to_doubt(member: LocalMember, answers: t.Sequence[Answer]) -> str:
                 return _describe_takeover(answer)
             if answer.has_served and is_successor(member.cluster_id, answer.cluster_id):
                 return f"{answer.peer} is in cluster {answer.cluster_id}, which has replaced this cluster"
-        elif (
-            member.is_strict and member.has_served
-        ):  # during a restore, other members still run with their previous data
+        # During a restore, other members still run with their previous data.
+        elif member.is_strict and member.has_served:
             return f"{_describe_stranger(answer)}, so a restored cluster may have taken over"
     return ""
 

@@ -622,10 +622,8 @@ def _upload(config: BackupConfig, repository: Restic, programs: Binaries, seen: 
     # The metrics report the modification time of this file.
     write_atomically(os.path.join(directory, _STORED_MARKER_PREFIX + chain.member_id), "", 0o644)
     unread = f"The repository is neither checked nor pruned, because {listing.unread}." if listing.unread else ""
-    uploader, expired_before = (
-        Uploader(chain.member_id, seen.ids[0]),
-        read_clock(config).find_time_before(config.keep_seconds),
-    )
+    uploader = Uploader(chain.member_id, seen.ids[0])
+    expired_before = read_clock(config).find_time_before(config.keep_seconds)
     unpruned = prune_logs_if_due(repository, listing, uploader, expired_before, note, config)
     return "\n".join(filter(None, (message, unread, unpruned)))
 

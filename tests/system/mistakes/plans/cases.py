@@ -149,7 +149,6 @@ _PATHS = (
 _VERSIONS = (
     Case("etcd_version", {"etcd_version": ETCD_3_7, "etcd_release_sources": ["{{ mirror }}/"]}),
     Case("downgrade-without-consent", restores_example=True, expected=Expected.REFUSAL),
-    Case("etcd_allow_lockout", extra_variables={"etcd_allow_lockout": True}),
     Case("etcd_allow_downgrade", extra_variables={"etcd_allow_downgrade": True}),
 )
 
@@ -322,6 +321,7 @@ _WITHOUT_EFFECT = (
         "how-to-change",
         etcd_accepted_findings=["disk-slow"],
         etcd_allow_downtime=True,
+        etcd_allow_lockout=True,
         etcd_gate_timeout=30,
         etcd_image_registries={"registry.example.test": {"insecure": True}},
         etcd_image_timeout=30,

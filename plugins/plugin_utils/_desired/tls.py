@@ -27,6 +27,7 @@ from .variables import (
     ObservedHosts,
     Specs,
     accepts_any_source,
+    certificate_directory,
     connect_options,
 )
 
@@ -106,7 +107,7 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
     environments = {spec.host: server_environment(observed[spec.host]) for spec in specs}
     running = {host: environment for host, environment in environments.items() if environment}
     any_source = _needs_any_source(specs, observed, running)
-    managed = [spec.host for spec in specs if is_managed(spec, environments[spec.host])]
+    managed = [spec.host for spec in specs if _presents_managed_certificates(spec, environments[spec.host])]
     mode = _choose_mode(specs, observed, running, managed)
     if mode == NONE:
         secure = [host for host in managed if ServerSettings(running[host]).listens_with_https(PEER_SIDE)]
@@ -133,6 +134,17 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
         ),
         any_source=any_source,
     )
+
+
+def _presents_managed_certificates(spec: MemberSpec, environment: t.Mapping[str, str]) -> bool:
+    """Return whether a server has the collection's certificates, even if it trusts another file of peer CAs.
+
+    Versions up to 1.6.0 let ``etcd_settings`` replace that file, by which ``is_managed`` recognizes a server.
+    """
+    if is_managed(spec, environment):
+        return True
+    managed_path = f"{certificate_directory(spec.config_dir)}/server.crt"
+    return ServerSettings(environment).value("cert-file") == managed_path and "cert-file" not in spec.settings
 
 
 def _needs_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]]) -> bool:

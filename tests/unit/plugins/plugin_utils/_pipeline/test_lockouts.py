@@ -110,6 +110,22 @@ def test_a_new_cluster_gets_no_harmful_setting(settings: Values, tls: str) -> No
     assert_refused(cluster_of(blank_host(), tls=tls, settings=settings), *settings)
 
 
+@pytest.mark.parametrize("names", [["peer-trusted-ca-file"], ["peer-trusted-ca-file", "trusted-ca-file"]], ids=str)
+def test_a_member_with_its_own_peer_ca_file_does_not_lose_tls(names: list[str]) -> None:
+    """Version 1.6.0 gave a running member this setting if ``etcd_tls`` was not set."""
+    settings = dict.fromkeys(names, "/pki/ca.crt")
+    existing = member(settings=settings)
+    assert_refused(cluster_of(existing, settings=settings), "peer-trusted-ca-file")
+    repaired = prepare(cluster_of(existing)).change
+    assert (repaired.mode, repaired.peers, repaired.files) == ("true", "https", True)
+
+
+def test_own_certificates_at_the_paths_of_the_collection_stay_unmanaged() -> None:
+    settings = {**OWN, "cert-file": "/etc/etcd/tls/server.crt", "peer-cert-file": "/etc/etcd/tls/peer.crt"}
+    cluster = cluster_of(member(tls="false", settings=settings), settings=settings)
+    assert not next_change(cluster.specs, cluster.observed).files
+
+
 def test_a_kept_setting_admits_no_other_setting_or_value() -> None:
     settings = {"trusted-ca-file": "/pki/ca.crt"}
     existing = member(settings=settings)

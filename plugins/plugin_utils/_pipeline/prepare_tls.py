@@ -23,6 +23,7 @@ from .._controller_state.tls.advice import (
     advise_on_changed_files,
     advise_on_rotation,
     describe_plaintext_keys,
+    preview_key_protection,
     warn_of_ci_job,
 )
 from .._controller_state.tls.cipher_suites import list_cipher_suite_faults
@@ -217,9 +218,9 @@ def advise_on_cas(
         return CaAdvice()
     writes_cas = secured.writes_cas or cluster.has_copied_cas
     notes = warn_of_ci_job(directory, os.environ) if writes_cas and not cluster.round else []
-    if check_mode:
-        return CaAdvice(notes)
     serves_tls = any("https" in spec.connections.clients for spec in secured.specs)
+    if check_mode:
+        return CaAdvice([*notes, *preview_key_protection(directory)] if serves_tls else notes)
     encrypts_keys = serves_tls and directory.is_kept and directory.has_keys_to_encrypt()
     changes_files = writes_cas or encrypts_keys or list_unrecorded_revocations(cluster, directory)
     return CaAdvice(

@@ -35,6 +35,21 @@ def describe_plaintext_keys(directory: Directory) -> str:
     )
 
 
+def preview_key_protection(directory: Directory) -> list[str]:
+    """Return the notes of a dry run about the CA keys that a real run would encrypt, or keep out of git."""
+    if not directory.is_kept:
+        return []
+    if directory.has_keys_to_encrypt():
+        return [f"the keys in {directory.path} are in clear text, and will be encrypted with the vault password"]
+    if directory.has_keys_to_ignore():
+        note = (
+            f"the keys in {directory.path} are not encrypted, so git will ignore them. New clones will lack these "
+            "keys, unless you have already committed them"
+        )
+        return [note]
+    return []
+
+
 def warn_of_ci_job(directory: Directory, environment: t.Mapping[str, str]) -> list[str]:
     """Return a warning if a run that changes the CA directory is a CI job."""
     if all(is_off(environment.get(name)) for name in _CI_VARIABLES):

@@ -316,6 +316,11 @@ class Directory:
     def _is_encrypted(self, name: str) -> bool:
         return is_vault_data(self._read_bytes(name) or b"")
 
+    def has_keys_to_ignore(self) -> bool:
+        """Return whether the directory has plaintext CA keys that its ``.gitignore`` lacks."""
+        patterns = (self.read(GITIGNORE) or "").splitlines()
+        return self.has_plaintext_keys() and not set(self._gitignore_for_keys().splitlines()) <= set(patterns)
+
     def ignore_plaintext_keys(self) -> bool:
         """Make git ignore exactly the CA keys that are not encrypted, and return whether it ignores further keys.
 

@@ -58,7 +58,7 @@ def list_backup_changes(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> t.Iter
     for spec in changing:
         installed = cluster.observed[spec.host].schedule
         if installed is None:
-            differences = [_Difference("backups-start", f"start, {_summarize(_describe_desired_schedule(spec))}")]
+            differences = [_describe_start(spec)]
         elif not takes_backups(spec, cluster.observed[spec.host]):
             differences = [_describe_end(spec, cluster.observed[spec.host], installed)]
         else:
@@ -117,6 +117,14 @@ def _summarize(schedule: ObservedSchedule) -> str:
     return f"every {format_duration(schedule.every)}, kept for {format_duration(schedule.keep)} in {places}, {archive}"
 
 
+def _describe_start(spec: MemberSpec) -> _Difference:
+    desired = _describe_desired_schedule(spec)
+    description = f"start, {_summarize(desired)}"
+    if LOGIN_PASSWORD in desired.variables:
+        description += f"; the password of {spec.auth_user} is stored in {_environment_path(spec)}"
+    return _Difference("backups-start", description)
+
+
 def _describe_end(spec: MemberSpec, observed: ObservedHost, installed: ObservedSchedule) -> _Difference:
     if spec.stands_by and spec.backup_every != "":
         return _Difference("backups-end", "end, because a standby member takes no backups")
@@ -138,7 +146,7 @@ def _describe_update(
     """
     desired, found = _describe_desired_schedule(spec), installed.differences or ()
     if not installed.every:  # backup.json is missing or damaged, so the previous settings are unknown
-        differences = [_Difference("backups-start", f"start, {_summarize(desired)}")]
+        differences = [_describe_start(spec)]
     else:
         differences = [
             *_compare_kinds(installed, desired),

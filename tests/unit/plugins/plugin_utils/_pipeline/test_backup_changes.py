@@ -220,6 +220,13 @@ def test_the_default_schedule_has_neither_a_wal_archive_nor_a_repository(
     assert codes(host.plan(backup_every="")) == ["backups-end!"]
 
 
+@pytest.mark.parametrize("user", ["root", ""])
+@pytest.mark.parametrize("every", [None, "1h"])
+def test_a_new_schedule_says_whether_it_stores_the_password(tmp_path: Path, every: str | None, user: str) -> None:
+    (start,) = Host(tmp_path).plan(backup_every=every, auth_user=user)
+    assert ("backup.env" in start.description) == bool(user)
+
+
 def test_a_shorter_retention_counts_the_snapshots_that_it_deletes(host: Host) -> None:
     directory, now = host.root / "backups", time.time()
     directory.mkdir()

@@ -48,9 +48,16 @@ def test_keys_are_ignored_even_if_the_run_ends_while_it_writes_them(
 def test_a_run_protects_the_keys_of_an_earlier_release_and_says_so_once(tmp_path: Path) -> None:
     plan_new_cluster(tmp_path)
     (tmp_path / ".gitignore").write_text("operator.*\netcdctl.env\n.new*\n")
-    plan_new_cluster(tmp_path, check_mode=True)
+    assert mentions(plan_new_cluster(tmp_path, check_mode=True).text, "git", "clones")
     assert list_keys_for_git(tmp_path) == ["ca.key", "peer-ca.key"]
     assert ["Git ignores" in " ".join(plan_new_cluster(tmp_path).text.split()) for _run in range(2)] == [True, False]
+    assert list_keys_for_git(tmp_path) == []
+
+
+def test_a_dry_run_announces_only_the_encryption_of_ignored_keys(tmp_path: Path) -> None:
+    plan_new_cluster(tmp_path)
+    assert not mentions(plan_new_cluster(tmp_path, check_mode=True).text, "encrypted")
+    assert mentions(plan_new_cluster(tmp_path, VAULT, check_mode=True).text, "encrypted", "vault")
     assert list_keys_for_git(tmp_path) == []
 
 

@@ -19,6 +19,7 @@ from .schedule import Schedule
 from .snapshot.binaries import Binaries
 from .snapshot.files import SnapshotError
 from .snapshot.repository import check_new_variables
+from .snapshot.restic_program import is_repository_configured
 from .snapshot.scheduled import scheduled_binaries
 
 
@@ -34,6 +35,8 @@ def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, c
         return ""
     config, secrets = BackupConfig.parse(files["config"], schedule.config_dir), parse(files["environment"])
     require_responsive([config.directory])
+    if check_mode and not is_repository_configured(secrets):
+        return ""  # a dry run must not copy the binaries out of a container image without need
     programs = Binaries("/nowhere")
     with contextlib.suppress(SnapshotError):  # check mode has installed no binaries
         present = scheduled_binaries(config)

@@ -144,6 +144,19 @@ def test_a_wrong_password_of_the_repository_is_seen_with_the_variables(
     assert find_repository_problem(schedule, files, check_mode=False) == ""
 
 
+def test_a_dry_run_without_a_repository_copies_nothing_from_the_image(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("PATH", str(tmp_path))
+    (tmp_path / "container.env").write_text("QUORUM_IMAGE_ID=sha256:1\n")
+    config = BackupConfig("etcd", "etcd", str(tmp_path), str(tmp_path), str(tmp_path))
+    files = {**FILES, "config": config.render(), "environment": 'ETCDCTL_USER="root"\n'}
+    schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))
+    before = sorted(tmp_path.iterdir())
+    assert find_repository_problem(schedule, files, check_mode=True) == ""
+    assert sorted(tmp_path.iterdir()) == before
+
+
 def test_the_timer_runs_the_interpreter_of_the_modules(tmp_path: Path) -> None:
     """The host's python3 may be too old. An interpreter that an upgrade of the host has removed is replaced."""
     schedule = Schedule("etcd", str(tmp_path), FakeSystemd(tmp_path), root=str(tmp_path))

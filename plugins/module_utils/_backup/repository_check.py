@@ -10,17 +10,16 @@ This is separate from ``schedule``, so that the modules of every run do not have
 from __future__ import annotations
 
 import contextlib
+import os
 import typing as t
 
 from .._core.backup_config import BackupConfig
+from .._core.backup_schedule import repository_location
 from .._core.settings.envfile import parse
 from .._machine.unresponsive import require_responsive
 from .schedule import Schedule
-from .snapshot.binaries import Binaries
 from .snapshot.files import SnapshotError
-from .snapshot.repository import check_new_variables
-from .snapshot.restic_program import is_repository_configured
-from .snapshot.scheduled import scheduled_binaries
+from .snapshot.stored_note import schedule_note_path
 
 
 def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, check_mode: bool) -> str:
@@ -35,8 +34,20 @@ def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, c
         return ""
     config, secrets = BackupConfig.parse(files["config"], schedule.config_dir), parse(files["environment"])
     require_responsive([config.directory])
-    if check_mode and not is_repository_configured(secrets):
-        return ""  # a dry run must not copy the binaries out of a container image without need
+    has_earlier_outcome = schedule.has_files or os.path.exists(schedule_note_path(config))
+    # The test copies the binaries out of a container image, which a dry run must not do without need.
+    if not repository_location(secrets) and (check_mode or not has_earlier_outcome):
+        return ""
+    return _test_variables(config, secrets, check_mode=check_mode)
+
+
+def _test_variables(config: BackupConfig, secrets: t.Mapping[str, str], *, check_mode: bool) -> str:
+    """Test the variables of restic with the instance's binaries, and replace the outcome of an earlier test."""
+    # Imported late: the default schedule of a new member needs no code for restic or snapshots.
+    from .snapshot.binaries import Binaries
+    from .snapshot.repository import check_new_variables
+    from .snapshot.scheduled import scheduled_binaries
+
     programs = Binaries("/nowhere")
     with contextlib.suppress(SnapshotError):  # check mode has installed no binaries
         present = scheduled_binaries(config)

@@ -19,11 +19,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.repository_check import find_repository_problem
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import (
-    Schedule,
-    update_certificate_metrics,
-    write_snapshot_metrics,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.schedule import Schedule, write_snapshot_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import write_gauges, write_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
@@ -456,16 +452,6 @@ def test_the_mode_of_the_secrets_is_corrected_without_a_restart(
     (action,) = installed.write(FILES, check_mode=check_mode)
     assert str(secrets) in action
     assert stat.S_IMODE(secrets.stat().st_mode) == mode
-
-
-def test_certificate_metrics_are_updated_if_the_instance_has_a_timer(installed: Schedule, tmp_path: Path) -> None:
-    write_gauges(
-        BackupConfig(cluster="a", metrics_dir=str(tmp_path)), "certificate", {"expiration_timestamp_seconds": 5}
-    )
-    update_certificate_metrics(str(tmp_path / "other instance"))
-    assert list(tmp_path.glob("*.prom"))
-    update_certificate_metrics(str(tmp_path))
-    assert not list(tmp_path.glob("*.prom")), "the instance has no certificates any more"
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root has privileges to protect")

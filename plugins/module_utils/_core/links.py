@@ -83,7 +83,8 @@ def link_remedy(fault: str) -> str:
             "Add the name to DNS or to /etc/hosts so that all members resolve it, or correct etcd_address, "
             "etcd_bootstrap or etcd_dns_domain. If the name is in DNS, correct /etc/resolv.conf on the host that "
             "cannot resolve it. With dnsmasq_manage_resolv_conf, quorum.etcd.site does that unless --limit excludes "
-            "the host."
+            "the host. A running container keeps its copy of that file, so then restart its unit with systemctl, on "
+            "one host at a time."
         )
     if fault == WRONG_SCHEME:
         return (

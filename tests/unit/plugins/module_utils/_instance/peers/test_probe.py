@@ -201,6 +201,15 @@ def test_remedy_for_a_name_that_a_bridged_container_lacks(monkeypatch: pytest.Mo
         )
 
 
+def test_remedy_for_a_container_with_an_outdated_resolv_conf(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(process_module, "in_container", lambda _pid: True)
+    monkeypatch.setattr(process_module, "has_own_network", lambda _pid: False)
+    monkeypatch.setattr(viewpoint, "_read_container_file", lambda _pid, _name: b"")
+    link = Probe(Viewpoint(lambda _args, **_options: (2, "", ""), os.getpid())).url("http://stale.test:2380")
+    assert link is not None
+    assert all(word in link.remedy for word in ("resolv.conf", "container", "systemctl"))
+
+
 def test_the_survey_lists_the_sources_of_the_servers_incoming_connections() -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         address = server.getsockname()

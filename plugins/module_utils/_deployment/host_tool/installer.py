@@ -14,6 +14,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import dataclasses
+import functools
 import hashlib
 import io
 import os
@@ -21,7 +22,7 @@ import typing as t
 import zipfile
 import zlib
 
-from ..._machine.files import list_directory, remove_file, write_atomically
+from ..._machine.files import list_directory, read_bytes, remove_file, write_atomically
 from ..._machine.locks import directory_lock
 from ..._machine.service_user import make_public_directory
 from ..._machine.trust import find_untrusted, reclaim_directory
@@ -59,10 +60,11 @@ def compute_checksum(entries: t.Mapping[str, bytes]) -> str:
     return digest.hexdigest()
 
 
-def read_identity(archive: str | t.BinaryIO) -> ToolIdentity | None:
-    """Return the version and checksum of a host tool's zip (a path or stream), or ``None`` if missing or damaged."""
+@functools.lru_cache(maxsize=2)  # fencing and the backups both ask for the installed and the desired tool
+def read_identity(archive: bytes) -> ToolIdentity | None:
+    """Return the version and checksum of a host tool's zip, or ``None`` if the zip is damaged."""
     try:
-        with zipfile.ZipFile(archive) as opened:
+        with zipfile.ZipFile(io.BytesIO(archive)) as opened:
             entries = {name: opened.read(name) for name in opened.namelist()}
         return ToolIdentity(int(entries[VERSION_ENTRY]), compute_checksum(entries))
     except (OSError, EOFError, KeyError, ValueError, NotImplementedError, zipfile.BadZipFile, zlib.error):
@@ -91,12 +93,14 @@ class HostTool:
 
     def read_installed(self) -> ToolIdentity | None:
         """Return the identity of the installed tool, or ``None`` if it is missing, damaged or untrusted."""
-        return None if find_untrusted(self.path) else read_identity(self.path)
+        with contextlib.suppress(OSError):
+            return None if find_untrusted(self.path) else read_identity(read_bytes(self.path))
+        return None
 
     def is_current(self) -> bool:
         """Return whether the host has an intact, trusted tool that is the desired tool or has a higher version."""
         installed = self.read_installed()
-        desired = read_identity(io.BytesIO(self._archive)) or ToolIdentity(VERSION, self._checksum)
+        desired = read_identity(self._archive) or ToolIdentity(VERSION, self._checksum)
         return installed is not None and installed.satisfies(desired)
 
     def install(self, service_user: str) -> None:

@@ -89,7 +89,7 @@ def test_the_checksum_does_not_depend_on_the_compression() -> None:
     with zipfile.ZipFile(stream, "w", zipfile.ZIP_STORED) as archive:
         for name, content in collect_entries().items():
             archive.writestr(name, content)
-    identity = read_identity(stream)
+    identity = read_identity(stream.getvalue())
     assert identity is not None
     assert (identity.version, identity.checksum) == (VERSION, tool_checksum())
 

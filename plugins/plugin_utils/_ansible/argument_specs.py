@@ -13,14 +13,14 @@ from pathlib import Path
 
 from ansible.module_utils.common.yaml import yaml_load
 
-_ROLES = Path(__file__).parents[3] / "roles"
+_ROLES = Path(__file__).resolve().parents[3] / "roles"
 
 Options = t.Mapping[str, t.Mapping[str, t.Any]]
 
 
 def read_main_options(role_path: str) -> Options:
     """Return the options of the entry point ``main`` of the role in a directory."""
-    return _read_entry_points(role_path)["main"]
+    return _read_entry_points(os.path.realpath(role_path))["main"]
 
 
 def list_role_variables(role: str) -> frozenset[str]:

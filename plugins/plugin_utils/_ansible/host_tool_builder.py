@@ -10,6 +10,7 @@ import ast
 import base64
 import functools
 import io
+import os
 import posixpath
 import typing as t
 import zipfile
@@ -27,10 +28,11 @@ _MAIN = f"import sys\n\nfrom {_PACKAGE}._host_tool.main import main\n\nsys.exit(
 def collect_entries() -> dict[str, bytes]:
     """Return the contents of all files of the host tool by archive path, found by following relative imports."""
     sources: dict[str, str] = {}
+    existing = {os.path.relpath(path, _SOURCES) for path in _SOURCES.rglob("*.py")}
     waiting = [_ENTRY_POINT]
     while waiting:
         name = waiting.pop()
-        if name not in sources and (_SOURCES / name).is_file():
+        if name not in sources and name in existing:
             sources[name] = (_SOURCES / name).read_text(encoding="utf-8")
             waiting += _find_imports(name, sources[name])
     packages = {str(parent / "__init__.py"): "" for name in sources for parent in PurePosixPath(name).parents}

@@ -189,7 +189,6 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.repository_check import find_repository_problem
 from ..module_utils._backup.schedule import Schedule, diff_text
-from ..module_utils._backup.snapshot.binaries import require_trusted_binary
 from ..module_utils._backup.unmanaged_certificates import with_certificate_paths
 from ..module_utils._core.backup_config import BackupConfig
 from ..module_utils._deployment.host_tool.installer import DEFAULT_DIRECTORY, HostTool
@@ -235,6 +234,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         if files:
             server = BackupConfig.parse(files["config"]).server
             if server is not None:  # the role itself verifies the binaries of the instances that it manages
+                from ..module_utils._backup.snapshot.binaries import require_trusted_binary
+
                 require_trusted_binary(os.path.join(server.programs, "etcdctl"))
             problem = find_repository_problem(schedule, files, check_mode=module.check_mode)
             if problem:

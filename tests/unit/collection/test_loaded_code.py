@@ -123,6 +123,11 @@ def test_installing_certificates_loads_no_code_for_backups_or_servers(tmp_path: 
     assert loaded == ["_deployment.access_marker"]  # a revocation leaves the marker
 
 
+def test_a_schedule_without_a_repository_loads_no_code_that_takes_or_stores_snapshots(tmp_path: Path) -> None:
+    unused = ("_backup.snapshot.binaries", "_backup.snapshot.restic", "_backup.snapshot.scheduled")
+    assert find_loaded(f"import {PREFIX}modules.backup_schedule", unused, tmp_path) == []
+
+
 def test_the_process_that_reads_backups_imports_nothing(tmp_path: Path) -> None:
     (tmp_path / "backups" / "etcd").mkdir(parents=True)
     assert "_instance.backups" in find_loaded(FORBID_IMPORTS_IN_CHILDREN + OBSERVE, NOT_FOR_OBSERVATION, tmp_path)

@@ -147,20 +147,42 @@ remedy:
   version_added: 1.2.0
 """
 
+import contextlib
+import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._core import backup_config
 from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._instance.tls.install_files import FilesRequest, install_files
+from ..module_utils._machine.trust import find_untrusted
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Create the keys, read, write or remove the certificates, and return the module's result."""
-    return install_files(
-        dataclass_from_mapping(FilesRequest, module.params), module.run_command, check_mode=module.check_mode
-    )
+    request = dataclass_from_mapping(FilesRequest, module.params)
+    result = install_files(request, module.run_command, check_mode=module.check_mode)
+    if request.files and not module.check_mode:
+        _write_metrics(os.path.dirname(request.path))
+    return result
+
+
+def _write_metrics(config_dir: str) -> None:
+    """Write the metrics of the certificates if the instance has a backup timer, and if that is safe and possible."""
+    if not os.path.exists(os.path.join(config_dir, backup_config.FILE_NAME)):
+        return
+    # Imported late: a new member has no backups yet.
+    from ..module_utils._backup.installed_schedule import read_config
+    from ..module_utils._backup.snapshot.metrics import write_certificate_metrics
+
+    with contextlib.suppress(OSError):  # the backup timer writes the metrics again
+        # If an application owned this directory, it could otherwise choose where root writes the metrics.
+        if os.geteuid() != 0 or find_untrusted(config_dir) is None:
+            config = read_config(config_dir)
+            if config.cluster:
+                write_certificate_metrics(config, config_dir)
 
 
 def main() -> None:

@@ -31,7 +31,7 @@ from .._machine.unresponsive import require_responsive
 from .installed_schedule import InstalledSchedule, is_managed_unit, read_config
 from .snapshot.directory import make_directory, verify_directory
 from .snapshot.files import Snapshot
-from .snapshot.metrics import remove_metrics, write_certificate_metrics, write_metrics
+from .snapshot.metrics import remove_metrics, write_metrics
 
 _SECRET = "environment"
 _DIFF_FILES = ("timer", "config")
@@ -55,16 +55,6 @@ def write_snapshot_metrics(snapshot: Snapshot, config_dir: str) -> None:
     config = read_config(config_dir)
     if config.cluster == snapshot.cluster:
         write_metrics(config, snapshot, strict=True)
-
-
-def update_certificate_metrics(config_dir: str) -> None:
-    """Update the certificate metrics after a renewal, if the instance has a backup timer.
-
-    :raises OSError: the metrics cannot be written.
-    """
-    config = read_config(config_dir)
-    if config.cluster:
-        write_certificate_metrics(config, config_dir)
 
 
 def _secure_backup_directory(directory: str, service_user: str, *, check_mode: bool) -> list[str]:

@@ -11,7 +11,6 @@ import dataclasses
 import os
 import typing as t
 
-from ..._core import backup_config
 from ..._core.errors import InvalidInput, Refused
 from ..._core.formats.certificate import list_revoked_serial_numbers
 from ..._core.formats.pem import parse_blocks
@@ -20,7 +19,6 @@ from ..._core.settings.certificate_names import REVOCATION_LIST
 from ..._core.settings.envfile import SETTINGS_FILE
 from ..._deployment.access_marker import reducing_access
 from ..._machine.service_user import Owner
-from ..._machine.trust import find_untrusted
 from .key_directory import KeyDirectory, staged_name
 
 
@@ -94,8 +92,6 @@ def install_files(request: FilesRequest, run: RunCommand, *, check_mode: bool) -
         actions += [f"remove {name}" for name in directory.remove(absent)]
         unknown = [*unsigned, *(created if check_mode else ())]
         public_keys = {**directory.public_keys(name for name in request.keys if name not in unknown), **staged_keys}
-    if request.files and not check_mode:
-        _write_metrics(os.path.dirname(request.path), owner)
     return {"changed": bool(actions), "actions": actions, "public_keys": public_keys, "texts": texts}
 
 
@@ -199,15 +195,3 @@ def _create_owner(owner: Owner, home: str, run: RunCommand, *, check_mode: bool)
     raise InvalidInput(
         f"The user {owner.user} or the group {owner.group} does not exist.", remedy="Create the user and the group."
     )
-
-
-def _write_metrics(config_dir: str, owner: Owner) -> None:
-    """Write the metrics of the certificates if that is safe and possible."""
-    if not os.path.exists(os.path.join(config_dir, backup_config.FILE_NAME)):
-        return
-    from ..._backup.schedule import update_certificate_metrics  # imported late: a new member has no backups yet
-
-    with contextlib.suppress(OSError):  # the backup timer writes the metrics again
-        # If an application owned this directory, it could otherwise choose where root writes the metrics.
-        if owner.unprivileged or find_untrusted(config_dir) is None:
-            update_certificate_metrics(config_dir)

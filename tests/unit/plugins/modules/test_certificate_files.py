@@ -46,6 +46,10 @@ def test_the_alert_for_a_certificate_ends_when_it_is_renewed(capfd: pytest.Captu
             certificate_files.main()
         assert json.loads(capfd.readouterr().out)["changed"]
         assert len(list(tmp_path.glob("etcd_certificate_*.prom"))) == (0 if check_mode else 1)
+    (tmp_path / "etcd.env").write_text("")
+    with patch_module_args(options), pytest.raises(SystemExit):
+        certificate_files.main()
+    assert not list(tmp_path.glob("*.prom")), "the instance has no certificates any more"
 
 
 def test_a_group_needs_no_owner(

@@ -100,6 +100,13 @@ options:
       - The cache has the layout of a mirror, so you can serve it as a mirror. Builds are kept in the subdirectory
         C(go), and are only used if V(go) is one of the O(sources).
     type: path
+  internal:
+    description:
+      - Details of a plan, from the role P(quorum.etcd.etcd#role). Do not set this option, because its content can
+        change in any release.
+    type: dict
+    default: {}
+    version_added: 2.0.0
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
@@ -205,6 +212,12 @@ progress:
   type: str
   version_added: 1.1.0
   sample: installs etcd 3.6.18, 12.0 MiB so far
+internal:
+  description: Details for the role P(quorum.etcd.etcd#role), which can change in any release.
+  returned: success, if O(internal) is set
+  type: dict
+  version_added: 2.0.0
+  sample: {}
 remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
@@ -219,6 +232,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils._core.model import dataclass_from_mapping
 from ..module_utils._core.url_passwords import with_password
 from ..module_utils._deployment.releases.desired import (
     UPSTREAM,
@@ -248,6 +262,7 @@ def argument_spec() -> ArgumentSpec:
         "arch": {"type": "str"},
         "timeout": {"type": "float", "default": 10},
         "cache": {"type": "path"},
+        "internal": {"type": "dict", "default": {}},
         **OPTIONS,
     }
     return ArgumentSpec(own)
@@ -314,7 +329,22 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         )
         return {**_build_result(desired, outcome), "warnings": [*outcome.warnings, *_source_warnings(desired, outcome)]}
 
-    return run_in_background(install, lambda: describe_progress(desired), params)
+    result = run_in_background(install, lambda: describe_progress(desired), params)
+    key_options = params["internal"].get("keys")
+    return _with_keys(result, module, key_options) if key_options and not result.get("waiting") else result
+
+
+def _with_keys(result: dict[str, t.Any], module: AnsibleModule, options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Create a new member's private keys as the module ``certificate_files`` does, which saves a run of that module."""
+    from ..module_utils._instance.tls.install_files import FilesRequest, install_files  # imported late: for new members
+
+    request = dataclass_from_mapping(FilesRequest, options)
+    created = install_files(request, module.run_command, check_mode=module.check_mode)
+    return {
+        **result,
+        "changed": result["changed"] or created["changed"],
+        "internal": {"public_keys": created["public_keys"]},
+    }
 
 
 def main() -> None:

@@ -33,6 +33,7 @@ _MEMBERSHIP = {
     "Use client URLs of its voters as endpoints, and start those that are down.": "Start the voters that are down.",
 }
 _MEMBER_VERSIONS = "etcd_version, or etcd_upgrade_through for an intermediate release of an upgrade"
+_KEY_OWNER = {"Set become: true, or leave owner and group out.": "Add --become, or correct etcd_user and etcd_group."}
 _VALID_VALUES = {"the module's documentation": "the documentation of these variables"}
 
 COMMON_PHRASES: Phrases = {
@@ -48,9 +49,7 @@ PHRASES_BY_MODULE: t.Mapping[str, Phrases] = {
         "from users": "from etcd_users",
         "set password and new_password": "set etcd_auth_password and etcd_auth_new_password",
     },
-    "certificate_files": {
-        "Set become: true, or leave owner and group out.": "Add --become, or correct etcd_user and etcd_group."
-    },
+    "certificate_files": _KEY_OWNER,
     "defragment": {
         "Run this on the member's host, and set data_dir to its": "Set etcd_data_dir to the member's data",
         "Add the client URL of that member to endpoints, or correct data_dir.": "Correct etcd_data_dir.",
@@ -88,6 +87,7 @@ PHRASES_BY_MODULE: t.Mapping[str, Phrases] = {
     },
     "image": {**_VALID_VALUES, "sources:": "etcd_image_sources:", "registries:": "etcd_image_registries:"},
     "release": {
+        **_KEY_OWNER,
         **_VALID_VALUES,
         "a dest": "a directory (etcd_release_dir)",
         "another dest": "another etcd_release_dir",

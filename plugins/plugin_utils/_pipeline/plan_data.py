@@ -32,6 +32,7 @@ def encode_host_plan(plan: HostPlan) -> dict[str, t.Any]:
     fields = encode(dataclasses.replace(plan, steps=()))
     return {
         **{name: value for name, value in fields.items() if name not in unused},
+        "keys_with_release": plan.keys_with_release,
         "steps": [encode_host_step(host_step) for host_step in plan.steps],
     }
 

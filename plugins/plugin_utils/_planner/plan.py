@@ -12,7 +12,7 @@ import typing as t
 from ...module_utils._cluster.fencing_rules import MISSING, OUTDATED
 from ...module_utils._cluster.quorum import initial_cluster
 from ...module_utils._core.branches import Position
-from ...module_utils._core.choices import NO_PEER_CHECK
+from ...module_utils._core.choices import CONTAINER_ENGINES, NO_PEER_CHECK
 from ...module_utils._core.identity import Identity
 from ...module_utils._core.lineage import Restore, Trace, WantedCluster
 from ...module_utils._core.model import Change, Desired, FenceRecord, Member, ObservedHost, UnsafePath, is_masked
@@ -493,6 +493,20 @@ class HostPlan:
     certificate_names: tuple[str, ...] = ()
     revoked: tuple[str, ...] | None = None
     spec: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+
+    @property
+    def keys_with_release(self) -> dict[str, t.Any]:
+        """The options with which the module ``release`` creates the keys of a new member, or an empty dictionary.
+
+        The certificates keep their own turn, so that no server starts until all hosts have accepted the same CAs.
+        """
+        options = self.certificate_files
+        is_certified = any(own is not None and own.step.action == CERTIFY for own in self.steps)
+        if not (is_certified and self.releases and options.get("first")) or options.get("replace_keys"):
+            return {}
+        if self.desired.deployment in CONTAINER_ENGINES or self.spec["install"] != "release":
+            return {}
+        return {name: value for name, value in options.items() if name != "absent"}
 
 
 def classify_host(observed: ObservedHost) -> str:

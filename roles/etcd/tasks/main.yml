@@ -18,7 +18,7 @@
 #     bootstrap/dns.yml            the members look up SRV records
 #   apply/turn_together.yml      ends each method: writes the members' settings and units, and starts all members
 #   apply/manage_users.yml       creates users and turns on authentication, if configured
-#   apply/schedule_backups.yml   installs the backup timers, if configured
+#   apply/schedule_backups.yml   installs the backup timers, unless backups are off
 #
 # In a running cluster, apply/turn.yml takes the place of the bootstrap. It adds, restarts or removes one member in each
 # turn.

@@ -104,6 +104,7 @@ def generate_step_calls(
     discovery: t.Mapping[str, str] | None = None,
     secrets: t.Mapping[str, str] | None = None,
     sign: Sign | None = None,
+    public_keys: t.Mapping[str, str] | None = None,
     check_mode: bool = False,
 ) -> Calls:
     """Yield the module calls that carry out a step, in order. The caller sends back the result of each call.
@@ -114,12 +115,13 @@ def generate_step_calls(
     :param discovery: the environment variables that the discovery token adds to a bootstrap.
     :param secrets: the confidential environment variables for discovery.
     :param sign: issues the certificates for the host's public keys. Without it, no certificates are installed.
+    :param public_keys: the host's public keys, if this plan has already created the keys.
     :raises Refused: the backup during an upgrade over several minor versions could not be verified.
     """
     if step.action == CERTIFY:
-        created = yield Call("certificate_files", plan.certificate_files)
+        public_keys = public_keys or (yield Call("certificate_files", plan.certificate_files))["public_keys"]
         if sign is not None and not check_mode:
-            yield Call("certificate_files", {**plan.certificate_files, "files": sign(created["public_keys"])})
+            yield Call("certificate_files", {**plan.certificate_files, "files": sign(public_keys)})
         return
     options = step.options
     if options is None or isinstance(options, _SERVER_OPTION_TYPES):

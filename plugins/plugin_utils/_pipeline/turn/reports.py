@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import typing as t
 
-PLANS, TURN_RESULT = "__etcd_plans", "__etcd_result"  # the variables in which the role registers these results
+# The variables in which the role registers these results.
+PLANS, RELEASE_RESULT, TURN_RESULT = "__etcd_plans", "__etcd_unpacked", "__etcd_result"
 LEFT_OUT_PREFIX = "left out: "  # marks the reports about previous members, which the summary never shortens
 
 

@@ -26,6 +26,7 @@ from .default_remedies import with_remedy
 from .failed_hosts import find_active_hosts, find_blocking_hosts
 from .module_calls import Sign, Timing, generate_step_calls
 from .outcome import describe_failed_upgrade, describe_outcome, list_reports, warn_of_missing_release
+from .reports import RELEASE_RESULT
 from .run_calls import RunModule, RunOptions, run_calls
 
 _FIRST_WAIT_SECONDS = 5.0  # seconds after which a server that cannot start has usually failed
@@ -85,6 +86,7 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         discovery=_read_discovery_environment(host_step, variables, request.token),
         secrets={"ETCD_DISCOVERY_PASSWORD": request.discovery_password} if has_discovery_login else {},
         sign=_make_signer(plan, io.open_ca_directory(plan.spec["tls_dir"])) if step.action == CERTIFY else None,
+        public_keys=_read_created_keys(plan, variables) if step.action == CERTIFY and not request.check_mode else None,
         check_mode=request.check_mode,
     )
     result = run_calls(calls, _collect_run_options(request, plan, variables), io.run_module, io.show_progress)
@@ -134,6 +136,11 @@ def _read_discovery_environment(
         return {}
     token = raw_variables(variables["hostvars"], host_step.turn_hosts[0]).get(token_variable) or {}
     return token.get("environment") or {}
+
+
+def _read_created_keys(plan: HostPlan, variables: t.Mapping[str, t.Any]) -> t.Mapping[str, str] | None:
+    """Return the public keys that this plan has created with the release, but never the keys of an earlier plan."""
+    return variables[RELEASE_RESULT]["internal"]["public_keys"] if plan.keys_with_release else None
 
 
 def _shows_new_cluster(plan: HostPlan, step: Step, request: TurnRequest, result: t.Mapping[str, t.Any]) -> bool:

@@ -29,7 +29,7 @@ from ..._pipeline.changes.planned_work import (
     USERS,
 )
 from ..._pipeline.dns.changes import DNS_PLAN
-from ..._pipeline.turn.reports import TURN_RESULT
+from ..._pipeline.turn.reports import RELEASE_RESULT, TURN_RESULT
 from .judge import Failure
 
 Result = t.Mapping[str, t.Any]
@@ -121,7 +121,7 @@ def _find_stage(name: str, result: Result, host_variables: Result) -> int | None
 
 def _find_server_state(name: str, result: Result) -> str:
     """Return the state in which a failed step has left its server, or an empty string if the step changed nothing."""
-    if name in (OBSERVED, LAST_TASK) or result.get("left"):
+    if name in (OBSERVED, LAST_TASK, RELEASE_RESULT) or result.get("left"):
         return ""
     if result.get("rolled_back"):
         return HEALTHY

@@ -9,7 +9,8 @@
   when: "'trust_store' in __etcd_plan.spec.packages"
 
 # Downloads the release archive, verifies its checksum, and unpacks it into etcd_release_dir/VERSION, which is
-# /opt/etcd/VERSION by default.
+# /opt/etcd/VERSION by default. On a new member, the module also creates the private keys, for which the first turn
+# installs the certificates.
 - name: Unpack the release
   quorum.etcd.release:
     version: "{{ __etcd_installed.version }}"
@@ -19,5 +20,7 @@
     passwords_from: "{{ etcd_release_sources | quorum.etcd.typed('list') }}"
     checksums: "{{ __etcd_plan.spec.release_checksums }}"
     cache: "{{ __etcd_plan.spec.release_cache | default(omit, true) }}"
-  register: __etcd_task
+    internal:
+      keys: "{{ __etcd_plan.keys_with_release | default({}) }}"
+  register: __etcd_unpacked
   when: not (ansible_check_mode and 'trust_store' in __etcd_plan.spec.packages)

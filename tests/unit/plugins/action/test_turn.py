@@ -13,6 +13,8 @@ from unittest import mock
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
+from cryptography import x509
+from cryptography.hazmat.primitives.serialization import load_pem_public_key
 
 from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY
@@ -193,6 +195,32 @@ def test_certificates_are_signed_by_the_cas_that_the_plan_was_made_with(
             assert turn.called[1][1]["files"].keys() == expected
         else:
             assert "[authority-changed]" in result["msg"]
+
+
+@pytest.mark.parametrize(("releases", "calls"), [([{"version": "3.6.16"}], 1), ([], 2)])
+def test_only_keys_that_the_plan_has_created_with_the_release_are_signed_without_another_call(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, releases: list[dict[str, str]], calls: int
+) -> None:
+    directory = Directory(str(tmp_path))
+    directory.apply(Update("etcd"), dt.datetime.now(dt.timezone.utc))
+    trusts = directory.trusts() or {}
+    monkeypatch.setattr(f"{ActionModule.__module__}.open_ca_directory", lambda *known: Directory(known[-1]))
+    known = variables(Step("etcd1", "certify", "x"))
+    known["planned"].update(
+        certificate_files={"first": True}, certificates=["server"], certificate_names=["localhost"], releases=releases
+    )
+    connections = {"client_trust": trusts[CLIENTS].digest, "peer_trust": trusts[PEERS].digest}
+    known["planned"]["spec"].update(
+        tls_dir=str(tmp_path), connections=connections, tls_member_lifetime="", install="release"
+    )
+    key = make_key()[1]
+    known["__etcd_unpacked"] = {"internal": {"public_keys": {"server": key if releases else make_key()[1]}}}
+    turn = Turn([{"public_keys": {"server": key}}, {}])
+    turn._loader = turn._templar = t.cast("t.Any", None)
+    turn.run(task_vars=known)
+    assert len(turn.called) == calls
+    certificate = x509.load_pem_x509_certificate(turn.called[-1][1]["files"]["server.crt"].encode())
+    assert certificate.public_key() == load_pem_public_key(key.encode())
 
 
 def bootstrap(tls_dir: Path, *, check_mode: bool = False, **plan: t.Any) -> dict[str, t.Any]:

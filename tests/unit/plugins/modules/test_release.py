@@ -169,3 +169,20 @@ def test_documentation_has_the_defaults() -> None:
         assert {key: documented[name].get(key) for key in ("type", "elements", "default", "required")} == {
             key: option.get(key) for key in ("type", "elements", "default", "required")
         }
+
+
+def test_the_keys_of_a_new_member_are_created_once_with_the_release(
+    tmp_path: Path, mirror: Path, capfd: pytest.CaptureFixture[str]
+) -> None:
+    params = {"version": "3.6.16", "dest": str(tmp_path / "opt" / "3.6.16"), "sources": [f"file://{mirror}"]}
+    keys = {"keys": {"path": str(tmp_path / "tls"), "keys": ["peer", "server"]}}
+
+    assert run_module(capfd, **{**params, "sources": [f"file://{tmp_path}/none"]}, internal=keys)["failed"]
+    assert run_module(capfd, **params, internal=keys, _ansible_check_mode=True)["changed"]
+    assert "internal" not in run_module(capfd, **params)
+    assert not (tmp_path / "tls").exists()
+
+    first, second = (run_module(capfd, **params, internal=keys) for _run in range(2))
+    assert (first["changed"], second["changed"]) == (True, False)
+    assert first["internal"]["public_keys"].keys() == {"peer", "server"}
+    assert second["internal"] == first["internal"]

@@ -10,6 +10,7 @@ import contextlib
 import dataclasses
 import functools
 import json
+import typing as t
 from pathlib import Path
 
 import pytest
@@ -60,3 +61,31 @@ def test_modules_accept_the_options_of_each_step(action: str, options: StepOptio
 def test_a_step_rejects_the_options_of_another_action(action: str, options: StepOptions) -> None:
     with pytest.raises(TypeError):
         Step("etcd1", action, "x", options=options)
+
+
+NEW_MEMBER = HostPlan(
+    make_desired(1),
+    steps=(HostStep(Step("etcd1", "certify", "x"), ("etcd1",)),),
+    releases=({"version": "3.6.16"},),
+    certificate_files={"keys": ["server"], "first": True, "absent": ["ca-1.crt"]},
+    spec={"install": "release"},
+)
+
+
+def test_a_new_member_creates_its_keys_with_the_release_but_removes_nothing() -> None:
+    assert encode_host_plan(NEW_MEMBER)["keys_with_release"] == {"keys": ["server"], "first": True}
+
+
+@pytest.mark.parametrize(
+    "difference",
+    [
+        {"steps": ()},
+        {"releases": ()},
+        {"spec": {"install": "package"}},
+        {"desired": dataclasses.replace(NEW_MEMBER.desired, deployment="docker")},
+        {"certificate_files": {"keys": ["server"]}},
+        {"certificate_files": {"keys": ["server"], "first": True, "replace_keys": ["server"]}},
+    ],
+)
+def test_other_hosts_create_their_keys_in_the_turn(difference: dict[str, t.Any]) -> None:
+    assert encode_host_plan(dataclasses.replace(NEW_MEMBER, **difference))["keys_with_release"] == {}

@@ -42,7 +42,8 @@ def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
     """Return the plan with final backup turns if scheduled backups are from another minor version than the desired one.
 
     Every host whose backup is from a later minor version takes a new backup, because a release cannot read the
-    databases of a later release.
+    databases of a later release. An upgrade adds no backup to the default schedule, which has no WAL archive to
+    replay, and would never delete that backup.
     """
     backups = {}
     for host, observed in view.observed.items():
@@ -57,7 +58,8 @@ def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
     (minor,) = desired_minors
     newest, newest_minor = max(backups.values(), key=lambda pair: pair[0].time)
     hosts = [host for host, (_backup, backup_minor) in backups.items() if backup_minor > minor]
-    if not hosts and newest_minor != minor:
+    is_default = any(observed.schedule and observed.schedule.default for observed in view.observed.values())
+    if not hosts and newest_minor != minor and not is_default:
         hosts = [view.choose_follower(writers)]
     directory = newest.path.rpartition("/")[0]
     turns = []

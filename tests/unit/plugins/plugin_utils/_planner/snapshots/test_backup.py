@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import ObservedSchedule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupDestination, BackupOptions
@@ -44,6 +45,14 @@ def test_after_a_downgrade_each_host_with_a_newer_backup_takes_a_snapshot(versio
     scene = mixed("3.6.16", "3.6.16", "3.6.16", desired="3.6.16", cluster="3.6.0")
     made = backed_up(scene, *versions).plan()
     assert order(made) == [f"etcd{number}" for number, version in enumerate(versions, start=1) if version == "3.7.3"]
+
+
+@pytest.mark.parametrize(("backup_version", "hosts"), [("3.5.35", []), ("3.7.3", ["etcd1"])], ids=["up", "down"])
+def test_the_default_schedule_gets_a_final_backup_only_after_a_downgrade(backup_version: str, hosts: list[str]) -> None:
+    """On a nearly full disk, that backup would fail every run after an upgrade."""
+    scene = mixed("3.6.16", "3.6.16", "3.6.16", desired="3.6.16", cluster="3.6.0")
+    scene.change_all(schedule=ObservedSchedule(default=True))
+    assert order(backed_up(scene, backup_version).plan()) == hosts
 
 
 def test_a_host_whose_backup_directory_does_not_answer_takes_no_snapshot() -> None:

@@ -49,7 +49,10 @@ from .pacing import remove_in_steps
 from .server import Hash, run_temporary_server
 from .unprivileged import scratch_directory
 
-NO_SPACE_REMEDY = "Free space there, or shorten etcd_backup_keep."
+NO_SPACE_REMEDY = (
+    "Free space there, or set etcd_backup_dir to a larger file system. If backups fill the disk, you can also shorten "
+    "etcd_backup_keep."
+)
 MAX_ATTEMPTS = 3  # a compaction in the meantime makes the hashes incomparable
 DISCARDED = "not compared with the members, which have discarded the history since then"
 NO_WITNESS = "not compared with another voter, because no other voter has returned its data"

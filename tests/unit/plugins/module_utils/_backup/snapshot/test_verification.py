@@ -189,6 +189,14 @@ def test_a_snapshot_is_restored_for_a_test_on_request_if_there_is_space(
     assert take(etcd, tmp_path, prove=prove).proven == bool(etcd.servers) == is_verified
 
 
+def test_a_full_disk_without_backups_has_a_remedy_besides_the_retention(
+    etcd: FakeEtcd, disk: FakeDisk, tmp_path: Path
+) -> None:
+    disk.free = 1 << 20
+    with pytest.raises(SnapshotError, match="etcd_backup_dir"):
+        take(etcd, tmp_path)
+
+
 def test_a_snapshot_without_a_test_restore_has_its_revision(
     etcd: FakeEtcd, archived: ArchivedMember, tmp_path: Path
 ) -> None:

@@ -94,6 +94,9 @@ class Clock:
 
     def count_ages_in_order(self, oldest_first: t.Sequence[float]) -> list[float]:
         """Return ``count_age_seconds`` for timestamps whose real order is known, which resolves most doubts."""
+        if len(self.spans) == 1:
+            now = self.now
+            return [now - timestamp for timestamp in oldest_first]
         ages = [-math.inf]
         for timestamp in reversed(oldest_first):
             possible = self._list_ages(timestamp)

@@ -79,7 +79,7 @@ def _delete(situation: Situation, decision: Decision, host: Host) -> Situation:
         situation,
         snapshots=tuple(snapshot for snapshot in situation.snapshots if snapshot.path not in paths),
         descriptions=tuple(snapshot for snapshot in situation.descriptions if snapshot.path not in paths),
-        chains=tuple(chain for chain in chains if chain.pieces),
+        chains=tuple(chain for chain in chains if chain.pieces) if decision.pieces else situation.chains,
         is_deletion_futile=situation.is_deletion_futile or (decision.action is Action.DELETE_HELD and not has_freed),
     )
 

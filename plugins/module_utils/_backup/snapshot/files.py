@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import hashlib
 import json
 import os
@@ -91,7 +92,7 @@ class Snapshot:
         """All IDs that the cluster had up to this snapshot, the most recent ID first."""
         return tuple(filter(None, (self.cluster_id, *self.former_ids)))
 
-    @property
+    @functools.cached_property
     def trace(self) -> Trace:
         """What the snapshot shows about its cluster. Early releases recorded only the member that took the snapshot."""
         addresses = peer_addresses(url for urls in self.members.values() for url in urls)

@@ -123,7 +123,8 @@ class Schedule(InstalledSchedule):
         actions += self.set_repository_aside(files, check_mode=check_mode)
         if not check_mode:
             # The timer is not enabled while a previous run is unfinished.
-            begins_default = config.is_default and not (previous.is_default and os.path.islink(self._enabled))
+            had_default = previous.is_default and previous.directory == config.directory
+            begins_default = config.is_default and not (had_default and os.path.islink(self._enabled))
             needs_snapshot = begins_default or self._changes_repository(files)
             self._install_tool(service_user)
             # The timer is enabled last, so that the next run completes an interrupted run.

@@ -79,6 +79,9 @@ WRITER_LIFETIME_SECONDS = 1200
 
 MAX_WRITE_GAP_SECONDS = 3.0
 
+# By default, etcdctl allows a login 2 s, in which a busy machine may not have hashed the password.
+LOGIN_TIMEOUT_SECONDS = 15
+
 SHOWN_LINES = 50
 HIDDEN_LINE_PREFIXES = ("ok: ", "skipping: ", "included: ")
 
@@ -643,7 +646,8 @@ class Cluster:
         directory = self.variables.get("etcd_config_dir", "/etc/etcd")
         program = f"{engine} exec etcd etcdctl" if engine else f"{directory}/release/etcdctl"
         user = f"export ETCDCTL_USER={shlex.quote(self.user)}; " if self.user else ""
-        lines = "; ".join(f"{program} --write-out=json {command}" for command in commands)
+        options = f"--write-out=json --dial-timeout={LOGIN_TIMEOUT_SECONDS}s" if self.user else "--write-out=json"
+        lines = "; ".join(f"{program} {options} {command}" for command in commands)
         text = self.host(host).run(f"set -e; export ETCDCTL_API=3; {user}. {directory}/etcdctl.env; {lines}")
         return [json.loads(line) for line in text.splitlines() if line.startswith(("{", "[", "null"))]
 

@@ -522,6 +522,16 @@ def test_a_new_default_schedule_takes_a_snapshot_at_once(tmp_path: Path, systemd
     assert "start" not in systemd.verbs
 
 
+def test_the_default_schedule_takes_a_snapshot_in_a_new_directory(tmp_path: Path, systemd: FakeSystemd) -> None:
+    """Restores do not find the snapshots in the previous directory, and the next turn may be a day away."""
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+    schedule.write(DEFAULT, check_mode=False)
+    systemd.verbs.clear()
+    moved = BackupConfig("etcd", directory=str(tmp_path / "backups"), is_default=True)
+    schedule.write({**DEFAULT, "config": moved.render()}, check_mode=False)
+    assert "start" in systemd.verbs
+
+
 @pytest.mark.parametrize("files", [{}, DEFAULT, FILES], ids=["ended", "default", "no repository"])
 def test_the_password_of_a_dropped_repository_is_kept(
     tmp_path: Path, systemd: FakeSystemd, files: dict[str, str]

@@ -120,12 +120,15 @@ def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, 
     if verdict.downtime and view.options.skip_start_checks and not view.options.allow_downtime:
         return forecast.with_messages([make_refusal("member-cannot-be-spared/unchecked", desired.host)])
     if verdict.downtime:
-        forecast = forecast.with_messages([PlanWarning(f"writes stop while {desired.host} restarts: {verdict.reason}")])
+        warning = PlanWarning(f"writes stop while {desired.host} restarts: {verdict.reason}")
+        return _add_restart(forecast.with_messages([warning]), desired, step, "writes stop during the restart")
     doubts = list(_warn_of_unreachable_members(view, forecast, step.member_id))
-    if verdict.downtime:
-        turn_reason = "writes stop during the restart"
+    if not doubts:
+        turn_reason = "the quorum holds without it"
+    elif view.options.allow_downtime:
+        turn_reason = "writes may stop during the restart"
     else:
-        turn_reason = "only if the quorum holds without it" if doubts else "the quorum holds without it"
+        turn_reason = "only if the quorum holds without it"
     return _add_restart(forecast.with_messages(doubts), desired, step, turn_reason)
 
 
@@ -143,16 +146,14 @@ def _refuse_restart(view: ClusterView, members: t.Sequence[Member], step: Step, 
 def _warn_of_unreachable_members(view: ClusterView, forecast: Forecast, member_id: str) -> t.Iterator[Message]:
     """Warn if the quorum during the restart of a member depends on members whose hosts are unreachable."""
     members = tuple(forecast.members.values())
-    unreachable = [missing.name for missing in view.absent if missing.why == IS_UNREACHABLE]
-    if not evaluate_quorum_gate(
-        members,
-        _list_surely_up(view, forecast),
-        member_id,
-        self_healthy=True,
-        allow_downtime=view.options.allow_downtime,
-    ).passes:
+    if evaluate_quorum_gate(members, _list_surely_up(view, forecast), member_id, self_healthy=True).passes:
+        return
+    unreachable = ", ".join(missing.name for missing in view.absent if missing.why == IS_UNREACHABLE)
+    if view.options.allow_downtime:
+        yield PlanWarning(f"if {unreachable} is down, too, writes stop during each restart")
+    else:
         yield PlanWarning(
-            f"if {', '.join(unreachable)} is down, too, a restart would lose the quorum, and the run stops "
+            f"if {unreachable} is down, too, a restart would lose the quorum, and the run stops "
             "before the first restart; to restart anyway and interrupt writes, add -e etcd_allow_downtime=true"
         )
 

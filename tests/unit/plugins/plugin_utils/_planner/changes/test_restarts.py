@@ -383,3 +383,11 @@ def test_a_plan_does_not_promise_a_quorum_that_needs_an_unreachable_host(size: i
     scene = Scene(size).set_desired(0, settings=CHANGED)
     promise = scene.plan().turns[0].reason
     assert (scene.leave_out(size).plan().turns[0].reason == promise) is is_certain
+
+
+def test_consent_to_downtime_does_not_hide_that_the_quorum_needs_an_unreachable_host() -> None:
+    scene = Scene().set_desired(0, settings=CHANGED)
+    promise = scene.plan().turns[0].reason
+    made = scene.leave_out(3).plan(allow_downtime=True)
+    assert [turn.reason == promise for turn in made.turns] == [False, False]
+    assert warned_hosts(made) == [["etcd3"], ["etcd3"]]

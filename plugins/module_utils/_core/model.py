@@ -813,6 +813,10 @@ class ObservedHost:
         """The etcd version that is running, or that would start. ``None`` if the version is unknown."""
         return server_version(self.local, self.process, self.files, self.releases)
 
+    def find_certificate_text(self, path: str) -> str:
+        """Return the content of an observed certificate file, or an empty string."""
+        return next((file.text for file in self.certificates if file.path == path), "")
+
 
 def server_version(
     local: t.Optional[ObservedEndpoint],

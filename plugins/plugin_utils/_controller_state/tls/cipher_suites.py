@@ -43,6 +43,6 @@ def _signature_algorithm(spec: MemberSpec, observed: ObservedHost, path: str) ->
     """
     if spec.connections.files:
         return "ECDSA"
-    text = next((file.text for file in observed.certificates if file.path == path), "")
+    text = observed.find_certificate_text(path)
     chain = certificates.readable_certificates(text)
     return certificates.suite_algorithm(chain[0]) if chain else ""

@@ -72,7 +72,7 @@ def _check_user_certificates(
     for client in (client for client in specs if not client.connect_client_cert):
         server = _read_settings(client)
         path = server.value(server.outgoing_pair(CLIENT_SIDE).certificate)
-        text = next((file.text for file in observed[client.host].certificates if file.path == path), "")
+        text = observed[client.host].find_certificate_text(path)
         chain = certificates.readable_certificates(text)
         if chain and not _admits(allowed, certificates.subject_alt_names(chain[0])):
             is_new = path not in ServerSettings(server_environment(observed[client.host])).certificate_files

@@ -92,6 +92,6 @@ def is_certified(spec: MemberSpec, observed: ObservedHost, authorities: t.Iterab
     would not have this address. A loopback address never counts.
     """
     path = f"{certificate_directory(spec.config_dir)}/server.crt"
-    text = next((file.text for file in observed.certificates if file.path == path), "")
+    text = observed.find_certificate_text(path)
     address = certificate_name(inventory_address(spec))
     return not is_loopback(address or "localhost") and address in verified_names(text, authorities)

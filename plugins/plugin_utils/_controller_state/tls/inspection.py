@@ -51,7 +51,7 @@ def has_managed_certificates(host: ObservedHost) -> bool:
 def read_trusted_cas(host: ObservedHost, kind: str) -> tuple[x509.Certificate, ...]:
     """Return the CAs that a server trusts for clients or for peers, if they are in a file of the collection."""
     path = server_environment(host).get(TRUST_SETTINGS[kind], "")
-    text = next((file.text for file in host.certificates if file.path == path), "") if is_ca_file(path) else ""
+    text = host.find_certificate_text(path) if is_ca_file(path) else ""
     return certificates.readable_certificates(text)
 
 

@@ -107,7 +107,7 @@ def check_serial_numbers(
 
 def _read_leaf(spec: MemberSpec, host: ObservedHost, leaf: str) -> str:
     path = f"{certificate_directory(spec.config_dir)}/{leaf}.crt"
-    return next((file.text for file in host.certificates if file.path == path), "")
+    return host.find_certificate_text(path)
 
 
 def check_first_restart(specs: Specs, observed: ObservedHosts) -> t.Iterator[Problem]:

@@ -86,9 +86,7 @@ class DesiredCas:
 def _read_cas(observed: ObservedHost, environment: t.Mapping[str, str], kind: str) -> tuple[x509.Certificate, ...]:
     """Return the CAs in the host's file that the environment names for this kind, or ``()`` if they are unknown."""
     path = environment.get(TRUST_SETTINGS[kind])
-    return certificates.readable_certificates(
-        next((file.text for file in observed.certificates if file.path == path), "")
-    )
+    return certificates.readable_certificates(observed.find_certificate_text(path))
 
 
 def _subtract(

@@ -107,7 +107,7 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
     environments = {spec.host: server_environment(observed[spec.host]) for spec in specs}
     running = {host: environment for host, environment in environments.items() if environment}
     any_source = _needs_any_source(specs, observed, running)
-    managed = [spec.host for spec in specs if _presents_managed_certificates(spec, environments[spec.host])]
+    managed = [spec.host for spec in specs if _presents_managed_certificates(spec, observed[spec.host])]
     mode = _choose_mode(specs, observed, running, managed)
     if mode == NONE:
         secure = [host for host in managed if ServerSettings(running[host]).listens_with_https(PEER_SIDE)]
@@ -136,15 +136,20 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
     )
 
 
-def _presents_managed_certificates(spec: MemberSpec, environment: t.Mapping[str, str]) -> bool:
+def _presents_managed_certificates(spec: MemberSpec, observed: ObservedHost) -> bool:
     """Return whether a server has the collection's certificates, even if it trusts another file of peer CAs.
 
-    Versions up to 1.6.0 let ``etcd_settings`` replace that file, by which ``is_managed`` recognizes a server.
+    Versions up to 1.6.0 let ``etcd_settings`` replace that file, by which ``is_managed`` recognizes a server. Other
+    tools use the same path for the certificate, so a CA file of the collection must be next to the certificate.
     """
+    environment = server_environment(observed)
     if is_managed(spec, environment):
         return True
-    managed_path = f"{certificate_directory(spec.config_dir)}/server.crt"
-    return ServerSettings(environment).value("cert-file") == managed_path and "cert-file" not in spec.settings
+    directory = certificate_directory(spec.config_dir)
+    if ServerSettings(environment).value("cert-file") != f"{directory}/server.crt" or "cert-file" in spec.settings:
+        return False
+    paths = (file.path for file in observed.certificates)
+    return any(path.startswith(f"{directory}/") and _certificate_names.is_ca_file(path) for path in paths)
 
 
 def _needs_any_source(specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]]) -> bool:

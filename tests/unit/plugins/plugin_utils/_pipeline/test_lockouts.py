@@ -12,7 +12,11 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles, ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedCertificate,
+    ObservedFiles,
+    ObservedHost,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import with_connections
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
@@ -70,6 +74,11 @@ def member(*, is_running: bool = True, **variables: t.Any) -> ObservedHost:
     return dataclasses.replace(host, process=process, local=host.local if is_running else None, files=files)
 
 
+def with_managed_ca_file(host: ObservedHost) -> ObservedHost:
+    ca_file = ObservedCertificate("/etc/etcd/tls/ca-0123456789ab.crt", ca_texts()["ca.crt"])
+    return dataclasses.replace(host, certificates=(ca_file,))
+
+
 def cluster_of(*hosts: ObservedHost, **variables: t.Any) -> Cluster:
     specs = tuple(spec(number, **{"python_client": "package", **variables}) for number in range(1, len(hosts) + 1))
     return Cluster("etcd", specs, {own.host: host for own, host in zip(specs, hosts)}, (), ())
@@ -114,7 +123,7 @@ def test_a_new_cluster_gets_no_harmful_setting(settings: Values, tls: str) -> No
 def test_a_member_with_its_own_peer_ca_file_does_not_lose_tls(names: list[str]) -> None:
     """Version 1.6.0 gave a running member this setting if ``etcd_tls`` was not set."""
     settings = dict.fromkeys(names, "/pki/ca.crt")
-    existing = member(settings=settings)
+    existing = with_managed_ca_file(member(settings=settings))
     assert_refused(cluster_of(existing, settings=settings), "peer-trusted-ca-file")
     repaired = prepare(cluster_of(existing)).change
     assert (repaired.mode, repaired.peers, repaired.files) == ("true", "https", True)
@@ -122,7 +131,7 @@ def test_a_member_with_its_own_peer_ca_file_does_not_lose_tls(names: list[str]) 
 
 def test_own_certificates_at_the_paths_of_the_collection_stay_unmanaged() -> None:
     settings = {**OWN, "cert-file": "/etc/etcd/tls/server.crt", "peer-cert-file": "/etc/etcd/tls/peer.crt"}
-    cluster = cluster_of(member(tls="false", settings=settings), settings=settings)
+    cluster = cluster_of(with_managed_ca_file(member(tls="false", settings=settings)), settings=settings)
     assert not next_change(cluster.specs, cluster.observed).files
 
 

@@ -89,6 +89,9 @@ watches-open:
     checks access when a watch begins, so a client that has lost its access may still receive new values. The quorum
     needed the member, the run was interrupted, or it did not include the member's host. See
     [Open watches](../guides/authentication.md#open-watches).
+
+    If the finding names revoked certificates, the member does not use the current revocation list yet, and these
+    certificates still have their full access there.
   problem: clients that have lost access may still receive new values
   remedy: Run quorum.etcd.site, which restarts the member. If the quorum needs it, add -e etcd_allow_downtime=true.
   member_changes: [server-restart, member-remove, server-remove]

@@ -12,7 +12,9 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
 from ....module_utils._core.settings.exposure import list_open_client_urls, list_open_peer_urls
-from ....module_utils._core.settings.server_settings import ServerSettings
+from ....module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
+from ..._controller_state.tls.inspection import has_managed_certificates
+from ..._controller_state.tls.revocation import list_enforced_revocations, list_hosts_revocations
 from ..._desired.tls_settings import list_ineffective_settings
 from ..._planner.clients.open_watches import find_missed_marker, has_old_watches
 from ..._planner.finding_kinds import finding
@@ -33,13 +35,27 @@ def diagnose_access(
 
 
 def diagnose_open_watches(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
-    """Yield a finding for each server that may still serve watches from before a reduction of access."""
+    """Yield a finding for each server that may still serve clients whose access was reduced or revoked."""
     cluster = [host for _name, host in hosts]
+    revoked = list_hosts_revocations(dict(hosts))
     for name, host in hosts:
-        if has_old_watches(host):
+        accepted = ", ".join(sorted(revoked - list_enforced_revocations([host]))) if _admits_clients(host) else ""
+        if accepted:
+            evidence = f"the server EVEN ACCEPTS NEW CONNECTIONS with these revoked certificates: {accepted}"
+            yield finding(OPEN_WATCHES, name, evidence)
+        elif has_old_watches(host):
             yield finding(OPEN_WATCHES, name, "the server has not restarted since access was reduced")
         elif host.process is not None and find_missed_marker(host, cluster):
             yield finding(OPEN_WATCHES, name, "the run that reduced access did not reach its host")
+
+
+def _admits_clients(host: ObservedHost) -> bool:
+    """Return whether a server admits clients of the collection's CA. With a missing or damaged list, it admits none."""
+    if host.process is None or not has_managed_certificates(host):
+        return False
+    if not ServerSettings(host.running).value(CLIENT_SIDE.revocation_list):
+        return True
+    return host.internal.revocation_list is not None and host.internal.revocation_list.is_usable
 
 
 def _diagnose_open_urls(

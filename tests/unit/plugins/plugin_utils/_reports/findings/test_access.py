@@ -19,8 +19,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedHost,
     ObservedObstacle,
     ObservedProcess,
+    ObservedRevocationList,
     Versions,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.access import diagnose_open_watches
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ControllerFacts, cluster_status
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
     RELEASE,
@@ -107,6 +109,36 @@ def test_remedy_for_open_watches() -> None:
         lambda: check(with_marker(is_newer=False)),
         mentions=["quorum.etcd.site", "etcd_allow_downtime"],
     )
+
+
+def with_revocations(revocation_list: ObservedRevocationList | None, *, is_in_use: bool) -> ObservedHost:
+    environment = {
+        "ETCD_TRUSTED_CA_FILE": "/tls/ca-0123456789ab.crt",
+        "ETCD_PEER_TRUSTED_CA_FILE": "/tls/peer-ca-0123456789ab.crt",
+        **({"ETCD_CLIENT_CRL_FILE": "/tls/quorum-revoked.crl"} if is_in_use else {}),
+    }
+    member = listening(SECURE, False, "", **environment)
+    return dataclasses.replace(member, internal=InternalObservations(revocation_list=revocation_list))
+
+
+@pytest.mark.parametrize(
+    ("revocation_list", "is_in_use", "accepts"),
+    [
+        pytest.param(None, False, True, id="missed the first revocation"),
+        pytest.param(ObservedRevocationList(("A1",)), True, True, id="missed a further revocation"),
+        pytest.param(ObservedRevocationList(("A1", "B2")), False, True, id="not restarted"),
+        pytest.param(ObservedRevocationList(("A1", "B2")), True, False, id="current"),
+        pytest.param(ObservedRevocationList(is_usable=False), True, False, id="rejects all clients"),
+        pytest.param(None, True, False, id="list deleted"),
+    ],
+)
+def test_a_member_that_accepts_a_revoked_certificate_is_reported(
+    revocation_list: ObservedRevocationList | None, is_in_use: bool, accepts: bool
+) -> None:
+    current = with_revocations(ObservedRevocationList(("A1", "B2")), is_in_use=True)
+    hosts = [("etcd1", current), ("etcd2", with_revocations(revocation_list, is_in_use=is_in_use))]
+    findings = [(found.subject, "B2" in found.reason) for found in diagnose_open_watches(hosts)]
+    assert findings == [("etcd2", True)] * accepts
 
 
 def test_remedy_for_tls_settings_without_https() -> None:

@@ -15,7 +15,7 @@ import typing as t
 
 from ...module_utils._cluster.quorum import listed_members, tolerates_restart
 from .._desired.spec_fields import cluster_values
-from .._planner.clients.open_watches import ENDS_WATCHES, find_missed_marker
+from .._planner.clients.open_watches import ENDS_WATCHES, find_missed_marker, has_old_watches
 from .._planner.plan import CONVERGE, HostPlan, Plan
 from .._planner.planned_changes import PlannedChange
 from .changes.planned_work import MARKER, PlanRecord
@@ -76,6 +76,13 @@ def _find_missed_markers(cluster: Cluster, hosts: t.Iterable[str]) -> dict[str, 
         for host, marker in missed.items()
         if marker is not None
     }
+
+
+def note_unreached_watches(cluster: Cluster) -> t.Iterator[str]:
+    """Yield a note if a reduction of access is unfinished, and the run cannot finish it on all members."""
+    if cluster.operation == CONVERGE and cluster.absent and any(map(has_old_watches, cluster.observed.values())):
+        absent = ", ".join(host.host for host in cluster.absent)
+        yield f"clients that have lost access may still be served by {absent}, until a run includes all members"
 
 
 def list_marker_changes(cluster: Cluster, hosts: t.Iterable[HostPlan]) -> t.Iterator[PlannedChange]:

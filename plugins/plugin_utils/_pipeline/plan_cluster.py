@@ -72,7 +72,7 @@ from .client_notes import list_client_notes
 from .discovery_firewall import find_discovery_sources, note_hosts_without_address
 from .dns.changes import DNS_PLAN, decode_changes, read_previous_addresses
 from .dns.notes import may_change_nameservers, note_kept_nameservers
-from .end_watches import with_users_and_markers
+from .end_watches import note_unreached_watches, with_users_and_markers
 from .gather_clusters import (
     Evaluate,
     gather_cluster,
@@ -334,6 +334,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
         *cluster_plan.finding_notes,
         *note_kept_nameservers(common, cluster_plan),
         *note_unread_users(cluster, cluster_plan),
+        *note_unreached_watches(cluster),
         *note_hosts_without_address(cluster.discovery_sources),
         *note_unenforced_permissions(cluster, cluster_plan),
         *note_restored_password(cluster, cluster_plan),

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from unittest import mock
 
 import pytest
 
@@ -26,6 +27,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     observe,
     observe_with_accounts,
     run_in_check_mode,
+    run_of,
     world,
 )
 
@@ -104,6 +106,17 @@ def test_the_next_plan_restarts_the_members_and_leaves_the_users_alone() -> None
     assert not assess_remaining_watches(hosts, result)
     (report,) = assess_remaining_watches(hosts, {**result, "changes": []})
     assert [(found.code, found.subject) for found in report.findings] == [("watches-open", host) for host in HOSTS]
+
+
+@pytest.mark.parametrize("is_unfinished", [True, False])
+def test_a_repeated_run_names_the_member_on_which_it_cannot_end_watches(is_unfinished: bool) -> None:
+    marker = ObservedAccessMarker(is_newer_than_process=is_unfinished)
+    observed = with_internal(observe_with_accounts(ACCOUNTS), HOSTS, access_marker=marker)
+    known = run_in_check_mode(observed, UNCHANGED).variables
+    known["hostvars"]["etcd3"] = {}
+    limited = run_of(HOSTS, known)._replace(check_mode=True, open_directory=mock.MagicMock())
+    text = " ".join(str(plan_run(limited, None, ["read_users"])).split())
+    assert ("served by etcd3" in text) == is_unfinished
 
 
 def test_a_member_that_has_missed_a_marker_gets_that_marker() -> None:

@@ -85,7 +85,7 @@ class DesiredCas:
 
 def _read_cas(observed: ObservedHost, environment: t.Mapping[str, str], kind: str) -> tuple[x509.Certificate, ...]:
     """Return the CAs in the host's file that the environment names for this kind, or ``()`` if they are unknown."""
-    path = environment.get(TRUST_SETTINGS[kind])
+    path = environment.get(TRUST_SETTINGS[kind], "")
     return certificates.readable_certificates(observed.find_certificate_text(path))
 
 

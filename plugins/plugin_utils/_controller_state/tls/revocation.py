@@ -49,9 +49,19 @@ def _names_list(environment: t.Mapping[str, str]) -> bool:
     return settings.value(CLIENT_SIDE.revocation_list) == f"{directory}/{REVOCATION_LIST}"
 
 
-def list_enforced_revocations(members: t.Iterable[ObservedHost]) -> frozenset[str]:
-    """Return the serial numbers that all of these members reject."""
-    lists = [read_host_revocations(host) if _names_list(server_environment(host)) else frozenset() for host in members]
+def runs_proxy_with_tls(host: ObservedHost) -> bool:
+    """Return whether a host runs a proxy that checks the certificates of clients in place of the members."""
+    return host.proxy is not None and host.proxy.running and host.proxy.settings.get("TLS") == "on"
+
+
+def list_enforced_revocations(hosts: t.Iterable[ObservedHost]) -> frozenset[str]:
+    """Return the serial numbers that all of these members and proxies reject."""
+    lists = [
+        read_host_revocations(host)
+        if _names_list(server_environment(host)) or runs_proxy_with_tls(host)
+        else frozenset()
+        for host in hosts
+    ]
     return frozenset.intersection(*lists) if lists else frozenset()
 
 

@@ -165,7 +165,12 @@ def test_an_empty_interval_removes_the_schedule_and_keeps_the_backups(cluster: C
     before = backups(cluster)
     cluster.variables["etcd_backup_every"] = ""
     cluster.site()
-    assert not cluster.hosts["etcd1"].run("ls /etc/systemd/system /etc/etcd | grep backup | grep -v dpkg || true")
+    host = cluster.hosts["etcd1"]
+    # Only the variables of the previous test's repository stay, because nobody else may have its password.
+    (kept,) = host.run("ls /etc/systemd/system /etc/etcd | grep backup | grep -v dpkg").split()
+    assert kept.startswith("backup.env.removed-")
+    assert host.run(f"stat --format='%U %a' /etc/etcd/{kept}") == "root 600\n"
+    assert host.run(f"grep -oE '^\\w+' /etc/etcd/{kept} | sort").split() == ["RESTIC_PASSWORD", "RESTIC_REPOSITORY"]
     assert backups(cluster) == before
     assert not cluster.site().changes
 

@@ -11,6 +11,7 @@ tool while the subcommand is running.
 
 from __future__ import annotations
 
+import signal
 import sys
 import traceback
 import typing as t
@@ -60,6 +61,7 @@ def _run_subcommand(arguments: t.Sequence[str]) -> int:
         send_heartbeat(arguments[1])
         return 0
     if subcommand in ("snapshot", "log", "keep"):
+        sys.unraisablehook = _end_if_interrupted
         try:
             from .._backup.wal_archive import archiver as backup
         except KeyboardInterrupt:  # systemd stops the units with SIGINT
@@ -73,3 +75,14 @@ def _run_subcommand(arguments: t.Sequence[str]) -> int:
         return 0
     sys.stderr.write(_USAGE)
     return _EXIT_USAGE
+
+
+def _end_if_interrupted(discarded: sys.UnraisableHookArgs) -> None:
+    """End the process if Python discards a ``KeyboardInterrupt``, and print any other discarded exception.
+
+    Python discards the exceptions of fork hooks and finalizers, so the process would ignore that its unit stops.
+    """
+    if issubclass(discarded.exc_type, KeyboardInterrupt):
+        signal.signal(signal.SIGINT, signal.SIG_DFL)
+        signal.raise_signal(signal.SIGINT)
+    sys.__unraisablehook__(discarded)

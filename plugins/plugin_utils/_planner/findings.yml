@@ -90,11 +90,13 @@ watches-open:
     needed the member, the run was interrupted, or it did not include the member's host. See
     [Open watches](../guides/authentication.md#open-watches).
 
-    If the finding names revoked certificates, the member does not use the current revocation list yet, and these
-    certificates still have their full access there.
+    If the finding names revoked certificates, the member or gRPC proxy does not use the current revocation list yet,
+    and these certificates still have their full access there.
   problem: clients that have lost access may still receive new values
   remedy: Run quorum.etcd.site, which restarts the member. If the quorum needs it, add -e etcd_allow_downtime=true.
-  member_changes: [server-restart, member-remove, server-remove]
+  cases:
+    proxy: Run quorum.etcd.site, which restarts the proxy with the current revocation list.
+  member_changes: [server-restart, proxy-restart, member-remove, server-remove]
 
 host-unreachable:
   page: |

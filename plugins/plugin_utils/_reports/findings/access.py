@@ -14,7 +14,7 @@ from ....module_utils._core.settings.certificate_names import is_ca_file
 from ....module_utils._core.settings.exposure import list_open_client_urls, list_open_peer_urls
 from ....module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
 from ..._controller_state.tls.inspection import has_managed_certificates
-from ..._controller_state.tls.revocation import list_enforced_revocations, list_hosts_revocations
+from ..._controller_state.tls.revocation import list_enforced_revocations, list_hosts_revocations, runs_proxy_with_tls
 from ..._desired.tls_settings import list_ineffective_settings
 from ..._planner.clients.open_watches import find_missed_marker, has_old_watches
 from ..._planner.finding_kinds import finding
@@ -39,14 +39,26 @@ def diagnose_open_watches(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iter
     cluster = [host for _name, host in hosts]
     revoked = list_hosts_revocations(dict(hosts))
     for name, host in hosts:
-        accepted = ", ".join(sorted(revoked - list_enforced_revocations([host]))) if _admits_clients(host) else ""
-        if accepted:
-            evidence = f"the server EVEN ACCEPTS NEW CONNECTIONS with these revoked certificates: {accepted}"
-            yield finding(OPEN_WATCHES, name, evidence)
+        accepted = revoked - list_enforced_revocations([host])
+        if accepted and _admits_clients(host):
+            yield finding(OPEN_WATCHES, name, _describe_accepted(accepted))
         elif has_old_watches(host):
             yield finding(OPEN_WATCHES, name, "the server has not restarted since access was reduced")
         elif host.process is not None and find_missed_marker(host, cluster):
             yield finding(OPEN_WATCHES, name, "the run that reduced access did not reach its host")
+
+
+def diagnose_proxy_revocations(observed: t.Mapping[str, ObservedHost]) -> t.Iterator[Problem]:
+    """Yield a finding for each proxy that has missed a revocation."""
+    revoked = list_hosts_revocations(observed)
+    for name, host in observed.items():
+        accepted = revoked - list_enforced_revocations([host])
+        if accepted and runs_proxy_with_tls(host):
+            yield finding(OPEN_WATCHES, name, _describe_accepted(accepted), case="proxy")
+
+
+def _describe_accepted(serial_numbers: t.Iterable[str]) -> str:
+    return f"these revoked certificates still work there, EVEN FOR NEW CONNECTIONS: {', '.join(sorted(serial_numbers))}"
 
 
 def _admits_clients(host: ObservedHost) -> bool:

@@ -17,7 +17,7 @@ from ..._controller_state.tls import certificates
 from ..._controller_state.tls.directory import CLIENTS
 from ..._controller_state.tls.inspection import CaState, has_managed_certificates, read_trusted_cas
 from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD
-from ..._controller_state.tls.revocation import list_enforced_revocations
+from ..._controller_state.tls.revocation import list_enforced_revocations, runs_proxy_with_tls
 from ..._planner.finding_kinds import finding
 from .diagnosis import NotChecked, Results
 
@@ -44,12 +44,13 @@ class ApplicationStatus:
     removed: bool
 
 
-def list_applications(state: CaState | None, hosts: t.Iterable[ObservedHost]) -> tuple[ApplicationStatus, ...]:
+def list_applications(state: CaState | None, hosts: t.Collection[ObservedHost]) -> tuple[ApplicationStatus, ...]:
     """Return the recorded applications, except for removed applications without a valid certificate."""
     members = list(filter(has_managed_certificates, hosts))
     if state is None or not state.record.applications or not members:
         return ()
-    now, revoked = min(member.clock for member in members), list_enforced_revocations(members)
+    now = min(member.clock for member in members)
+    revoked = list_enforced_revocations([*members, *filter(runs_proxy_with_tls, hosts)])
     trusted = {certificates.key_digest(ca) for member in members for ca in read_trusted_cas(member, CLIENTS)}
     applications = []
     for application in state.record.applications:

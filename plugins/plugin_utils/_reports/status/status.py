@@ -34,7 +34,7 @@ from ..._planner.hosts.roster import InventoryHost, Roster, RosterEntry, build_r
 from ..._planner.hosts.split import label_clusters
 from ..._planner.left_behind_members import describe_problems
 from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
-from ..findings.access import diagnose_access
+from ..findings.access import diagnose_access, diagnose_proxy_revocations
 from ..findings.applications import ApplicationStatus, diagnose_applications, list_applications
 from ..findings.backup_login import diagnose_backup_logins
 from ..findings.backup_metrics import diagnose_backup_metrics
@@ -507,6 +507,7 @@ def _diagnose_members(
     yield from on_hosts
     yield from diagnose_links(failures, {found.subject for found in on_hosts if found.code == "peer-address-missing"})
     yield from diagnose_access(cluster, hosts, is_discovery_service=controller.is_discovery_service)
+    yield from diagnose_proxy_revocations(observed)
     yield from diagnose_releases(cluster, (host for _name, host in hosts))
     yield from diagnose_expiry(hosts)
     member_names = {row.name for row in rows if row.is_member}

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import datetime as dt
 import shutil
 import subprocess
@@ -15,7 +16,12 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Problem
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedRevocationList
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    Member,
+    ObservedFiles,
+    ObservedProxy,
+    ObservedRevocationList,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.inspection import CaState
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
@@ -286,6 +292,15 @@ def test_the_status_lists_what_any_member_accepts(cluster: Cluster) -> None:
     assert list_valid(cluster) == [[second]]
     revoke(cluster, second)
     assert list_valid(cluster) == []
+
+
+def test_the_status_lists_what_a_proxy_accepts(cluster: Cluster) -> None:
+    serial_number = issue(cluster)
+    proxy = ObservedProxy("", {"TLS": "on"}, running=True, enabled=True, outdated=False)
+    without_list = dataclasses.replace(cluster.observe()["etcd1"], process=None, files=ObservedFiles(), proxy=proxy)
+    revoke(cluster, serial_number)
+    (application,) = list_applications(read_state(cluster), [*cluster.observe().values(), without_list])
+    assert [valid.serial_number for valid in application.certificates] == [serial_number]
 
 
 def test_only_the_newest_certificate_of_an_application_causes_a_finding(cluster: Cluster) -> None:

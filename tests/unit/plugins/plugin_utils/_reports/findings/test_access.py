@@ -19,11 +19,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedHost,
     ObservedObstacle,
     ObservedProcess,
+    ObservedProxy,
     ObservedRevocationList,
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.access import diagnose_open_watches
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ControllerFacts, cluster_status
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import blank_host
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
     RELEASE,
     host,
@@ -139,6 +141,23 @@ def test_a_member_that_accepts_a_revoked_certificate_is_reported(
     hosts = [("etcd1", current), ("etcd2", with_revocations(revocation_list, is_in_use=is_in_use))]
     findings = [(found.subject, "B2" in found.reason) for found in diagnose_open_watches(hosts)]
     assert findings == [("etcd2", True)] * accepts
+
+
+@pytest.mark.parametrize(
+    ("settings", "serial_numbers", "accepts"),
+    [({"TLS": "on"}, ("A1",), True), ({"TLS": "on"}, ("A1", "B2"), False), ({"kind": "gateway"}, (), False)],
+)
+def test_a_proxy_that_has_missed_a_revocation_is_reported(
+    settings: dict[str, str], serial_numbers: tuple[str, ...], accepts: bool
+) -> None:
+    member = with_revocations(ObservedRevocationList(("A1", "B2")), is_in_use=True)
+    proxy = dataclasses.replace(
+        blank_host(4),
+        proxy=ObservedProxy("", settings, running=True, enabled=True, outdated=False),
+        internal=InternalObservations(revocation_list=ObservedRevocationList(serial_numbers)),
+    )
+    findings = status_of({"etcd1": member, "etcd4": proxy}).findings
+    assert [found.subject for found in findings if found.code == "watches-open"] == ["etcd4"] * accepts
 
 
 def test_remedy_for_tls_settings_without_https() -> None:

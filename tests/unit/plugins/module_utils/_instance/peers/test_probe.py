@@ -202,10 +202,14 @@ def test_remedy_for_a_name_that_a_bridged_container_lacks(monkeypatch: pytest.Mo
 
 
 def test_remedy_for_a_container_with_an_outdated_resolv_conf(monkeypatch: pytest.MonkeyPatch) -> None:
+    def getent(args: list[str], **_options: t.Any) -> tuple[int, str, str]:
+        assert args[-1] == "stale.test"
+        return 2, "", ""
+
     monkeypatch.setattr(process_module, "in_container", lambda _pid: True)
     monkeypatch.setattr(process_module, "has_own_network", lambda _pid: False)
     monkeypatch.setattr(viewpoint, "_read_container_file", lambda _pid, _name: b"")
-    link = Probe(Viewpoint(lambda _args, **_options: (2, "", ""), os.getpid())).url("http://stale.test:2380")
+    link = Probe(Viewpoint(getent, os.getpid())).url("http://stale.test:2380")
     assert link is not None
     assert all(word in link.remedy for word in ("resolv.conf", "container", "systemctl"))
 

@@ -24,11 +24,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit as unit_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import APPLY, INSTALL_CLIENT, READ_USERS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.proxy_variables import derive_proxy_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import _TASKS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import observe, world
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 from ansible_collections.quorum.etcd.tests.unit.support.compat import load_templates, trust_as_template
 
@@ -544,7 +546,8 @@ def test_a_plan_has_exactly_the_fields_that_the_role_and_its_turns_read() -> Non
     actions = [*turn, *(ROLE.parents[1] / "plugins" / name for name in others)]
     read_by_actions = set(re.findall(r'\bplan(?:\.|\[")(\w+)', "\n".join(path.read_text() for path in actions)))
     fields = {field.name for field in dataclasses.fields(HostPlan)}
-    assert read_by_role - {"restic"} <= fields
+    encoded = encode_host_plan(HostPlan(make_desired(1))).keys()  # includes derived values
+    assert read_by_role <= fields | encoded
     assert fields - read_by_role - read_by_actions == set()
 
 

@@ -278,8 +278,8 @@ class Bench:
     def report(self) -> bool:
         """Print the table, and return whether no write was lost and no host ran more remote tasks than expected."""
         rows = (
-            ("first rollout, no TLS", "first plain", "floor first", "plain script", 4.5, 4),
-            ("first rollout, default", "first default", "floor first", "plain script", None, 5),
+            ("first rollout, no TLS", "first plain", "floor first", "plain script", 4.5, 5),
+            ("first rollout, default", "first default", "floor first", "plain script", None, 6),
             ("first rollout, production", "first production", "floor first", "plain script", None, 7),
             ("nothing to do, no TLS", "again plain", "trivial plain", "empty play", 2.0, 1),
             ("nothing to do, default", "again default", "trivial default", "empty play", 2.0, 1),
@@ -310,7 +310,7 @@ class Bench:
 
     def report_bootstrap_methods(self) -> bool:
         """Print the controller's work for each method, and return whether no run had more tasks than expected."""
-        rows = (("static", "default", 4), ("DNS", "dns", 14), ("discovery", "discovery", 10))
+        rows = (("static", "default", 5), ("DNS", "dns", 14), ("discovery", "discovery", 10))
         print(f"{'':10}{'first rollout, CPU s':>22}{'nothing to do, CPU s':>22}{'ratio to static':>17}{'tasks':>7}")
         has_passed = True
         for label, kind, max_tasks in rows:

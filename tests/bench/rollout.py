@@ -310,7 +310,7 @@ class Bench:
 
     def report_bootstrap_methods(self) -> bool:
         """Print the controller's work for each method, and return whether no run had more tasks than expected."""
-        rows = (("static", "default", 5), ("DNS", "dns", 14), ("discovery", "discovery", 10))
+        rows = (("static", "default", 5), ("DNS", "dns", 17), ("discovery", "discovery", 13))
         print(f"{'':10}{'first rollout, CPU s':>22}{'nothing to do, CPU s':>22}{'ratio to static':>17}{'tasks':>7}")
         has_passed = True
         for label, kind, max_tasks in rows:

@@ -708,6 +708,7 @@ class InternalObservations:
     servers_at_left_behind_addresses: t.Tuple[ServerAtLeftBehindAddress, ...] = ()
     stored_members: t.Tuple[StoredMember, ...] = ()  # only observed for a restore
     revocation_list: t.Optional[ObservedRevocationList] = None
+    revocations_in_proxy: t.Optional[t.Tuple[str, ...]] = None  # the serial numbers that the proxy has started with
     rejected_clients: t.Tuple[str, ...] = ()  # addresses; only observed shortly after a change of the CAs for clients
     recent_crashes: t.Optional[int] = 0  # None if the journal does not show when systemd has restarted the server
     access_marker: ObservedAccessMarker = dataclasses.field(default_factory=ObservedAccessMarker)

@@ -102,7 +102,7 @@ from .instance import (
 from .peers.probe import probe_as_server
 from .peers.tls_check import check_peer_tls
 from .tls.certificates import Reader, observed_certificates
-from .tls.client_access import list_rejected_clients, observe_revocation_list
+from .tls.client_access import list_rejected_clients, observe_loaded_revocations, observe_revocation_list
 from .tls.gateway_wait import check_after_reconnect
 
 _FENCE_TIMEOUT_SECONDS = 2.0
@@ -313,6 +313,7 @@ def observe(
             servers_at_left_behind_addresses=servers_at_left_behind_addresses,
             stored_members=stored,
             revocation_list=observe_revocation_list(instance.config_dir),
+            revocations_in_proxy=observe_loaded_revocations(f"{instance.service}-proxy") if files.proxy else None,
             rejected_clients=list_rejected_clients(service, process, instance.config_dir) if process else (),
             data_difference=backups.difference,
             lacks_trust_store=_system.lacks_trust_store("/"),

@@ -116,6 +116,16 @@ def test_a_grpc_proxy_rejects_a_revoked_certificate(make_cluster: MakeCluster) -
     assert "[watches-open]" in revoke_while_watching(second, stays, proxy).output
     assert cluster.hosts["etcd1"].server() == before
 
+    # An interrupted run has installed the list, but has not restarted the proxy.
+    cluster.site("--limit=etcd1", etcd_revoked_certificates=[stays.serial_number], etcd_allow_downtime=True)
+    content = cluster.hosts["etcd1"].run("base64 -w0 /etc/etcd/tls/quorum-revoked.crl")
+    proxy[0].run(f"echo {content} | base64 -d > /etc/etcd/tls/quorum-revoked.crl")
+    assert stays.can_write(proxy[0])
+    assert "[watches-open]" in cluster.play("quorum.etcd.status", fails=None).output
+    cluster.site()
+    assert not stays.can_write(proxy[0])
+    assert "[watches-open]" not in cluster.play("quorum.etcd.status", fails=None).output
+
 
 def test_a_revocation_outlasts_an_upgrade_a_lost_file_a_new_member_and_a_restore(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(members=1, spares=1, etcd_version=ETCD_3_5, etcd_tls=True, etcd_allow_downtime=True)

@@ -27,8 +27,21 @@ _LOG_LINES = 5000
 
 def observe_revocation_list(config_dir: str) -> ObservedRevocationList | None:
     """Return the collection's revocation list of an instance, or ``None`` if there is no such file."""
+    return _read_revocation_list(os.path.join(config_dir, TLS, REVOCATION_LIST))
+
+
+def observe_loaded_revocations(service: str, root: str = "/") -> tuple[str, ...] | None:
+    """Return the serial numbers that systemd has given to a proxy at its start, or ``None`` if they are unknown."""
+    credentials = os.path.join(root, "run/credentials", f"{service}.service")
+    if not list_directory(credentials):
+        return None
+    loaded = _read_revocation_list(os.path.join(credentials, "client-crl-file"))
+    return loaded.serial_numbers if loaded else ()
+
+
+def _read_revocation_list(path: str) -> ObservedRevocationList | None:
     try:
-        with open(os.path.join(config_dir, TLS, REVOCATION_LIST), "rb", opener=open_pinned) as file:
+        with open(path, "rb", opener=open_pinned) as file:
             numbers, mode = list_revoked_serial_numbers(file.read()), os.fstat(file.fileno()).st_mode
     except (FileNotFoundError, NotADirectoryError):
         return None

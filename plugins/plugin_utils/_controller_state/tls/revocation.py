@@ -38,7 +38,11 @@ _MAX_NAMED_SERIAL_NUMBERS = 3
 def read_host_revocations(host: ObservedHost) -> frozenset[str]:
     """Return the serial numbers in the collection's list on a host."""
     observed = host.internal.revocation_list
-    numbers = (int(text, 16) for text in (observed.serial_numbers if observed else ()))
+    return _format_serial_numbers(observed.serial_numbers if observed else ())
+
+
+def _format_serial_numbers(hexadecimal: t.Iterable[str]) -> frozenset[str]:
+    numbers = (int(text, 16) for text in hexadecimal)
     return frozenset(format_serial_number(number) for number in numbers if 0 < number < SERIAL_NUMBER_LIMIT)
 
 
@@ -56,13 +60,16 @@ def runs_proxy_with_tls(host: ObservedHost) -> bool:
 
 def list_enforced_revocations(hosts: t.Iterable[ObservedHost]) -> frozenset[str]:
     """Return the serial numbers that all of these members and proxies reject."""
-    lists = [
-        read_host_revocations(host)
-        if _names_list(server_environment(host)) or runs_proxy_with_tls(host)
-        else frozenset()
-        for host in hosts
-    ]
+    lists = [_read_enforced_revocations(host) for host in hosts]
     return frozenset.intersection(*lists) if lists else frozenset()
+
+
+def _read_enforced_revocations(host: ObservedHost) -> frozenset[str]:
+    """Return the serial numbers that a host rejects. Unlike a member, a proxy only sees a new list after a restart."""
+    if runs_proxy_with_tls(host):
+        loaded = host.internal.revocations_in_proxy
+        return read_host_revocations(host) if loaded is None else _format_serial_numbers(loaded)
+    return read_host_revocations(host) if _names_list(server_environment(host)) else frozenset()
 
 
 def list_hosts_revocations(observed: ObservedHosts) -> frozenset[str]:

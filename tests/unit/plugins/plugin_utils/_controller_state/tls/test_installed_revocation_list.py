@@ -16,7 +16,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import In
 from ansible_collections.quorum.etcd.plugins.module_utils._core.formats.log_messages import list_rejected_addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedRevocationList
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.access_marker import ACCESS_MARKER
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.client_access import observe_revocation_list
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.client_access import (
+    observe_loaded_revocations,
+    observe_revocation_list,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.install_files import FilesRequest, install_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 
@@ -43,6 +46,17 @@ def test_a_growing_list_is_installed_in_der_format_and_leaves_the_marker(tmp_pat
     assert observe_revocation_list(str(tmp_path)) == ObservedRevocationList(("80", LARGEST))
     installed = x509.load_der_x509_crl((tmp_path / "tls/quorum-revoked.crl").read_bytes())
     assert installed.is_signature_valid(AUTHORITY.key.public_key())
+
+
+def test_the_list_of_a_proxy_is_read_from_its_credentials(tmp_path: Path) -> None:
+    credentials = tmp_path / "run/credentials/etcd-proxy.service"
+    assert observe_loaded_revocations("etcd-proxy", str(tmp_path)) is None
+    credentials.mkdir(parents=True)
+    (credentials / "cert-file").touch()
+    assert observe_loaded_revocations("etcd-proxy", str(tmp_path)) == ()
+    install(tmp_path, "80")
+    (tmp_path / "tls/quorum-revoked.crl").rename(credentials / "client-crl-file")
+    assert observe_loaded_revocations("etcd-proxy", str(tmp_path)) == ("80",)
 
 
 def test_a_list_never_shrinks_and_is_never_replaced_by_other_text(tmp_path: Path) -> None:

@@ -160,6 +160,18 @@ def test_a_proxy_that_has_missed_a_revocation_is_reported(
     assert [found.subject for found in findings if found.code == "watches-open"] == ["etcd4"] * accepts
 
 
+@pytest.mark.parametrize(("loaded", "accepts"), [((), True), (("A1",), True), (("A1", "B2"), False), (None, False)])
+def test_a_proxy_that_has_not_loaded_its_list_is_reported(loaded: tuple[str, ...] | None, accepts: bool) -> None:
+    installed = ObservedRevocationList(("A1", "B2"))
+    proxy = dataclasses.replace(
+        blank_host(4),
+        proxy=ObservedProxy("", {"TLS": "on"}, running=True, enabled=True, outdated=accepts),
+        internal=InternalObservations(revocation_list=installed, revocations_in_proxy=loaded),
+    )
+    findings = status_of({"etcd1": with_revocations(installed, is_in_use=True), "etcd4": proxy}).findings
+    assert [found.subject for found in findings if found.code == "watches-open"] == ["etcd4"] * accepts
+
+
 def test_remedy_for_tls_settings_without_https() -> None:
     ineffective = listening(PLAIN, auth=True, ETCD_CLIENT_CERT_AUTH="true")
     assert codes(ineffective) == ["tls-setting-ineffective"]

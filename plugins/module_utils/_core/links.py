@@ -84,7 +84,7 @@ def link_remedy(fault: str) -> str:
             "etcd_bootstrap or etcd_dns_domain. If the name is in DNS, correct /etc/resolv.conf on the host that "
             "cannot resolve it. With dnsmasq_manage_resolv_conf, quorum.etcd.site does that unless --limit excludes "
             "the host. A running container keeps its copy of that file, so then restart its unit with systemctl, on "
-            "one host at a time."
+            "one host at a time. Without a quorum, add --no-block."
         )
     if fault == WRONG_SCHEME:
         return (

@@ -94,7 +94,7 @@ class Clock:
 
     def count_ages_in_order(self, oldest_first: t.Sequence[float]) -> list[float]:
         """Return ``count_age_seconds`` for timestamps whose real order is known, which resolves most doubts."""
-        if len(self.spans) == 1:
+        if len(self.spans) == 1:  # an archive has many thousands of pieces, and most clocks never jump
             now = self.now
             return [now - timestamp for timestamp in oldest_first]
         ages = [-math.inf]

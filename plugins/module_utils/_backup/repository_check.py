@@ -34,9 +34,9 @@ def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, c
         return ""
     config, secrets = BackupConfig.parse(files["config"], schedule.config_dir), parse(files["environment"])
     require_responsive([config.directory])
-    has_earlier_outcome = schedule.has_files or os.path.exists(schedule_note_path(config))
+    may_have_earlier_outcome = schedule.has_files or os.path.exists(schedule_note_path(config))
     # The test copies the binaries out of a container image, which a dry run must not do without need.
-    if not repository_location(secrets) and (check_mode or not has_earlier_outcome):
+    if not repository_location(secrets) and (check_mode or not may_have_earlier_outcome):
         return ""
     return _test_variables(config, secrets, check_mode=check_mode)
 

@@ -501,8 +501,8 @@ class HostPlan:
         The certificates keep their own turn, so that no server starts until all hosts have accepted the same CAs.
         """
         options = self.certificate_files
-        is_certified = any(own is not None and own.step.action == CERTIFY for own in self.steps)
-        if not (is_certified and self.releases and options.get("first")) or options.get("replace_keys"):
+        gets_certificates = any(own is not None and own.step.action == CERTIFY for own in self.steps)
+        if not (gets_certificates and self.releases and options.get("first")) or options.get("replace_keys"):
             return {}
         if self.desired.deployment in CONTAINER_ENGINES or self.spec["install"] != "release":
             return {}

@@ -18,7 +18,7 @@
     user: "{{ __etcd_user | default(omit, true) }}"
     password: "{{ etcd_auth_password if __etcd_user else omit }}"
   vars:
-    # A server that is not adopted yet has no files for clients. Like the observation, the check uses its own files.
+    # A server that is not adopted yet has no files for clients. The check then presents the server's certificate.
     __etcd_client_files: "{{ __etcd_observed.server.files.client_files or __etcd_server_files }}"
     __etcd_server_files:
       ETCDCTL_CACERT: "{{ __etcd_observed.server.process.environment.ETCD_TRUSTED_CA_FILE | default('') }}"

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Writer, restarted
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, Writer, eventually, restarted
 from ansible_collections.quorum.etcd.tests.system.steps import TLS, expired
 
 pytestmark = pytest.mark.soak
@@ -33,6 +33,16 @@ def test_clients_are_served_while_tls_is_being_enabled(cluster: Cluster, tmp_pat
     secure.check()
 
 
+def kill_and_start(host: Host) -> None:
+    """Kill a server, and wait until the check for fencing has let a new process start."""
+    killed = str(host.server().pid)
+    host.run("systemctl kill --signal=KILL etcd; systemctl restart --no-block etcd")
+    eventually(
+        lambda: host.run("systemctl show etcd --property=MainPID --value").strip() not in {"0", killed},
+        f"{host.name} has a new server",
+    )
+
+
 def test_expired_certificates_are_replaced_without_quorum(cluster: Cluster) -> None:
     pki, followers = Path(cluster.variables["etcd_tls_dir"]), cluster.followers
     for host in cluster.hosts.values():
@@ -40,7 +50,7 @@ def test_expired_certificates_are_replaced_without_quorum(cluster: Cluster) -> N
             path = f"{TLS}/{leaf}.crt"
             host.write(path, expired(host.run(f"cat {path}"), (pki / f"{authority}.key").read_text()))
     for follower in followers:
-        cluster.hosts[follower].run("systemctl kill --signal=KILL etcd; systemctl restart --no-block etcd")
+        kill_and_start(cluster.hosts[follower])
     before = cluster.servers()
     cluster.site()
     assert not restarted(before, cluster.servers())

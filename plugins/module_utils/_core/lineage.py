@@ -320,7 +320,8 @@ class History:
             branch
             for each in _find_reachable([cluster_id], continued)
             for branch in self._branches_to(each)
-            if branch.kind == COPY or (branch.kind == UNKNOWN and not only_declared and not self._supersedes(branch))
+            if branch.kind == COPY
+            or (branch.kind == UNKNOWN and not only_declared and self._has_parent_continued(branch))
         ]
         heads = {head for branch in copies for head in self._heads(branch.parent_id)} - {cluster_id}
         return {head for head in heads if any(map(self._has_backups, self.own_periods(head)))}
@@ -397,6 +398,18 @@ class History:
             lambda each: [other.cluster_id for other in self._branches_from(each) if other.kind != COPY],
         )
         return max(map(self._last_backup, later)) >= self._last_backup(branch.parent_id)
+
+    def _has_parent_continued(self, branch: Branch) -> bool:
+        """Return whether the parent was in use after the branch.
+
+        A later replacement of the parent is evidence that outlasts the parent's backups.
+        """
+        return not self._supersedes(branch) or any(
+            other.kind == REPLACEMENT
+            and other.time > branch.time
+            and branch.cluster_id not in {other.cluster_id, *self.ancestors(other.cluster_id)}
+            for other in self._branches_from(branch.parent_id)
+        )
 
     def _successors(self, cluster_id: str, *, only_certain: bool = False) -> set[str]:
         """Return the clusters that have superseded a cluster, directly or not."""

@@ -54,3 +54,24 @@ def test_a_drill_asks_until_the_backups_of_a_returned_parent_lead_by_12_hours(
 ) -> None:
     wanted = WantedCluster(recorded_ids, members=("etcd1",), is_recorded=True, seeks_original=True)
     assert history(kind, parent_until=600 + lead_hours * 3600, child_until=600).choose(wanted) == chosen
+
+
+@pytest.mark.parametrize(
+    ("delay_seconds", "has_data_of_drill", "chosen"),
+    [(600, False, ["b2", "c3"]), (-600, False, ["b2"]), (600, True, ["b2"])],
+    ids=["replaced after the restore", "replaced before the restore", "replaced by a copy of the restored cluster"],
+)
+@pytest.mark.parametrize("seeks_original", [False, True])
+def test_a_later_replacement_shows_a_drill_after_the_backups_of_the_parent_have_expired(
+    delay_seconds: int, has_data_of_drill: bool, chosen: list[str], seeks_original: bool
+) -> None:
+    def trace(cluster_id: str, address: str, *branches: Branch) -> Trace:
+        last = RESTORE_TIME + 40 * DAY_SECONDS
+        return Trace(Identity((cluster_id,), (address,)), tuple(map(str, branches)), last - DAY_SECONDS, last)
+
+    replaced_at = RESTORE_TIME + delay_seconds
+    source = [Branch("c3", "b2", COPY, replaced_at)] if has_data_of_drill else []
+    drill = trace("b2", "192.0.2.2:2380", Branch("b2", "a1", UNKNOWN, RESTORE_TIME))
+    replacement = trace("c3", "192.0.2.1:2380", Branch("c3", "a1", REPLACEMENT, replaced_at), *source)
+    wanted = WantedCluster(addresses=("192.0.2.2:2380",), seeks_original=seeks_original)
+    assert History([drill, replacement]).choose(wanted) == chosen

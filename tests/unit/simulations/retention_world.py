@@ -217,11 +217,10 @@ class World:
         )
         piece_count = sum(map(len, self.chains))
         hourly_bytes = -(-PIECE_SIZE * HOUR // self.step_seconds)
-        # A real piece covers a minute. These pieces cover hours, so the few that precede the retention matter.
         oldest_seconds = max(
             (clock.count_age_seconds(piece.until) for chain in self.chains for piece in chain), default=0
         )
-        span_seconds = min(oldest_seconds, (piece_count - 1) * self.step_seconds) - 3 * self.step_seconds
+        span_seconds = min(oldest_seconds, (piece_count - 1) * self.step_seconds)
         archive = ArchiveUsage(piece_count * PIECE_SIZE, span_seconds, hourly_bytes)
         usage = BackupUsage(sum(each.size_bytes for each in kept), archive=archive, snapshots=kept)
         config, has_repository = self.config, self.store is not None and not self.config.is_default
@@ -234,7 +233,8 @@ class World:
             has_repository,
             config.is_default,
         )
-        working_bytes = self.demand.snapshot_needs.verified
+        # A real piece covers a minute. These pieces cover hours, so the few that precede the retention matter.
+        working_bytes = self.demand.snapshot_needs.verified + (3 * PIECE_SIZE if host.archives_wal else 0)
         return Forecast(
             host, "/", self.measure_free_bytes(), self.database_bytes, self.turn_seconds, working_bytes, usage
         )

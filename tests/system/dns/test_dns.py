@@ -239,8 +239,13 @@ def test_members_restart_after_a_change_of_the_domain_has_stopped(make_cluster: 
     made.members["etcd3"]["ansible_port"] = 1  # unreachable
     made.variables["etcd_dns_domain"] = NEW_DOMAIN
     made.site(fails=True)
-    for name in ("etcd1", "etcd2"):
-        made.hosts[name].run("systemctl restart --no-block etcd")
+    survivors = [made.hosts["etcd1"], made.hosts["etcd2"]]
+    for host in survivors:
+        host.run("systemctl stop etcd; systemctl start --no-block etcd")
+    eventually(
+        lambda: all(host.run("systemctl is-active etcd", check=False) == "active\n" for host in survivors),
+        "both servers are ready",
+    )
     eventually(lambda: [member.healthy for member in made.state().values()].count(True) == 2, "a quorum")
 
     del made.members["etcd3"]["ansible_port"]

@@ -150,6 +150,7 @@ def test_members_keep_the_doubled_names_of_a_release(cluster: Cluster, monkeypat
     create_with_release(cluster, monkeypatch)
     urls = sorted(f"https://{name.lower()}.{DOMAIN}:2380" for name in members)
     assert peer_urls(cluster) == urls
+    cluster.variables["etcd_tls_member_lifetime"] = "1095d"  # keeps the release's certificates
     read_files = f"cat /etc/etcd/tls/*.crt 2>/dev/null; {READ_DNS_FILES}"
     files, servers = read_all(cluster, read_files), cluster.servers()
 

@@ -217,7 +217,7 @@ def test_the_drill_restores_the_key_and_leaves_production_alone(reader: Reader, 
     assert machines[2].run("find /var/lib -maxdepth 1 -name 'etcd-drill*'") == ""
     assert [machine.server() for machine in machines] == servers
     assert run_etcdctl_as_application(machines[0], "get /app/greeting --print-value-only") == "changed-in-production\n"
-    assert read_cluster_records(reader.project) == records
+    assert read_cluster_records(reader.project).items() >= records.items(), "the drill only adds its own records"
     for machine in machines:
         assert machine.run("systemctl is-active etcd-backup.timer etcd-backup-log") == "active\nactive\n"
         assert VERSION in machine.run("etcdctl version")

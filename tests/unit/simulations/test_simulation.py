@@ -211,6 +211,15 @@ def test_a_new_host_gets_the_name_that_a_member_gives_up() -> None:
 # --- regression tests ---------------------------------------------------------------------------------------------
 
 
+def test_a_cold_start_follows_a_removal_that_the_only_running_server_has_missed() -> None:
+    history = [
+        *(("run", 0, 25), ("run", 6, 15), ("keep", 2, 35), ("grow", 4, 58), ("run", 1, 26), ("run", 7, 21)),
+        *(("run", 7, 23), ("unsettled", 5, 16), ("reborn", 5, 10), ("shrink", 2, 7), ("run", 3, 21)),
+        *(("run", 3, 45), ("keep", 2, 53), ("wipe", 6, 1), ("kill", 5, 15)),
+    ]
+    assert play(3, 20272759, history)[-1] == "nothing"
+
+
 def unfenced(seed: int, size: int, logs: t.Mapping[int, int]) -> Scenario:
     """Return a scenario in which all members are down and still have ``bootstrap.env``.
 

@@ -28,6 +28,7 @@ from ..view import ClusterView
 from .bootstrap import has_only_initial_entries
 from .lagging_members import admit_lagging_members
 from .last_membership import (
+    count_voters_removed_in_wal,
     estimate_voter_count,
     find_last_member_list,
     find_members_outside_inventory,
@@ -48,12 +49,12 @@ def draft_cold_start(view: ClusterView) -> Draft:
     messages += warnings
     size, warnings = estimate_voter_count(view)
     messages += warnings
-    needed = quorum(size)
     view, with_data, warnings = admit_lagging_members(view, with_data, size)
     messages += warnings
     copies, refusals = check_copies(view, find_last_member_list(view) or list_members_in_data(view, with_data))
     messages += refusals
     with_data = [desired for desired in with_data if desired.host not in copies]
+    needed = _count_needed_members(view, with_data, size)
 
     moved = find_moved_members(view, with_data)
     staying = [desired for desired in with_data if desired.host not in moved]
@@ -106,6 +107,15 @@ def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], li
     view, warnings = ignore_other_clusters(view, with_data)
     view = view.with_desired(desired for desired in view.desired if desired in own or desired not in with_data)
     return view, own, warnings
+
+
+def _count_needed_members(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> int:
+    """Return the size of a quorum.
+
+    A removal in the WAL may be uncommitted, so it only counts if no member without its full data has to vote.
+    """
+    after_removals = quorum(size - count_voters_removed_in_wal(view))
+    return after_removals if len(_without_nearly_empty(view, with_data)) >= after_removals else quorum(size)
 
 
 def _has_intact_data(observed: ObservedHost) -> bool:

@@ -100,6 +100,13 @@ def estimate_voter_count(view: ClusterView) -> tuple[int, list[Message]]:
     return count, [warning]
 
 
+def count_voters_removed_in_wal(view: ClusterView) -> int:
+    """Return how many voters without a host a running server still lists, although the newest WAL has removed them."""
+    listed = _read_peer_urls_from_wal(view)
+    outside = (member for member in find_members_outside_inventory(view) if member.started and not member.is_learner)
+    return sum(member.id not in listed for member in outside) if listed else 0
+
+
 def _count_initial_members(view: ClusterView, desired: Desired) -> int:
     """Return the number of members in a host's bootstrap settings, or fewer if members have been removed since.
 

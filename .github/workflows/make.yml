@@ -26,7 +26,7 @@ jobs:
     timeout-minutes: 120
     # The test hosts need root on Debian, and are containers themselves.
     container:
-      image: debian:12
+      image: python:3.15-slim-bookworm
       options: --privileged --init --shm-size=4g
     steps:
       - name: Install the tools

@@ -39,7 +39,7 @@ BOOTSTRAP_PIP = {
 }
 ALL_PYTHONS = "--python=all"
 SKIP_IMPORT_TEST = "--skip-test=import"
-HOST_PYTHONS = tuple(f"3.{minor}" for minor in range(8, 15))
+HOST_PYTHONS = tuple(f"3.{minor}" for minor in range(8, 16))
 # The target setup_etcd starts the etcd binary that it finds in PATH.
 ETCD_FOR_TARGETS = CACHE / "releases" / "unpacked" / ETCD_3_6
 # The v2 discovery service needs an older etcd.

@@ -57,9 +57,8 @@ def _core_environment(version: str, *pythons: str) -> Environment:
 
 _PYTHONS_OF_CORE_2_19 = ("3.11", "3.12", "3.13")
 
-# The version of Python decides which ansible-core these environments get, see requirements.in.
-MAIN = Environment(ROOT / ".venv", "tests/requirements/test.txt", (*_PYTHONS_OF_CORE_2_19, "3.14"))
-PLAIN = Environment(MAIN.path, "requirements.txt", (*MAIN.pythons, "3.10"))
+MAIN = Environment(ROOT / ".venv", "tests/requirements/test.txt", ("3.15",))
+PLAIN = Environment(MAIN.path, "requirements.txt", MAIN.pythons)
 PUBLISH = Environment(CACHE / "venv-publish", "tests/requirements/publish.txt", MAIN.pythons)
 
 OLDEST = Environment(CACHE / "venv-3.8", "tests/requirements/python-3.8.txt", ("3.8",), optional=True)
@@ -73,11 +72,11 @@ CORES = {
     "2.19": _core_environment("2.19", *_PYTHONS_OF_CORE_2_19),
     "2.20": _core_environment("2.20", "3.12", "3.13", "3.14"),
     "2.21": _core_environment("2.21", "3.13", "3.14", "3.12"),
-    "2.22": _core_environment("2.22", "3.13", "3.14"),
+    "2.22": _core_environment("2.22", "3.15"),
 }
 # Too old for the collection, with the Python of AWX's default execution environment.
 TOO_OLD = _core_environment("2.15", "3.9")
-NEWEST = dataclasses.replace(_core_environment("newest", "3.15", "3.14", "3.13"), upgrades=True)
+NEWEST = dataclasses.replace(_core_environment("newest", "3.15"), upgrades=True)
 
 
 def version_of(python: str | Path) -> str:

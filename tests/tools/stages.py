@@ -30,7 +30,7 @@ TEST_HOSTS = ("releases", "lab")
 """The stages that prepare test hosts."""
 
 # "make test-all" does not run the unit tests with these versions of ansible-core.
-OTHER_UNIT_CORES = ("2.16", "2.17", "2.18", "2.20", "2.21", "2.22", "newest")
+OTHER_UNIT_CORES = ("2.16", "2.17", "2.18", "2.19", "2.20", "2.21", "newest")
 
 # "make test-all" leaves these files out. They start first, so that no worker is left alone with a long file at the end.
 _LONG_SYSTEM_TESTS = (
@@ -243,7 +243,7 @@ GROUPS = {
     "quick": ("ruff", *(stage.name for stage in _QUICK_UNIT_STAGES), "mypy", "yamllint"),
     "sanity": ("sanity-2.16", "sanity-2.22"),
     "molecule": ("build-etcd", "molecule-local", "scenarios", "molecule-docker", "more-scenarios"),
-    "units": ("unit", "unit-2.16", "unit-2.22", "unit-3.8"),
+    "units": ("unit", "unit-2.16", "unit-2.19", "unit-3.8"),
     "test": tuple(stage.name for stage in _TEST_STAGES),
     "remaining": tuple(stage.name for stage in _REMAINING_STAGES),
     "extended": tuple(stage.name for stage in _EXTENDED_STAGES),

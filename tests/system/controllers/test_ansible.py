@@ -64,7 +64,8 @@ def use_modules(cluster: Cluster) -> dict[str, t.Any]:
 
 
 @pytest.mark.parametrize(
-    "ansible", ["2.16", "2.22", *(pytest.param(name, marks=pytest.mark.soak) for name in ("mitogen", "newest"))]
+    "ansible",
+    ["2.16", "2.19", "2.22", *(pytest.param(name, marks=pytest.mark.soak) for name in ("mitogen", "newest"))],
 )
 def test_each_ansible_deploys_all_features_without_deprecations_or_leaks(cluster: Cluster, ansible: str) -> None:
     if ansible == "mitogen":

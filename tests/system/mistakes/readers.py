@@ -88,7 +88,8 @@ def trusted_ca_count(_cluster: LabCluster, host: Host) -> str:
 def _member_list_entry(cluster: LabCluster, host: Host) -> dict[str, t.Any]:
     response = cluster.ask(host, "/v3/cluster/member/list", {"linearizable": True})
     assert "header" in response, f"{host} does not list the members: {response}"
-    return next(member for member in response["members"] if member["ID"] == response["header"]["member_id"])
+    members: list[dict[str, t.Any]] = response["members"]
+    return next(member for member in members if member["ID"] == response["header"]["member_id"])
 
 
 def member_name(cluster: LabCluster, host: Host) -> str:

@@ -220,7 +220,6 @@ def exceed_with_caps(case: Case, directory: Path) -> None:
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.exceed.__name__)
-@pytest.mark.filterwarnings("ignore:This process .* is multi-threaded")
 def test_input_above_a_limit_is_refused_quickly(case: Case, tmp_path: Path) -> None:
     child = multiprocessing.get_context("fork").Process(target=exceed_with_caps, args=(case, tmp_path))
     child.start()

@@ -246,6 +246,17 @@ def test_messages_are_encoded_as_protobuf_and_decoded_like_the_gateways() -> Non
     assert revoke({"role": "r", "key": "/w==", "range_end": "AA=="}) == b"\x0a\x01r\x12\x01\xff\x1a\x01\x00"
 
 
+def test_nested_bytes_keep_each_character_of_base64_and_text_is_unchanged() -> None:
+    """protobuf calls ``urlsafe_b64decode``, which a Python after 3.15 may change to discard ``+`` and ``/``.
+
+    Requests cannot use the URL-safe alphabet instead, because protobuf before 3.13 discards ``-`` and ``_``.
+    """
+    messages = Messages()
+    transaction = {"success": [{"request_put": {"key": "+/+/", "value": "/w=="}}]}
+    assert messages.method("KV/Txn").encode(transaction) == b"\x12\x0a\x12\x08\x0a\x03\xfb\xff\xbf\x12\x01\xff"
+    assert messages.method("Auth/RoleAdd").encode({"name": "+/"}) == b"\x0a\x02+/"
+
+
 def test_the_messages_of_the_library_etcd3_are_not_changed() -> None:
     code = (
         "from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc_proto import Messages\n"

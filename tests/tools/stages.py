@@ -120,8 +120,8 @@ def _quick_sanity_stage(core: str) -> Stage:
 
 
 def _targets_stage(name: str, *options: str) -> Stage:
-    command = _ansible_test("2.19", "integration", "--local", "--color=no", *options)
-    return Stage(name, (command,), needs=("releases",), environment=CORES["2.19"])
+    command = _ansible_test("2.22", "integration", "--local", "--color=no", *options)
+    return Stage(name, (command,), needs=("releases",), environment=CORES["2.22"])
 
 
 def _integration_stage(name: str, markers: str, needed_stage: str) -> Stage:

@@ -14,6 +14,7 @@ import re
 import subprocess
 import time
 import typing as t
+import urllib.error
 import urllib.parse
 import urllib.request
 from pathlib import Path
@@ -79,8 +80,13 @@ class Prometheus:
         self._process.wait()
 
     def ask(self, path: str, **query: str) -> t.Any:
-        with urllib.request.urlopen(f"{self._url}/api/v1/{path}?{urllib.parse.urlencode(query)}", timeout=60) as answer:
-            return json.load(answer)["data"]
+        url = f"{self._url}/api/v1/{path}?{urllib.parse.urlencode(query)}"
+        try:
+            with urllib.request.urlopen(url, timeout=60) as answer:
+                return json.load(answer)["data"]
+        except urllib.error.HTTPError as error:
+            error.close()  # the error holds the open response
+            raise
 
     def value(self, query: str) -> t.Any:
         with contextlib.suppress(OSError):

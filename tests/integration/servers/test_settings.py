@@ -282,6 +282,7 @@ def _status(url: str) -> int:
         with urllib.request.urlopen(url, timeout=1) as answer:
             return int(answer.status)
     except urllib.error.HTTPError as error:
+        error.close()
         return error.code
     except OSError:
         return 0

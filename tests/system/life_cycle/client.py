@@ -90,6 +90,8 @@ class Client:
         if directory is None:
             return http.client.HTTPConnection(self._address, _CLIENT_PORT, timeout=_REQUEST_TIMEOUT_SECONDS)
         context = ssl.create_default_context(cafile=directory / "ca.crt")
+        # Like etcd, accept a user's own certificates that lack an authority key identifier.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         context.load_cert_chain(directory / "operator.crt", directory / "operator.key")
         return http.client.HTTPSConnection(
             self._address, _CLIENT_PORT, timeout=_REQUEST_TIMEOUT_SECONDS, context=context

@@ -56,6 +56,13 @@ def systemd_with(state: str = "running") -> FakeSystemd:
     return FakeSystemd(shown=_SHOWN[state])
 
 
+@pytest.fixture(autouse=True)
+def _hide_real_processes(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep the PIDs in the samples from matching an etcd server or a container engine on this machine."""
+    monkeypatch.setattr(_process, "is_etcd", lambda _pid, **_options: False)
+    monkeypatch.setattr(_process, "arguments", lambda _pid, **_options: ())
+
+
 @pytest.fixture
 def root(tmp_path: Path) -> Path:
     (tmp_path / "run/systemd/system").mkdir(parents=True)

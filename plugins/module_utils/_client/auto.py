@@ -45,10 +45,9 @@ class AutoTransport:
         self._transport: Transport = GatewayTransport(endpoint, connection)
         self._settled = not connection.validate_certs and endpoint.startswith("https:")
 
-    @property
-    def is_anonymous(self) -> bool:
-        """Whether the calls of the current transport belong to no user."""
-        return self._transport.is_anonymous
+    def reads_without_user(self, *, timeout: float | None = None) -> bool:
+        """Return whether the reads of the current transport belong to no user."""
+        return self._transport.reads_without_user(timeout=timeout)
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a call. If the gateway cannot serve it, switch to gRPC for good and repeat the call."""

@@ -512,7 +512,7 @@ class Client:
         """
         try:
             self.get_range(KeyRange(b"health"), keys_only=True, serializable=True, timeout=timeout)
-            if self._transport.is_anonymous:
+            if self._transport.reads_without_user(timeout=timeout):
                 return False
             self._read("Auth/Authenticate", {"name": "", "password": ""}, timeout)
         except PermissionDenied:

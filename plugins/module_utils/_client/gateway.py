@@ -61,6 +61,8 @@ _READ_BLOCK_BYTES = 1 << 16
 REPLY_TOO_LARGE = "reply larger than max"  # the ``reason`` of ``reply_too_large_error``
 
 _TRIAL_READ = {"key": base64.b64encode(b"health").decode(), "serializable": True, "keys_only": True}
+# Without a token, etcd may take the user from the client's certificate, or from the certificate of its own HTTP
+# gateway. A token takes precedence, and is ignored while authentication is off.
 _INVALID_TOKEN = "invalid"
 
 # etcd's messages
@@ -303,10 +305,11 @@ class GatewayTransport:
             self._passwords.append(connection.new_password)
         self._http = _make_http(endpoint, connection)
 
-    @property
-    def is_anonymous(self) -> bool:
-        """Whether calls have no login. The gateway never takes a certificate for a user."""
-        return self._connection.user is None or self._token == ""
+    def reads_without_user(self, *, timeout: float | None = None) -> bool:
+        """Return whether a read that has just succeeded belonged to no user, as authentication is off."""
+        if self._connection.user is not None:
+            return self._token == ""
+        return self._can_read(_INVALID_TOKEN, self._start_deadline(timeout))
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a call, and return the decoded response.
@@ -318,7 +321,7 @@ class GatewayTransport:
         limit = self._start_deadline(timeout)
         if self._connection.user is None:
             return self._post(rpc, request, limit)
-        if self._token is None and self._connection.reads_before_login and self._reads_without_user(limit):
+        if self._token is None and self._connection.reads_before_login and self._is_authentication_off(limit):
             self._token = ""
         for _login in range(_MAX_LOGIN_RETRIES):
             if self._token is None:
@@ -348,14 +351,16 @@ class GatewayTransport:
         """Start the deadline for a call, by default with the timeout of the connection."""
         return Deadline(self._connection.timeout if timeout is None else timeout)
 
-    def _reads_without_user(self, limit: Deadline) -> bool:
-        """Return whether a read succeeds without any user, which proves that authentication is off."""
+    def _is_authentication_off(self, limit: Deadline) -> bool:
+        """Return whether reads prove that authentication is off."""
+        # The first read comes without a token, because etcd logs a warning for each invalid token.
+        return self._can_read(None, limit) and self._can_read(_INVALID_TOKEN, limit)
+
+    def _can_read(self, token: str | None, limit: Deadline) -> bool:
+        """Return whether a read with this token succeeds, and leave the transport without a token."""
+        self._token = token
         try:
             self._post("KV/Range", _TRIAL_READ, limit)
-            if self._connection.client_cert is not None:
-                # A certificate may have named a user. A token takes precedence, but is ignored without authentication.
-                self._token = _INVALID_TOKEN
-                self._post("KV/Range", _TRIAL_READ, limit)
         except Unreachable:
             raise
         except ClientError:

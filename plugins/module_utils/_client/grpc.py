@@ -70,12 +70,6 @@ class GrpcTransport(GatewayTransport):
         self._messages = load_messages()
         self._channel: t.Any = None
 
-    @property
-    def is_anonymous(self) -> bool:
-        """Whether calls have neither a login nor a certificate, whose common name could name a user."""
-        has_certificate = self._connection.client_cert is not None and self.endpoint.startswith("https:")
-        return self._token == "" if has_certificate else super().is_anonymous
-
     def close(self) -> None:
         """Close both the HTTP connection and the gRPC channel. A later call opens them again."""
         super().close()

@@ -58,9 +58,11 @@ class Transport(t.Protocol):
 
     endpoint: str
 
-    @property
-    def is_anonymous(self) -> bool:
-        """Whether a server certainly cannot attribute the calls to one of its users."""
+    def reads_without_user(self, *, timeout: float | None = None) -> bool:
+        """Return whether a read that has just succeeded certainly belonged to none of the server's users.
+
+        :raises Unreachable: the server did not answer a further read.
+        """
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a unary call such as ``Cluster/MemberList``, authenticated if a user is set, and return the response.

@@ -25,13 +25,15 @@ def withheld_login_error(url: str) -> Unauthenticated:
 class WithheldLoginTransport:
     """A ``transport.Transport`` that makes anonymous calls, and says why if the server requires a login."""
 
-    is_anonymous = True
-
     def __init__(self, endpoint: str, connection: Connection, create_transport: TransportFactory) -> None:
         """Create the underlying transport without the login of ``connection``."""
         self.endpoint = endpoint
         anonymous = dataclasses.replace(connection, user=None, password=None, new_password=None)
         self._transport = create_transport(endpoint, anonymous)
+
+    def reads_without_user(self, *, timeout: float | None = None) -> bool:
+        """Return whether the reads of the underlying transport belong to no user."""
+        return self._transport.reads_without_user(timeout=timeout)
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a call without a login."""

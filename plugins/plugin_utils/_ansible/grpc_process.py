@@ -44,10 +44,9 @@ class GrpcProcessTransport:
             self.close()
             raise
 
-    @property
-    def is_anonymous(self) -> bool:
-        """Whether calls have neither a login nor a certificate."""
-        return self._connection.user is None and self._connection.client_cert is None
+    def reads_without_user(self, *, timeout: float | None = None) -> bool:
+        """Return whether reads belong to no user."""
+        return bool(self._exchange("reads_without_user", timeout=timeout))
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:
         """Make a call, and return the response."""

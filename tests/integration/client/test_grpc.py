@@ -77,6 +77,30 @@ def switch_users_on(client: Client, *others: str) -> None:
 
 
 @pytest.mark.parametrize("version", VERSIONS)
+def test_authentication_is_recognized_if_the_servers_certificate_names_a_user(
+    clusters: Clusters, version: str, authority: Authority, to: Connect
+) -> None:
+    """etcd attributes a request without a token and without the header Accept to the certificate of its gateway."""
+    endpoint = secure(
+        clusters,
+        version,
+        authority.issue("server", "root"),
+        ETCD_TRUSTED_CA_FILE=authority.path,
+        ETCD_CLIENT_CERT_AUTH="true",
+    )
+    anonymous = Connection(authority.path, *authority.issue("client"))
+    client = to(endpoint, anonymous, "gateway")
+    assert eventually(lambda: check_endpoint(client).healthy)
+    assert not client.is_auth_enabled()
+    assert set(re.findall(r'grpc_method="Authenticate".*} (\d+)', client.metrics())) <= {"0"}
+
+    switch_users_on(client)
+
+    for transport in ("gateway", "auto"):
+        assert to(endpoint, anonymous, transport).is_auth_enabled()
+
+
+@pytest.mark.parametrize("version", VERSIONS)
 def test_a_user_logs_in_with_the_common_name_of_its_certificate(
     clusters: Clusters, version: str, authority: Authority, to: Connect, tmp_path: Path
 ) -> None:

@@ -134,7 +134,6 @@ class FakeTransport:
     def __init__(self, cluster: FakeCluster, endpoint: str, *, user: str = "", password: str = "") -> None:
         self.endpoint = endpoint
         self._cluster = cluster
-        self.is_anonymous = not user
         self._user = user
         self._password = password
         self._rpcs: dict[str, t.Callable[[FakeMember, Request], Answer]] = {
@@ -165,6 +164,9 @@ class FakeTransport:
             "Maintenance/MoveLeader": self._move_leader,
             "Maintenance/Status": self._status,
         }
+
+    def reads_without_user(self, *, timeout: float | None = None) -> bool:
+        return not self._user
 
     def call(self, rpc: str, request: Request, *, timeout: float | None = None) -> Answer:
         member = self._member(rpc)

@@ -99,12 +99,12 @@ def run_servers(directory: Path, *servers: Settings, binary: str = "etcd") -> No
             time.sleep(_POLL_INTERVAL_SECONDS)
 
 
-def create_certificate(directory: Path) -> tuple[str, str]:
-    """Create a certificate that serves as the CA, as the server's certificate, and as the login of root."""
-    certificate, key = str(directory / "root.crt"), str(directory / "root.key")
+def create_certificate(directory: Path, name: str, *options: str) -> tuple[str, str]:
+    """Create a certificate for the loopback address, and return the paths of the certificate and of its key."""
+    certificate, key = str(directory / f"{name}.crt"), str(directory / f"{name}.key")
     request = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]
-    names = ["-subj", "/CN=root", "-addext", "subjectAltName=IP:127.0.0.1"]
-    subprocess.run([*request, *names, "-out", certificate, "-keyout", key], check=True, capture_output=True)
+    request += ["-addext", "subjectAltName=IP:127.0.0.1", *options]
+    subprocess.run([*request, "-out", certificate, "-keyout", key], check=True, capture_output=True)
     return certificate, key
 
 
@@ -114,11 +114,16 @@ def start() -> None:
     client_url, tls_url, peer_url, unused_url = find_free_urls(4)
     tls_url = tls_url.replace("http:", "https:")
     try:
-        certificate, key = create_certificate(directory)
+        # This certificate is both the CA and the login of root.
+        certificate, key = create_certificate(directory, "root", "-subj", "/CN=root")
+        # With a common name, etcd could attribute the anonymous requests to its HTTP gateway to that user.
+        server_certificate, server_key = create_certificate(
+            directory, "server", "-subj", "/O=etcd", "-CA", certificate, "-CAkey", key
+        )
         tls_settings = {
             "ETCD_LISTEN_CLIENT_URLS": f"{client_url},{tls_url}",
-            "ETCD_CERT_FILE": certificate,
-            "ETCD_KEY_FILE": key,
+            "ETCD_CERT_FILE": server_certificate,
+            "ETCD_KEY_FILE": server_key,
             "ETCD_TRUSTED_CA_FILE": certificate,
             "ETCD_CLIENT_CERT_AUTH": "true",
         }

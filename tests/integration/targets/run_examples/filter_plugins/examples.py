@@ -26,7 +26,18 @@ Json = t.Mapping[str, t.Any]
 _FOREIGN_RESOURCE = re.compile(r"https?://\S+|\S+:23(?:79|80)\b|(?<![\w/.-])/(?:etc|root|var)/\S+")
 # Ansible's own return values, and the details of errors that docs/development/architecture.md lists for all modules.
 _COMMON_KEYS = frozenset(
-    {"attempts", "changed", "deprecations", "diff", "exception", "failed", "invocation", "msg", "warnings"}
+    {
+        "ansible_parsed",
+        "attempts",
+        "changed",
+        "deprecations",
+        "diff",
+        "exception",
+        "failed",
+        "invocation",
+        "msg",
+        "warnings",
+    }
 )
 _ERROR_DETAILS = frozenset({"endpoint", "reason", "temporary", "timeout"})
 _TYPES: dict[str, t.Any] = {

@@ -22,7 +22,7 @@ BACKUPS = "/var/backups/etcd"
 DIRECTORIES = ("/etc/etcd", "/opt/etcd", "/usr/local", UNITS, BACKUPS)
 
 # These files are replaced or removed during the rollout, so there is no final content to compare them with.
-CHANGING = ("/etc/etcd/changes.log", "/etc/etcd/bootstrap.env")
+CHANGING = ("/etc/etcd/changes.log", "/etc/etcd/bootstrap.env", f"{BACKUPS}/.etcd-etcd.stored.clock")
 
 # What systemd would start after a boot, and the files without which that would fail.
 REQUIREMENTS = {

@@ -12,6 +12,8 @@ from unittest import mock
 
 import pytest
 
+pytest.importorskip("ansible.parsing", reason="only the controller renders units")
+
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.proxy_access import (

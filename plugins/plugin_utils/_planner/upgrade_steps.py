@@ -34,6 +34,7 @@ from .member_options import format_remove_option
 from .plan import BACKUP, CONVERGE, AbsentHost, Plan, PlanOptions, RemovalTargets, Turn, classify_host
 from .planner import plan
 from .refusals import PlanRefused, make_refusal, refusal_headline
+from .snapshots.backup import make_final_backup_turn
 from .step_options import BackupDestination, BackupOptions
 from .upgrades.version_checks import begins_minor_change
 from .upgrades.versions import VERSION_FLOORS
@@ -202,11 +203,28 @@ def _prepend_backup(
     taken = plan(desired_hosts, observed, (), dataclasses.replace(options, operation=BACKUP)).turns[0].steps[0]
     if classify_host(observed[taken.host]) == "unmanaged":
         raise PlanRefused(headline, (make_refusal("version-change-needs-snapshot/unmanaged", options.cluster),))
-    config_dir = next(desired.config_dir for desired in desired_hosts if desired.host == taken.host)
-    backup = BackupOptions(BackupDestination(options.backup_dirs.get(taken.host, ""), config_dir, options.cluster))
+    writer = next(desired for desired in desired_hosts if desired.host == taken.host)
+    directory = options.backup_dirs.get(writer.host, "")
+    backup = BackupOptions(BackupDestination(directory, writer.config_dir, options.cluster))
     reason = "the minor version changes; etcd_skip_version_snapshot skips this turn"
     turn = Turn((dataclasses.replace(taken, options=backup),), reason)
-    return dataclasses.replace(step_plan, turns=(turn, *step_plan.turns))
+    turns = (turn, *step_plan.turns)
+    if _needs_final_backup(step_plan, writer, observed[writer.host]):
+        turns += (make_final_backup_turn(writer, backup),)
+    return dataclasses.replace(step_plan, turns=turns)
+
+
+def _needs_final_backup(step_plan: Plan, writer: Desired, observed: ObservedHost) -> bool:
+    """Return whether the snapshot before a downgrade would stay the newest backup of a member with a schedule.
+
+    The desired release cannot restore that snapshot.
+    """
+    is_scheduled = observed.backup is not None and observed.backup.scheduled
+    is_downgrade = observed.version is not None and observed.version[:2] > Version.parse(writer.version)[:2]
+    has_final_backup = any(
+        step.host == writer.host and step.action == BACKUP for turn in step_plan.turns for step in turn.steps
+    )
+    return is_scheduled and is_downgrade and writer.host in _list_started_hosts(step_plan) and not has_final_backup
 
 
 def _forecast_observations(

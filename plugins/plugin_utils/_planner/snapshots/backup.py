@@ -66,9 +66,14 @@ def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
     for desired in view.desired:
         if desired.host in hosts:
             options = BackupOptions(BackupDestination(directory, desired.config_dir, view.options.cluster))
-            step = Step(desired.host, BACKUP, "takes a new snapshot", options=options)
-            turns.append(Turn((step,), f"the last backup was not taken with etcd {'.'.join(map(str, minor))}"))
+            turns.append(make_final_backup_turn(desired, options))
     return dataclasses.replace(plan, kind=CONVERGE, turns=(*plan.turns, *turns)) if turns else plan
+
+
+def make_final_backup_turn(desired: Desired, options: BackupOptions) -> Turn:
+    """Return the turn in which a member takes its first snapshot with the desired minor version."""
+    step = Step(desired.host, BACKUP, "takes a new snapshot", options=options)
+    return Turn((step,), f"the last backup was not taken with etcd {Version.parse(desired.version).line}")
 
 
 def _find_snapshot_writers(view: ClusterView) -> list[tuple[Desired, Status]]:

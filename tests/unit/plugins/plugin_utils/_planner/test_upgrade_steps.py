@@ -179,6 +179,22 @@ def test_a_scheduled_backup_ends_the_last_step_only() -> None:
 
 
 @pytest.mark.parametrize(
+    "last_backup", ["", "3.6.16", "3.7.3"], ids=["none", "before the upgrade", "after the upgrade"]
+)
+def test_the_first_snapshot_of_a_downgrade_is_followed_by_one_of_the_older_version(last_backup: str) -> None:
+    backup = ObservedBackup(path="/var/backups/etcd/a.db" if last_backup else "", version=last_backup, scheduled=True)
+    first, *later = actions(planned(Scene(version="3.7.3").change_all(backup=backup), "3.6.16", allow_downgrade=True))
+    (writer,) = first
+    assert first[writer] == "backup"
+    assert [turn[writer] for turn in later if writer in turn] == ["restart", "backup"]
+
+
+def test_a_downgrade_without_a_schedule_ends_with_a_restart() -> None:
+    turns = actions(planned(Scene(version="3.7.3"), "3.6.16", allow_downgrade=True))
+    assert list(turns[-1].values()) == ["restart"]
+
+
+@pytest.mark.parametrize(
     ("changes", "code"),
     [
         ({"v2_keys": True}, "v2-data-left"),

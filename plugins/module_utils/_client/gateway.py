@@ -306,7 +306,7 @@ class GatewayTransport:
         self._http = _make_http(endpoint, connection)
 
     def reads_without_user(self, *, timeout: float | None = None) -> bool:
-        """Return whether a read that has just succeeded belonged to no user, as authentication is off."""
+        """Return whether etcd served the preceding read without any user, which proves that authentication is off."""
         if self._connection.user is not None:
             return self._token == ""
         return self._can_read(_INVALID_TOKEN, self._start_deadline(timeout))
@@ -353,7 +353,7 @@ class GatewayTransport:
 
     def _is_authentication_off(self, limit: Deadline) -> bool:
         """Return whether reads prove that authentication is off."""
-        # The first read comes without a token, because etcd logs a warning for each invalid token.
+        # With authentication, the first read usually fails, so that etcd logs no warning about an invalid token.
         return self._can_read(None, limit) and self._can_read(_INVALID_TOKEN, limit)
 
     def _can_read(self, token: str | None, limit: Deadline) -> bool:

@@ -59,9 +59,9 @@ class Transport(t.Protocol):
     endpoint: str
 
     def reads_without_user(self, *, timeout: float | None = None) -> bool:
-        """Return whether a read that has just succeeded certainly belonged to none of the server's users.
+        """Return whether the server serves reads without any user. Call this only after a successful read.
 
-        :raises Unreachable: the server did not answer a further read.
+        :raises Unreachable: the server did not answer the read that verifies this.
         """
 
     def call(self, rpc: str, request: t.Mapping[str, t.Any], *, timeout: float | None = None) -> dict[str, t.Any]:

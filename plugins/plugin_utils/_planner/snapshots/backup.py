@@ -71,7 +71,7 @@ def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
 
 
 def make_final_backup_turn(desired: Desired, options: BackupOptions) -> Turn:
-    """Return the turn in which a member takes its first snapshot with the desired minor version."""
+    """Return a turn for the end of a plan, in which a member takes a snapshot with the desired minor version."""
     step = Step(desired.host, BACKUP, "takes a new snapshot", options=options)
     return Turn((step,), f"the last backup was not taken with etcd {Version.parse(desired.version).line}")
 

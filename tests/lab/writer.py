@@ -73,6 +73,8 @@ class Gateway:
         if self._url.scheme != "https":
             return http.client.HTTPConnection(host, port, timeout=self._timeout)
         context = ssl.create_default_context(cafile=os.environ["ETCDCTL_CACERT"])
+        # Like etcd, accept a user's own certificates that lack an authority key identifier.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         context.load_cert_chain(os.environ["ETCDCTL_CERT"], os.environ["ETCDCTL_KEY"])
         return http.client.HTTPSConnection(host, port, timeout=self._timeout, context=context)
 

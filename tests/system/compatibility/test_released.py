@@ -85,12 +85,12 @@ def test_a_dns_cluster_is_taken_over_and_dnsmasq_is_removed_cleanly(cluster: Clu
 def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster, release: str) -> None:
     users = {"app": {"password": "the app's password", "readwrite": ["/app/*"]}, "audit": {"certificate": True}}
     cluster.variables.update(etcd_auth=True, etcd_auth_password="the root password", etcd_users=users)
+    cluster.variables["etcd_backup_log_every"] = 0  # otherwise, "latest" would choose the WAL archive
     create(cluster, release, etcd_tls=True, etcd_backup_every="1h")
     cluster.etcdctl("put color green")
     cluster.collections = checkout(release)
     cluster.play("quorum.etcd.backup")
     cluster.collections = ROOT / ".cache"
-    cluster.variables["etcd_backup_log_every"] = 0  # otherwise, "latest" would include the next write
     hand_over(cluster)
     cluster.etcdctl("put color red")
     cluster.play("quorum.etcd.restore", etcd_restore="latest", etcd_allow_data_loss=True)

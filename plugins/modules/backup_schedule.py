@@ -207,7 +207,7 @@ def argument_spec() -> dict[str, dict[str, t.Any]]:
         "release_dir": {"type": "path", "default": DEFAULT_DIRECTORY},
         "owner": {"type": "str", "default": "etcd"},
         "host_tool": {"type": "str", "no_log": True},
-        "files": {"type": "dict", "default": {}, "no_log": True},
+        "files": {"type": "dict", "default": {}},
         "every": {"type": "str"},
         "log_every": {"type": "str", "default": "1m"},
         "keep": {"type": "str", "default": "7d"},
@@ -249,7 +249,8 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 def main() -> None:
     """Parse the options, install or remove the backup timer and the WAL archiver, and exit with the result."""
-    run_module(act, ArgumentSpec(argument_spec()))
+    # One of the files has the passwords. With no_log, ansible-core 2.22 would also mask the other files in the diff.
+    run_module(act, ArgumentSpec(argument_spec()), unlogged_options=("files",))
 
 
 if __name__ == "__main__":

@@ -12,7 +12,7 @@ from .compat import HIDDEN, unmask_in_result
 
 # Options that mix secrets with ordinary values, such as the URL of a repository, or that are only hidden for their
 # size. No result contains their secrets. Other dictionaries stay masked, as their values may be in a server's log.
-_MIXED_OPTIONS = ("restic", "files", "host_tool")
+_MIXED_OPTIONS = ("restic", "host_tool")
 
 
 def hide_secret_options(module: t.Any) -> dict[str, t.Any]:

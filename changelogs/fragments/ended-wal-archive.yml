@@ -1,5 +1,4 @@
 ---
-known_issues:
-  - restore playbook - for up to an hour after you have turned WAL archiving off, ``etcd_restore=latest`` can choose the
-    ended archive. The plan then shows the present time, and the restore is refused before it changes any data. Restore
-    the time that the refusal names.
+bugfixes:
+  - restore playbook - the plan shows the time at which a WAL archive has ended, also if archiving was turned off less
+    than an hour ago. The plan used to show the present time, and the host then refused ``etcd_restore=latest``.

@@ -262,7 +262,6 @@ def _with_restore_source(cluster: Cluster, run: Run, *, fails_over: bool) -> Clu
         common.restore,
         *places,
         cluster.owner,
-        {spec.host: spec.backup_log_every for spec in cluster.specs},
         declared=common.restore_as,
         recorded_ids=list_recorded_ids(cluster),
         backup_dirs={each.host: each.backup_dir for each in cluster.specs},

@@ -9,7 +9,6 @@ This module runs on the controller.
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import os
 import re
@@ -22,7 +21,7 @@ from ...module_utils._backup.wal_archive.candidates import clusters_text
 from ...module_utils._backup.wal_archive.pieces import restorable_text
 from ...module_utils._backup.wal_archive.stored import list_cluster_backups
 from ...module_utils._core.branches import COPY, Position
-from ...module_utils._core.duration import duration_text, parse_duration, time_text
+from ...module_utils._core.duration import duration_text, time_text
 from ...module_utils._core.identity import Identity
 from ...module_utils._core.lineage import CLOCK_SKEW_SECONDS, Age, History, Trace, WantedCluster, sort_newest_first
 from ...module_utils._core.model import ObservedBackup
@@ -60,7 +59,6 @@ class _Search:
     :ivar name: the cluster's name.
     :ivar passing: the temporary file on the controller through which a host's snapshot is copied.
     :ivar now: the current time, in seconds since the epoch.
-    :ivar log_every: how often each host writes to its WAL archive, as a duration such as ``1m``.
     :ivar backup_dirs: the directory with the snapshots and the WAL archive, by host.
     """
 
@@ -68,8 +66,12 @@ class _Search:
     observed: ObservedHosts
     passing: str
     now: float
-    log_every: t.Mapping[str, str]
     backup_dirs: t.Mapping[str, str]
+
+    def archive_interval_seconds(self, host: str) -> int:
+        """Return how often the installed schedule of a host writes to its WAL archive, or 0 if archiving is off."""
+        schedule = self.observed[host].schedule
+        return schedule.log_every if schedule else 0
 
 
 def find_source(
@@ -78,7 +80,6 @@ def find_source(
     observed: ObservedHosts,
     directories: t.Sequence[str],
     identity: Identity,
-    log_every: t.Mapping[str, str] | None = None,
     *,
     declared: str = "",
     recorded_ids: t.Sequence[str] = (),
@@ -92,7 +93,6 @@ def find_source(
     :param cluster: the cluster's name.
     :param directories: the directories with copies of snapshots on the controller.
     :param identity: the identity of the inventory's cluster.
-    :param log_every: the value of ``etcd_backup_log_every``, by host.
     :param declared: the value of ``etcd_restore_as``.
     :param recorded_ids: the IDs that the controller has recorded for the cluster.
     :param backup_dirs: the value of ``etcd_backup_dir`` by host, which a restore from a WAL archive needs.
@@ -108,7 +108,7 @@ def find_source(
     named = selected.cluster_id
     observed = with_recoverable_data(observed) if selected.kind == SURVIVORS else observed
     now = max(host.clock for host in observed.values())
-    search = _Search(cluster, observed, passing, now, log_every or {}, backup_dirs or {})
+    search = _Search(cluster, observed, passing, now, backup_dirs or {})
     history = build_history(observed, name=cluster)
     current_id = find_current_id(observed, history, identity.ids[0]) if identity.ids else ""
     served_id = find_last_served_id(observed, history, current_id)
@@ -260,13 +260,11 @@ def _find_latest_source(search: _Search, own: OwnBackups) -> Source:
     until, data = archive.moments[-1][1], search.observed[host].data
     # A host has stopped archiving a cluster's WAL once it has lost or replaced that cluster's data.
     is_reading = data.initialised and not is_staging_path(data.path) and archive.identity.ids[:1] in ((), data.ids[:1])
-    unwritten = CLOCK_SKEW_SECONDS
-    with contextlib.suppress(ValueError):  # archiving is off, or the plan reports the invalid value
-        unwritten += parse_duration(search.log_every.get(host, "1m"))
-    is_live = is_reading and search.now - until < unwritten
+    interval_seconds = search.archive_interval_seconds(host)
+    is_live = is_reading and interval_seconds > 0 and search.now - until < interval_seconds + CLOCK_SKEW_SECONDS
     if newest is not None and not _is_archive_newer(archive, newest[1], own, is_live=is_live):
         return _make_snapshot_source(search, *newest)
-    reached = _estimate_read_time(until, search.now) if is_reading else until
+    reached = _estimate_read_time(search, host, until) if is_reading else until
     return dataclasses.replace(_make_archive_source(search, reached, host, archive), moment=0.0)
 
 
@@ -315,7 +313,7 @@ def _find_point_in_time_source(search: _Search, own: OwnBackups, moment: float, 
         (host, archive)
         for host, archive in own.backups
         if moment < own.periods[backup_trace(archive).cluster_id]
-        if any(since <= moment < _estimate_read_time(until, search.now) + 1 for since, until in archive.moments)
+        if any(since <= moment < _estimate_read_time(search, host, until) + 1 for since, until in archive.moments)
     ]
     if not covering:
         kept = restorable_text(own.spans)
@@ -326,12 +324,13 @@ def _find_point_in_time_source(search: _Search, own: OwnBackups, moment: float, 
     return _make_archive_source(search, moment, *best)
 
 
-def _estimate_read_time(written: float, now: float) -> float:
+def _estimate_read_time(search: _Search, host: str, written: float) -> float:
     """Estimate the time up to which a host has read its WAL, if its archive ends at the time ``written``.
 
     All times are in seconds since the epoch.
     """
-    return now if now - written < _MAX_ARCHIVE_LAG_SECONDS else written
+    is_archiving = search.archive_interval_seconds(host) > 0
+    return search.now if is_archiving and search.now - written < _MAX_ARCHIVE_LAG_SECONDS else written
 
 
 def _make_snapshot_source(search: _Search, host: str, backup: ObservedBackup) -> Source:

@@ -111,5 +111,17 @@ def test_a_full_archive_disk_stops_the_archive_but_not_the_cluster(cluster: Clus
     eventually(lambda: archived_until(host) > full, "it is archived again")
 
 
+def test_the_latest_state_is_restored_soon_after_archiving_has_ended(cluster: Cluster) -> None:
+    cluster.etcdctl("put /app/archived 1")
+    written = time.time()
+    eventually(lambda: archived_until(cluster.hosts["etcd1"]) > written, "the write is archived", within=600)
+    cluster.variables["etcd_backup_log_every"] = 0
+    cluster.site()
+    ended = time.time()
+    eventually(lambda: time.time() > ended + 60, "the archive is too old to pass for the present state", within=120)
+    cluster.play(RESTORE, etcd_restore="latest", etcd_allow_data_loss=True)
+    assert values(cluster)["/app/archived"] == "1"
+
+
 def archived_until(host: Host) -> float:
     return float(host.run("grep -h '^etcd_log_archive_until' /srv/metrics/*.prom").split()[-1])

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import ObservedSchedule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 
@@ -20,6 +21,7 @@ def observed_with(**moments: tuple[tuple[float, float], ...]) -> t.Any:
         host: dataclasses.replace(
             hosts["etcd1"],
             clock=10_000.0,
+            schedule=ObservedSchedule(every=3600, log_every=60),
             backup=ObservedBackup(f"/srv/{host}.db", host, spans[-1][0], 7, 1, "3.6.16", moments=spans)
             if spans
             else None,

@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import ObservedSchedule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
@@ -152,20 +153,34 @@ def test_latest_restores_to_the_end_of_the_wal_archive() -> None:
 
 
 @pytest.mark.parametrize(
-    ("until", "taken", "every", "kind"),
+    ("until", "taken", "log_every", "kind"),
     [
-        (9950.0, 9960.0, "1m", "moment"),
-        (7000.0, 9960.0, "1h", "moment"),
-        (7000.0, 9960.0, "1m", "file"),
-        (9000.0, 9960.0, "0", "file"),
-        (9950.0, 0.0, "1m", "moment"),
+        (9950.0, 9960.0, 60, "moment"),
+        (7000.0, 9960.0, 3600, "moment"),
+        (7000.0, 9960.0, 60, "file"),
+        (9000.0, 9960.0, 0, "file"),
+        (9990.0, 9995.0, 0, "file"),
+        (9950.0, 0.0, 60, "moment"),
     ],
 )
-def test_latest_includes_writes_after_the_last_snapshot(until: float, taken: float, every: str, kind: str) -> None:
+def test_latest_includes_writes_after_the_last_snapshot(until: float, taken: float, log_every: int, kind: str) -> None:
     """Though the log since then is not archived yet, unless nothing archives it any more."""
     hosts = observed_with(etcd1=((1000.0, until),))
-    hosts["etcd1"] = dataclasses.replace(hosts["etcd1"], backup=dataclasses.replace(hosts["etcd1"].backup, time=taken))
-    assert find("latest", "etcd", hosts, "", Identity(), {"etcd1": every}).kind == kind
+    backup = dataclasses.replace(hosts["etcd1"].backup, time=taken)
+    hosts["etcd1"] = dataclasses.replace(hosts["etcd1"], backup=backup, schedule=ObservedSchedule(log_every=log_every))
+    assert find_source("latest", "etcd", hosts, "").kind == kind
+
+
+@pytest.mark.parametrize("schedule", [None, ObservedSchedule(every=3600)], ids=["no schedule", "only snapshots"])
+def test_a_wal_archive_ends_when_archiving_is_turned_off(schedule: ObservedSchedule | None) -> None:
+    hosts = observed_with(etcd1=((1000.0, 9000.0),))
+    after_the_end = "1970-01-01 02:40 UTC"
+    assert find_source(after_the_end, "etcd", hosts, "").kind == "moment"
+    hosts["etcd1"] = dataclasses.replace(hosts["etcd1"], schedule=schedule)
+    latest = find_source("latest", "etcd", hosts, "")
+    assert (latest.kind, latest.time) == ("moment", 9000.0)
+    with pytest.raises(InvalidInput, match="cannot be restored"):
+        find_source(after_the_end, "etcd", hosts, "")
 
 
 @pytest.mark.parametrize("left", [{"state": "absent"}, {"path": "/var/lib/etcd.aside-restored"}])

@@ -24,6 +24,8 @@ pytestmark = pytest.mark.soak
 
 STATUS = "quorum.etcd.status"
 BACKUPS, REPOSITORY = "/var/backups/etcd", "/srv/restic"
+# Ansible masks a password wherever it occurs in the output, so neither password may be a word of the status.
+ROOT_PASSWORD, RESTIC_PASSWORD = "root-secret-4417", "restic-secret-8260"
 HEALTHY = r": 2 of 2 healthy\n"
 VERIFIED = r"backup: \d+ \w+ ago on \w+, revision [\d,]+, verified"
 STORED = r"outside the hosts: the state of \d+ \w+ ago, in sftp:root@\S+, checked \d+ \w+ ago"
@@ -34,7 +36,12 @@ RECOVERABLE = "point-in-time recovery is possible"
 def cluster(make_cluster: MakeCluster) -> Cluster:
     """Return two members with the protection of the production example, and a repository on the first host."""
     made = make_cluster(
-        members=2, rolled_out=False, etcd_tls=True, etcd_auth=True, etcd_auth_password="root", etcd_backup_every="1d"
+        members=2,
+        rolled_out=False,
+        etcd_tls=True,
+        etcd_auth=True,
+        etcd_auth_password=ROOT_PASSWORD,
+        etcd_backup_every="1d",
     )
     for host in made.hosts.values():
         host.run("umask 077; cat >~/.ssh/id_ed25519", given=KEY.read_text())
@@ -51,11 +58,11 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
 
 def use_repository(cluster: Cluster, path: str) -> None:
     location = f"sftp:root@{cluster.hosts['etcd1'].address}:{path}"
-    cluster.variables["etcd_backup_restic"] = {"RESTIC_REPOSITORY": location, "RESTIC_PASSWORD": "restic"}
+    cluster.variables["etcd_backup_restic"] = {"RESTIC_REPOSITORY": location, "RESTIC_PASSWORD": RESTIC_PASSWORD}
 
 
 def restic(cluster: Cluster, arguments: str, path: str = REPOSITORY) -> str:
-    return cluster.hosts["etcd1"].run(f"RESTIC_PASSWORD=restic restic --no-cache --repo={path} {arguments}")
+    return cluster.hosts["etcd1"].run(f"RESTIC_PASSWORD={RESTIC_PASSWORD} restic --no-cache --repo={path} {arguments}")
 
 
 def list_snapshot_ids(cluster: Cluster, path: str = REPOSITORY) -> list[str]:

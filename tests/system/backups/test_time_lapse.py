@@ -205,7 +205,9 @@ def test_the_repository_keeps_what_the_disks_cannot_hold(
     print(f"{len(stored)} stored snapshots, at most {max(gaps):.0f} s apart")
     # During an outage, snapshots pause when the disks are full. They resume within two turns.
     assert max(gaps) <= MAX_SNAPSHOT_GAP_SECONDS + (scale.keep_seconds / 3 if has_outages else 0)
-    journals = "".join(host.run("journalctl --unit='etcd-backup*'") for host in cluster.hosts.values())
+    # The units were stopped after the end. Python prints a traceback if their SIGINT arrives while it is starting.
+    read_journal = f"journalctl --unit='etcd-backup*' --until=@{int(end)}"
+    journals = "".join(host.run(read_journal) for host in cluster.hosts.values())
     assert not has_outages or "because its room is needed" in journals
     assert "Traceback" not in journals
     local = [list_local_snapshots(host) for host in cluster.hosts.values()]

@@ -292,4 +292,4 @@ def test_all_clusters_are_stopped_only_once_that_is_confirmed(cluster: Cluster) 
     assert cluster.servers() == before
     stopped = [one.host for one in cluster.play("quorum.etcd.stop", etcd_stop="true").changes]
     assert (len(stopped), stopped[-1]) == (3, leader), "a leader that stops first waits for a successor"
-    assert len(cluster.site().changes) == 3
+    assert {change.host for change in cluster.site().changes} == set(cluster.members)

@@ -16,6 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import VERSION
 from ansible_collections.quorum.etcd.tests.system.compatibility.hand_over import create, hand_over
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, MakeCluster, eventually
+from ansible_collections.quorum.etcd.tests.system.steps import mark_point_in_time
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
 FIRST, WITH_TLS, WITH_FENCING, LAST = RELEASES[0], RELEASES[1], RELEASES[4], RELEASES[-1]
@@ -100,16 +101,21 @@ def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster, 
 
 @pytest.mark.soak
 @pytest.mark.parametrize("release", RELEASES[2:])
-def test_the_wal_archive_continues_without_a_gap(cluster: Cluster, release: str) -> None:
+def test_the_wal_archive_continues_without_a_gap_and_is_restored(cluster: Cluster, release: str) -> None:
     """The old service saves what it has read when it stops. The new service, another program, continues from there."""
     spans = functools.partial(archived_spans, cluster)
     create(cluster, release, etcd_backup_every="1h")
     (before,) = eventually(spans, "the first snapshot of this member")
+    cluster.etcdctl("put color green")
+    while_green = mark_point_in_time()
+    cluster.etcdctl("put color red")
     hand_over(cluster)
     moment = time.time()
     (after,) = eventually(lambda: [span for span in spans() if span["until"] > moment], "the next piece of the log")
     assert after["since"] == before["since"]
     assert not cluster.hosts["etcd1"].run("ls /etc/etcd | grep [.]py$ || true")
+    cluster.play("quorum.etcd.restore", etcd_restore=while_green, etcd_allow_data_loss=True)
+    assert cluster.etcdctl("get color")[0]["kvs"][0]["value"] == "Z3JlZW4="
 
 
 @pytest.mark.soak

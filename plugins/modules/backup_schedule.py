@@ -249,7 +249,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
 
 def main() -> None:
     """Parse the options, install or remove the backup timer and the WAL archiver, and exit with the result."""
-    # One of the files has the passwords. With no_log, ansible-core 2.22 would also mask the other files in the diff.
+    # The file "environment" has the passwords. With no_log, ansible-core 2.22 would mask the other files in a diff.
     run_module(act, ArgumentSpec(argument_spec()), unlogged_options=("files",))
 
 

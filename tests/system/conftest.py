@@ -31,6 +31,8 @@ if AnsibleCollectionConfig.collection_finder is None:
 
 from ansible_collections.quorum.etcd.tests.integration.support import skip_if_unavailable
 from ansible_collections.quorum.etcd.tests.system.harness import LAB, VERSION, Cluster, MakeCluster, Writer, lab
+from ansible_collections.quorum.etcd.tests.system.steps import use_ansible
+from ansible_collections.quorum.etcd.tests.tools import environment
 
 _FAILED = pytest.StashKey[bool]()
 _SOAK_WRITER_PAUSE_SECONDS = 0.01
@@ -106,6 +108,13 @@ def _check_cluster_afterwards(request: pytest.FixtureRequest) -> t.Iterator[None
     cluster: Cluster = request.getfixturevalue("cluster")
     if cluster.is_rolled_out and not module.stash.get(_FAILED, False):
         cluster.check()
+
+
+@pytest.fixture
+def ansible_without_global_masking(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Run one test's playbooks with ansible-core 2.19, because 2.22 masks a password in all output by itself."""
+    monkeypatch.setattr(cluster, "python", cluster.python)  # the other tests get the default version back
+    use_ansible(cluster, environment.CORES["2.19"])
 
 
 @pytest.fixture

@@ -12,8 +12,6 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, eventually
-from ansible_collections.quorum.etcd.tests.system.steps import use_ansible
-from ansible_collections.quorum.etcd.tests.tools import environment
 
 PLACE = "/var/backups/etcd"
 
@@ -110,15 +108,9 @@ def test_a_failed_backup_is_reported_and_leaves_no_file(cluster: Cluster) -> Non
 
 
 @pytest.mark.soak
-def test_backups_reach_the_hosts_the_repository_and_the_controller(
-    cluster: Cluster, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """The repository's password is "etcd", which is also a part of many names in the results.
-
-    ansible-core 2.22 masks a password in all output by itself, so this test uses an earlier version.
-    """
-    monkeypatch.setattr(cluster, "python", cluster.python)  # the other tests get the default version back
-    use_ansible(cluster, environment.CORES["2.19"])
+@pytest.mark.usefixtures("ansible_without_global_masking")
+def test_backups_reach_the_hosts_the_repository_and_the_controller(cluster: Cluster) -> None:
+    """The repository's password is "etcd", which is also a part of many names in the results."""
     fetched, status = cluster.directory / "fetched here", cluster.directory / "status.json"
     for name in cluster.members:
         host = cluster.host(name)

@@ -16,8 +16,6 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, Writer
-from ansible_collections.quorum.etcd.tests.system.steps import use_ansible
-from ansible_collections.quorum.etcd.tests.tools import environment
 
 PASSWORD, NEW_PASSWORD, APP_PASSWORD = "rather-secret-7193", "newly-secret-5520", "app-secret-2048"
 # Tokens expire after a second, so most requests meet an expired token.
@@ -110,10 +108,8 @@ def test_without_a_user_nothing_is_changed(cluster: Cluster) -> None:
     assert cluster.servers() == servers
 
 
-def test_a_password_masks_no_names(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> None:
-    """ansible-core 2.22 masks a password in all output by itself, so this test uses an earlier version."""
-    monkeypatch.setattr(cluster, "python", cluster.python)  # the other tests get the default version back
-    use_ansible(cluster, environment.CORES["2.19"])
+@pytest.mark.usefixtures("ansible_without_global_masking")
+def test_a_password_masks_no_names(cluster: Cluster) -> None:
     run = cluster.site(fails=True, etcd_auth_password="etcd")
     assert "[members-not-observable]" in run.messages
     assert "etcd1" in run.messages

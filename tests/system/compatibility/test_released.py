@@ -24,6 +24,16 @@ DOMAIN = "one.test"
 RUNNER = """#!/bin/sh
 exec /bin/sh -c "$(sed -n "s/^$2: *//p" Procfile)"
 """
+# Repeats the check that the unit would run if etcd started now. Python opens a zipapp again for each import, so the
+# earlier release's program may fail if it is replaced while it starts. Every other check must succeed.
+REPEATED_FENCING_CHECKS = """
+until [ -e /run/done ]; do
+  inode=$(stat --format=%i /etc/etcd/away) || exit 1
+  /etc/etcd/away --fence || [ "$(stat --format=%i /etc/etcd/away)" != "$inode" ] || exit 1
+  sleep 0.5
+done
+rm /run/done
+"""
 
 pytestmark = pytest.mark.independent
 each_release = pytest.mark.parametrize("release", RELEASES)
@@ -128,9 +138,7 @@ def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> N
     (before,) = eventually(lambda: archived_spans(cluster), "the first snapshot of this member")
     fences = [host.run("systemctl show etcd-fence --property=MainPID,ActiveState") for host in hosts]
     assert all("ActiveState=active" in fence for fence in fences)
-    # Keep running the fencing check that the unit would run if etcd started now.
-    checks = "until [ -e /run/done ]; do /etc/etcd/away --fence || exit 1; sleep 0.5; done; rm /run/done"
-    with hosts[1].start(checks) as checking:
+    with hosts[1].start(REPEATED_FENCING_CHECKS) as checking:
         try:
             hand_over(cluster)
         finally:

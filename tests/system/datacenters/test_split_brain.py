@@ -343,6 +343,18 @@ def test_a_fenced_member_is_not_restarted_again_and_again(make_sides: MakeSides)
     eventually(lambda: state(lost) in ("inactive", "failed"), "the loop ends", within=STOP_LIMIT_SECONDS)
 
 
+def test_the_watcher_stops_a_left_behind_member_whose_start_check_has_failed(make_sides: MakeSides) -> None:
+    cluster = make_sides()
+    cluster.site()
+    lost = cluster.hosts["etcd1"]
+    lost.run("""sed -i '2i [ "$2" = --watch ] || exit 1' /etc/etcd/away""")
+    podman(lost, "kill")
+    fail_over(cluster)
+    podman(lost, "start")
+    eventually(lambda: read_new_cluster_id(cluster) in journal(lost), "the watcher finds the new cluster")
+    assert_stops(cluster, lost)
+
+
 def test_dns_that_hangs_does_not_delay_a_start(make_sides: MakeSides) -> None:
     cluster = make_sides()
     for name, member in cluster.members.items():

@@ -872,9 +872,8 @@ releases:
         - etcd role - the unit that watches a member with fencing now returns after
           ``SIGTERM``. The next run replaces that unit without restarting the member.
         - etcd role, backup_schedule - if a scheduled snapshot lacks disk space, a
-          member makes room by deleting its oldest snapshots that have
-          expired, or that the restic repository holds. The WAL archive is kept for
-          all of ``etcd_backup_keep``.
+          member makes room by deleting its oldest snapshots that have expired, or
+          that the restic repository holds. The WAL archive is kept for all of ``etcd_backup_keep``.
         - etcd role, backup_schedule - scheduled backups leave etcd the free space
           that ``disk-space-low`` asks for. They could fill the disks of all members
           at the same time, which ended the quorum. With less space, a snapshot is
@@ -1132,3 +1131,472 @@ releases:
       - unadopt-lost-host.yml
       - unfinished-joins.yml
     release_date: '2027-01-05'
+  2.0.0:
+    changes:
+      breaking_changes:
+        - Modules no longer look for a missing ``ca_path``, ``client_cert`` or ``client_key``
+          in ``.etcd/pki`` if the path names ``pki``. The inventory plugin ``members``
+          no longer does so either, and no longer tries the working directory. Correct
+          the paths.
+        - Runs no longer wait for simultaneous runs of version 1.0.0 or earlier, and
+          a run without root privileges no longer waits for a run as root. Upgrade
+          all controllers together.
+        - The ``etcd-away`` of version 1.0.0 can no longer stop the member of another
+          cluster that this version manages on the same machine. Run ``site`` for
+          all clusters that share a machine. That restarts no member.
+        - The internal modules ``peer_ports``, ``run_module`` and ``validate``, the
+          lookups ``dns_hosts``, ``dns_usage`` and ``required_group``, and the filter
+          ``typed`` can now change in any release, like all other internal plugins.
+          Use the collection's roles and playbooks instead of calling these plugins.
+        - backups - scheduled snapshots and the WAL archive leave the room that a
+          restore needs, which is twice the database plus 320 MiB on the file system
+          of the data. On a disk without that room, they pause. Before you upgrade,
+          run ``quorum.etcd.site`` with ``--check``. If it reports ``backup-disk-too-small``,
+          enlarge the disk or shorten ``etcd_backup_keep``. The previous behavior
+          cannot be kept, because such backups could not be restored on their disk.
+        - cluster_info - fail if ``endpoints`` is empty, like the other modules, instead
+          of reporting an unhealthy cluster without members. Name at least one endpoint.
+        - demo - ``make demo`` and the tests in a checkout need Python 3.15, and use
+          ansible-core 2.22. Install that Python before you run them. The requirements
+          for controllers and hosts are unchanged.
+        - dnsmasq role - a string in ``dnsmasq_records`` is split at its line breaks,
+          because records contain commas. To keep several options that commas have
+          separated, write them as a list.
+        - etcd - without ``etcd_fencing``, members now have fencing on proof. A member
+          stops, or does not start, if it finds a newer restore of its cluster, and
+          only a run completes a failed restore. The first run turns this on without
+          a restart, and adds one Python process to each host. A Procfile and etcd
+          3.4 stay without fencing. To keep the previous behaviour, set ``etcd_fencing``
+          to ``false``. The value ``true`` and data centers keep their stricter rules.
+        - etcd role - ``etcd_firewall`` opens the ports of the discovery service only
+          to the addresses that the inventory has for the groups ``etcd`` and ``etcd_discovery``.
+          Existing rules stay, so delete a rule for all sources yourself. If a member
+          connects from another address, set its ``etcd_address``, or open the port
+          with a rule of your own.
+        - etcd role - ``etcd_proxy_kind=grpc-proxy`` is refused with authentication
+          (``proxy-shares-cache``), because the proxy answers all users from one cache.
+          Use ``gateway``, or set ``etcd_proxy_allow_shared_cache`` to keep the proxy.
+        - etcd role - ``etcd_tls_names`` may have 32 KiB of names in total, or about
+          1,000 names. Replace longer lists with wildcard names.
+        - etcd role - ``quorum.etcd.site`` refuses ``etcd_backup_restic`` without
+          ``etcd_backup_every``, which scheduled no backups. To upload backups, set
+          ``etcd_backup_every`` to an interval. To keep the previous behaviour, set
+          it to ``off``. Restores and Procfiles are not affected.
+        - etcd role - a bootstrap with ``etcd_discovery_user`` is refused, because
+          etcd logs ``etcd_discovery_password``. Use ``etcd_discovery_client_cert``,
+          or set ``etcd_discovery_allow_logged_password`` to ``true`` to keep the
+          previous behavior. Existing clusters are not affected.
+        - etcd role - a change of etcd's minor version now begins with a snapshot
+          in ``etcd_backup_dir``, unless the run resumes or reverts a change. If the
+          cluster is stopped or not yet adopted, the run is refused, so first run
+          with the current ``etcd_version``. To keep the previous behaviour, set ``etcd_skip_version_snapshot``
+          to true.
+        - etcd role - a new cluster discards old revisions after one hour, unless
+          ``etcd_settings`` has ``auto-compaction-retention``. Set that to ``0`` to
+          keep the whole history as before. Existing clusters keep their settings
+          and their history, also on new members.
+        - etcd role - a new cluster whose peers would listen on the network without
+          TLS is refused (``peer-port-open``) unless ``etcd_tls`` is ``false``. An
+          ``http`` URL in ``etcd_settings``, or certificates only for clients, opened
+          the peer port without notice. Set ``etcd_tls`` to ``false`` to keep the
+          previous behaviour. Existing clusters keep their mode.
+        - etcd role - a run refuses ``etcd_users`` if ``etcd_auth`` is unset and the
+          cluster is new or has authentication off (``permissions-not-enforced``),
+          because etcd then ignores the permissions. Set ``etcd_auth`` to ``true``
+          to enforce them, or to ``false`` to keep the previous behaviour.
+        - etcd role - a run that closes a member's ``http`` listener in favor of TLS
+          is refused (``clients-would-be-cut-off``), even if the member also serves
+          TLS or has your own certificates. Only the step from ``etcd_tls=optional``
+          to ``true`` needs no consent. Set ``etcd_allow_downtime`` for that run to
+          keep the previous behaviour.
+        - etcd role - a run that retires a CA is refused while a recorded application
+          has no newer certificate. To retire the CA anyway, set ``etcd_allow_lockout``.
+        - etcd role - an existing cluster refuses a TLS setting in ``etcd_settings``
+          that cannot take effect or locks clients out, unless a member already has
+          it. For example, ``client-cert-auth=false`` with the collection's certificates
+          stopped all logins by certificate. Remove the setting. Members keep the
+          values that they have, and these settings never block a restore.
+        - etcd role - deleting ``auto-compaction-retention`` from ``etcd_settings``
+          no longer turns compaction off, because members keep the value that they
+          run with. Set it to ``0`` instead.
+        - etcd role - the ``.gitignore`` of the CA directory excludes CA keys that
+          are not encrypted, so new clones lack them. Keys that git already tracks
+          stay tracked. To commit the keys, run with a vault password, or use ``git
+          add --force``.
+        - etcd role - the certificates of members last as long as a CA that the collection
+          has created. The first run replaces them, and restarts no member. A gRPC
+          proxy restarts to load its certificate. To keep three years, set ``etcd_tls_member_lifetime``
+          to ``1095d``.
+        - etcd role - the finding ``open-to-anyone`` also reports a peer port that
+          needs no certificate, even with authentication, and then fails ``etcd_status_fail``.
+          Enable TLS, or add the code to ``etcd_accepted_findings``.
+        - etcd role - without ``etcd_backup_every``, new and existing clusters now
+          take one verified snapshot a day, in ``etcd_backup_dir``. No member restarts.
+          This default schedule has no WAL archive, never uploads, and expires only
+          its own snapshots, which ``quorum.etcd.destroy`` keeps. With authentication,
+          it stores the password of ``etcd_auth_user`` on each voter. It does not
+          apply to a Procfile, or to a host with another tool's backups. To keep the
+          previous behaviour, or to end a schedule, set ``etcd_backup_every`` to ``off``.
+        - etcd role - without ``etcd_hosts``, the hosts that ``--limit`` excludes
+          from the play count as missing when the role creates or restores a cluster,
+          so it no longer builds a cluster from a part of its hosts. If the play has
+          hosts that are not meant for etcd, list the members in ``etcd_hosts``.
+        - etcd role, backup_schedule - scheduled backups refuse an environment variable
+          such as ``$USER`` in ``etcd_backup_dir`` or ``path``. The schedule took
+          it literally, whereas the playbooks expanded it. Choose a path without the
+          variable, and move the snapshots there.
+        - etcd, proxy - a run no longer falls back to etcd 3.5.35, 3.6.16 or 3.7.3
+          if the sources lack the recommended release, because these releases can
+          lose data. This affects new clusters and proxies without a version, restores
+          onto empty hosts, and the intermediate steps of upgrades. Add 3.5.37, 3.6.18
+          and 3.7.5 to your mirror, or choose the releases with ``etcd_version``,
+          ``etcd_upgrade_through`` and ``proxy_version``.
+        - kv - a write keeps the lease of an existing key, instead of making the key
+          permanent with a warning. To make a key permanent, delete it before you
+          write it.
+        - kv, kv_info, kv lookup - ``kv`` refuses a key with a value above 32 MiB.
+          JSON values may be nested 100 levels deep; read and write deeper values
+          as text.
+        - member, etcd role - adding a second voter to a cluster older than etcd 3.5.20
+          is refused, because the cluster has no quorum until the new member starts.
+          Upgrade etcd first, or set ``allow_downtime`` or ``etcd_allow_downtime``
+          to ``true`` to keep the previous behavior.
+        - modules with ``endpoints``, kv lookup, members inventory - a task without
+          ``login_user`` fails if ``ETCDCTL_USER`` contains a colon and ``ETCDCTL_PASSWORD``
+          has another password. To keep a name with a colon, pass it in ``login_user``.
+        - proxy role and module - a gRPC proxy with ``proxy_client_cert`` must have
+          ``proxy_server_cert`` and ``proxy_server_ca_path``, because every local
+          user could use its certificate. A gRPC proxy is also refused if its members
+          have authentication, and a new gRPC proxy if no member answers. To keep
+          the previous behaviour, set ``proxy_allow_anonymous_clients`` and ``proxy_allow_shared_cache``,
+          which are ``allow_anonymous_clients`` and ``allow_shared_cache`` in the
+          module.
+        - release - a build with an ``http`` URL in ``GOPROXY`` always verifies the
+          source code with Go's checksum database. If the hosts cannot reach ``sum.golang.org``,
+          directly or through the proxy, serve the proxy over HTTPS.
+        - release, etcd, proxy - an archive from an ``http`` source is only installed
+          if its checksum is pinned, because root runs its binaries. Installed releases
+          are not affected, but new hosts, upgrades and restores onto empty hosts
+          are. To keep using the mirror, add the line that the error prints to ``etcd_release_checksums``
+          or ``proxy_release_checksums``, or serve the mirror over HTTPS.
+        - restore playbook, etcd role - ``etcd_restore_keys_overwrite`` has no default
+          any more. If keys have a different value than in the backup, the run lists
+          them and changes nothing. Set the variable to ``false`` to keep the current
+          values, or to ``true`` to keep the previous behavior.
+        - restore playbook, restore_keys - keys whose lease has ended, such as released
+          locks, are listed and left out. To restore them without a lease as before,
+          set ``etcd_restore_keys_expired`` or the option ``expired`` to ``true``.
+          A deleted key whose lease still exists is restored with that lease.
+        - restore_keys - ``overwrite`` has no default any more, and the module fails
+          without a change if keys have a different value than in the snapshot. Set
+          the option to ``true`` to keep the previous behavior.
+        - site playbook, etcd role - a run on empty hosts is refused if the controller
+          has recorded the cluster, unless the playbook ``destroy`` of this release
+          has removed the cluster. Restore a backup, or name the cluster in ``etcd_start_empty``
+          to create an empty cluster as before. If you recreate test machines, run
+          ``destroy`` or delete the directory ``.etcd`` with them. Clusters without
+          a default CA directory get their record with the next run.
+        - stop playbook, etcd role - with ``--limit``, the run asks for a confirmation
+          if a cluster would lose its quorum, or if its other members cannot be checked.
+          Set ``etcd_stop`` to ``true`` to stop without a question as before.
+      bugfixes:
+        - adopt playbook - do not crash if a server's settings have an unreadable
+          duration.
+        - backup_schedule - with ansible-core 2.22, ``--diff`` shows the timer and
+          the configuration instead of ``$REDACTED$``.
+        - backups - a clock that is ahead by less than the retention no longer shortens
+          the WAL archive or deletes snapshots. Snapshots that a wrong clock has dated
+          expire after the usual time.
+        - backups - a process that was starting a program when its unit stopped no
+          longer ignores the signal and writes a traceback to the journal.
+        - backups - a restic repository that has filled the member's disk is pruned.
+        - backups - a snapshot is only deleted before its time if the repository has
+          its file with the right size. An entry of a failed upload, or one that ``restic
+          repair`` had emptied, counted as a copy.
+        - backups - a snapshot without a test restore records its revision, instead
+          of revision 0.
+        - backups - on Btrfs, ZFS and XFS, a snapshot is verified after a deletion
+          has made room for it. If a deletion frees nothing, the member stops deleting
+          snapshots before their time.
+        - backups - on ZFS, backups leave the member's free space if they are in another
+          dataset of the same pool.
+        - backups - snapshots that were never uploaded no longer stop all later backups
+          on a full disk. The member uploads them when it needs their room, also to
+          a repository that was repaired, emptied or added later.
+        - backups - the error for a full backup disk also advises a larger file system,
+          because a shorter retention frees nothing on a disk without backups.
+        - backups - the last verified snapshot no longer keeps the WAL archive beyond
+          ``etcd_backup_keep``, which could fill the disk and pause the archive for
+          good.
+        - backups - the snapshot of a cluster's only voter is verified by its test
+          restore, whatever the size of the database.
+        - backups - with several voters, a snapshot is only verified if another voter
+          confirms it. In an idle cluster that had compacted its latest revision,
+          no snapshot was verified, or the snapshot of a damaged member was verified
+          and the snapshots of the intact members were rejected.
+        - dnsmasq role - ``dnsmasq_config`` may contain spaces, quotes and ``%``.
+          A relative path or an environment variable, with which the service could
+          not start, is refused.
+        - etcd role - ``client-cert-allowed-hostname`` is compared with the certificates
+          of the members and the operator before a restart, and the error names a
+          value that admits them. Modules switch to gRPC for such a server, because
+          the setting breaks etcd's HTTP gateway.
+        - etcd role - a cold start was refused with ``quorum-lost`` if the only running
+          member had missed the removal of a voter, although the remaining voters
+          had a quorum.
+        - etcd role - a colon in ``etcd_data_dir`` no longer makes the creation of
+          the service user fail, or causes a false ``start-blocked``.
+        - etcd role - a member's certificate above 32 KiB is no longer reported as
+          missing, and replaced in every run.
+        - etcd role - a plan that changes the members names the new endpoints, even
+          if no client is connected to a member that leaves.
+        - etcd role - a relative path in the ``etcdctl`` of a container no longer
+          refers to the member's data directory.
+        - etcd role - a run fails if it leaves work undone. A run that had to repeat
+          a cold start or the installation of certificates could succeed without starting
+          or changing the members.
+        - etcd role - a variable that is given as a string with thousands of nested
+          brackets causes an error instead of a traceback.
+        - etcd role - accept ``enable-v2=false`` for etcd 3.6 and newer, because the
+          upgrade guide asks for that value.
+        - etcd role - if etcd already runs under another unit than ``etcd_service``,
+          the refusal and the summary name that server and ``quorum.etcd.adopt``,
+          and no longer advise moving its files.
+        - etcd role - overlapping listen URLs, such as ``listen-metrics-urls`` at
+          the client port, are refused before a member stops.
+        - etcd role - the plan says that a new backup schedule stores the password
+          of ``etcd_auth_user`` on the hosts, and a dry run says that the CA keys
+          will be encrypted.
+        - etcd role - the remedy of ``peer-name-unresolved`` says that a container
+          needs a restart after ``/etc/resolv.conf`` was corrected.
+        - etcd role - the summary says how often a member has restarted in a run with
+          several plans.
+        - etcd role - the summary shows the remedies of all errors.
+        - etcd role - with ``etcd_allow_downtime``, the plan no longer says that the
+          quorum holds during a restart if the quorum depends on an unreachable host.
+        - etcd role - without ``etcd_tls``, a run no longer turns TLS off for members
+          that have the collection's certificates and your own ``peer-trusted-ca-file``.
+          The run is refused until you remove that setting.
+        - etcd role, client_certificate - a certificate that expires together with
+          its CA is no longer issued again and again.
+        - etcd role, dnsmasq role - a failure of apt names the packages that were
+          to be installed.
+        - etcd role, dnsmasq role, proxy role - variables can read facts through ``hostvars``,
+          including the facts of other members, in all playbooks. Such facts were
+          undefined unless the play had gathered them.
+        - etcd role, server module - if etcd rejects a peer for its source address,
+          as with a wildcard certificate without PTR records, the remedy names the
+          ways to correct that.
+        - modules - authentication could appear to be disabled if the common name
+          in a member's server certificate was the name of an etcd user with read
+          access. The module ``auth`` then failed with ``state=enabled``, and did
+          nothing with ``state=disabled``. Managed server certificates have no common
+          name, and were not affected.
+        - modules with ``endpoints``, kv lookup, members inventory - a reply above
+          128 MiB, or with deeply nested JSON, causes an error that names the endpoint,
+          instead of exhausting the memory or asking for a bug report.
+        - release - the error for a mismatch with a pinned checksum says how to accept
+          your own build.
+        - restore - ``etcd_restore=latest`` no longer chooses the data of a restore
+          that has never had a quorum, and ``survivors`` prefers the previous cluster's
+          data to such a restore of a backup. The snapshot of restored data becomes
+          a backup only once the restored cluster has a quorum.
+        - restore - a restore that lacks disk space names the file system, and the
+          space that all of its steps need. With ``etcd_restore=restic``, it restored
+          the last snapshot without the later writes instead, and with a point in
+          time, it claimed that the repository had no WAL archive. The test start
+          no longer demands room for a second copy of the data.
+        - restore - ask for ``etcd_allow_data_loss`` before a backup replaces the
+          data of a pending restore from survivors, or the data of a restored cluster
+          that the collection no longer manages.
+        - restore playbook - after a restore without an unreachable host, the summary
+          advises ``quorum.etcd.site``. It advised repeating the restore, which could
+          discard new writes.
+        - restore playbook - on empty machines that a drill without ``etcd_restore_as``
+          had used, a restore took the drill's backups without asking if production
+          had since been restored or had failed over, and its previous backups had
+          expired. The restore now asks for the ID.
+        - restore playbook - the plan shows the time at which a WAL archive has ended,
+          also if archiving was turned off less than an hour ago. The plan used to
+          show the present time, and the host then refused ``etcd_restore=latest``.
+        - scrape_targets filter - use the host of a URL in ``etcd_settings``, instead
+          of combining its port with ``etcd_address``.
+        - server_info - without ``schedule_digests``, ``server.backup.current`` is
+          always false. It was true for a disabled timer.
+        - server_info, status, backup, adopt - a quota in another notation, such as
+          ``8e9`` in a configuration file or ``0x200000000`` in a flag, no longer
+          ends the run. A quota that cannot be read counts as unknown.
+        - site - a new member with the name of a left-behind member no longer hides
+          the finding ``fencing-incomplete`` about that left-behind member.
+        - site - a note about the disk of one member no longer hides the same finding
+          about another member or cluster.
+        - site - the crashes of a member that the run removes are no longer listed
+          as ``not checked``.
+        - status - ``backup-disk-too-small`` counts a verified snapshot that outlives
+          the retention, and snapshots that were taken out of turn. It no longer demands
+          the space of snapshots with hard links twice.
+        - status - no longer advise repeating a failed restore that a later restore
+          has replaced, which lost the later writes. The new finding ``restore-replaced``
+          names the members to replace.
+        - status, site - a unit that another unit names, as in ``After=etcd.service``,
+          is no longer reported as ``unit-disabled`` after the first run.
+      known_issues:
+        - host tool - a call that is still loading its code when a run updates the
+          tool fails. If that call is the fencing check before a start, a left-behind
+          member starts, and fencing only stops the member after some seconds.
+      minor_changes:
+        - auth, role, user - warn that open watches continue if a change takes read
+          access away.
+        - backup_schedule - when a schedule ends or loses its repository, the host
+          keeps the variables of restic in ``backup.env.removed-TIME``, because they
+          may include the last copy of the repository's password.
+        - backups - a member that is short of disk space deletes the snapshots that
+          have expired or that the repository holds, without waiting for its next
+          turn. If that is not enough, ``disk-space-low`` and ``backup-disk-too-small``
+          name the snapshots that you can delete.
+        - client_certificate - the module records its certificates in the CA directory,
+          returns ``serial_number``, and replaces a revoked certificate only with
+          ``replace_revoked``. The status lists the recorded applications, and reports
+          ``application-certificate-expiring``.
+        - etcd role - ``etcd_revoked_certificates`` revokes client certificates without
+          a CA rotation.
+        - etcd role - after the last step of a CA rotation, the summary names the
+          addresses whose certificates the members have rejected.
+        - etcd role - the plan names the known serious bugs of each release that it
+          would install, also for a new cluster.
+        - history_info, history playbook - need about a third less CPU time for transactions
+          such as those of Kubernetes.
+        - release - no longer warn about a missing pinned checksum for etcd's own
+          HTTPS locations and for local files.
+        - server_info - the result has ``server.fence.peer_problems``, which names
+          the member that each problem is about.
+        - server_info - the return value ``disks[].size`` is the size of the file
+          system.
+        - server_info - the return values ``backup.proven_at`` and ``backup.unproven``
+          say when the latest verified snapshot was taken, and why the newest snapshot
+          is not verified.
+        - status - list the users that ``etcd_users`` does not have, also in ``unlisted_users``.
+        - status - the finding ``backup-metrics-missing`` reports a host without ``etcd_backup_metrics_dir``
+          if another member's host has that directory. Install node_exporter there,
+          or add the code to ``etcd_accepted_findings``.
+        - status - the new finding ``backup-unverified`` reports a cluster whose scheduled
+          snapshots stay unverified.
+      release_summary: ".. list-table::\n   :header-rows: 1\n\n   * - Changed default\n\
+        \     - To keep the previous behavior\n   * - New and existing clusters take\
+        \ one verified snapshot a day. With authentication, each voter stores the\n\
+        \       password of ``etcd_auth_user``.\n     - ``etcd_backup_every: \"off\"\
+        ``\n   * - New and existing clusters have fencing on proof, which adds one\
+        \ Python process to each host. Only a run\n       completes a failed restore.\n\
+        \     - ``etcd_fencing: false``\n   * - The certificates of members last as\
+        \ long as a CA that the collection has created. The first run replaces the\n\
+        \       certificates, and restarts gRPC proxies.\n     - ``etcd_tls_member_lifetime:\
+        \ 1095d``\n   * - Git ignores CA keys that are not encrypted, unless it already\
+        \ tracks them.\n     - ``git add --force``, or use a vault password\n   *\
+        \ - A new cluster discards old revisions after one hour.\n     - ``auto-compaction-retention:\
+        \ 0`` in ``etcd_settings``\n   * - A change of etcd's minor version begins\
+        \ with a snapshot, and is refused if the cluster is stopped or not yet\n \
+        \      adopted.\n     - ``etcd_skip_version_snapshot: true``\n   * - A run\
+        \ on empty hosts creates no empty cluster in place of a cluster that the controller\
+        \ has recorded.\n     - Name the cluster in ``etcd_start_empty``.\n   * -\
+        \ A restore of keys changes nothing if keys have another value than in the\
+        \ backup.\n     - ``etcd_restore_keys_overwrite: true``, or ``overwrite: true``\n\
+        \   * - A restore of keys leaves out keys whose lease has ended.\n     - ``etcd_restore_keys_expired:\
+        \ true``, or ``expired: true``\n   * - ``quorum.etcd.stop`` with ``--limit``\
+        \ asks for a confirmation if the cluster would lose its quorum, or cannot\n\
+        \       be checked.\n     - ``etcd_stop: true``\n   * - ``kv`` keeps the lease\
+        \ of a key that it writes.\n     - Delete the key before you write it.\n \
+        \  * - A run fails if the sources lack the recommended release, instead of\
+        \ using an older release.\n     - Set ``etcd_version``, ``etcd_upgrade_through``\
+        \ or ``proxy_version``.\n   * - An archive from an ``http`` mirror needs a\
+        \ pinned checksum.\n     - Add the printed line to ``etcd_release_checksums``\
+        \ or ``proxy_release_checksums``.\n   * - ``etcd_firewall`` opens the discovery\
+        \ service only to the hosts of the groups ``etcd`` and ``etcd_discovery``.\n\
+        \     - Open the ports with a rule of your own.\n\nNone of these defaults\
+        \ restarts a member. When you upgrade:\n\n* Upgrade all controllers together.\n\
+        * Run ``quorum.etcd.site`` for each cluster, first with ``--check``. The dry\
+        \ run names what the new defaults will do,\n  and the configurations that\
+        \ are now refused.\n* Run ``quorum.etcd.status`` before a scheduled check\
+        \ does, because new findings fail ``etcd_status_fail``.\n* If you have taken\
+        \ read access from a user, restart the members that have run since then. Open\
+        \ watches still receive\n  new values.\n* If tasks of ``kv`` without ``no_log``\
+        \ have written secrets, the secrets may be in the hosts' journals.\n* If your\
+        \ own tasks call the modules, replace the names that were removed.\n\n``docs/reference/porting.md``\
+        \ has all steps.\n"
+      removed_features:
+        - leader - remove the return value ``former``. Read ``previous``.
+        - proxy - remove the alias ``definition``. Write ``unit``.
+        - required_group - remove the option ``instead``, which no playbook of the
+          collection uses.
+        - resolv_conf - remove the alias ``prove``. Write ``verify_names``.
+        - server - remove the aliases ``definition``, ``gated``, ``together`` and
+          ``handover``, and ``action=settle``. Write ``unit``, ``wait_for_quorum``,
+          ``simultaneous``, ``transfer_to`` and ``action=sync_files``. Read the return
+          value ``rolled_back`` instead of ``put_back``.
+        - server_info - remove the option ``backup_digest``, which had no use. Delete
+          it from your tasks.
+        - server_info - remove the return values ``server.files.definition`` and ``server.files.former``.
+          Read ``server.files.unit`` and ``server.files.previous``.
+      security_fixes:
+        - adopt playbook - keep your own ``client-crl-file`` and ``peer-crl-file``
+          of a cluster that has the collection's certificates. The inventory lacked
+          these settings, so the next run let revoked certificates in again.
+        - etcd role - a CA rotation without a vault password fails instead of replacing
+          encrypted CA keys by unencrypted keys.
+        - etcd role - a run that enables authentication in a running cluster, or takes
+          read access from a user, restarts the members one at a time, because etcd
+          keeps sending new values to open watches. If the quorum needs a member,
+          the finding ``watches-open`` remains until a run has ``etcd_allow_downtime``.
+          If you have taken access away with an earlier release, restart the members
+          that have run since then.
+        - etcd role, backup_schedule - write ``backup.json``, the units of the backups
+          and their link to Python again if another user can change them, because
+          root's backups rely on these files.
+        - kv - ``value`` and ``data`` no longer appear in the host's journal, or in
+          the output with ``-vvv``. Change the secrets that tasks without ``no_log``
+          have written, if others can read these logs.
+        - modules with ``endpoints``, kv lookup, members inventory - a password in
+          ``ETCDCTL_USER`` no longer appears in logs as a part of the user name if
+          ``ETCDCTL_PASSWORD`` has another password.
+        - snapshot, restore_keys - if a task names HTTP on loopback and then HTTPS,
+          etcdctl no longer sends the login to HTTP URLs on the network that members
+          advertise.
+    fragments:
+      - adopt-revocation-lists.yml
+      - advice.yml
+      - authentication-behind-the-gateway.yml
+      - certificates.yml
+      - closed-by-default.yml
+      - cold-start-after-removal.yml
+      - compaction.yml
+      - daily-snapshot.yml
+      - drill-after-replacement.yml
+      - ended-wal-archive.yml
+      - fencing.yml
+      - history-speed.yml
+      - host-tool-update.yml
+      - interrupted-backups.yml
+      - keys-and-clients.yml
+      - lost-clusters.yml
+      - one-interface.yml
+      - plans-and-remedies.yml
+      - python-of-the-demo.yml
+      - release-sources.yml
+      - release-summary.yml
+      - retention.yml
+      - schedule-diff.yml
+      - stop-quorum.yml
+      - tls-settings.yml
+      - upgrade-trials.yml
+      - verified-snapshots.yml
+      - version-change-snapshot.yml
+      - wording.yml
+    modules:
+      - description: (internal) Record on a member that users lose read access now
+        name: access_marker
+        namespace: ''
+    plugins:
+      filter:
+        - description: (internal) Quote an argument of a command in a systemd unit
+          name: unit_word
+          namespace: null
+    release_date: '2027-01-09'

@@ -37,6 +37,7 @@ RELEASES = (
     "03d880a8",
     "3e607b62",
     "43ad94d8",
+    "ad76feef",
 )
 """The commits that users have received, the newest last. What these commits have stored must still open."""
 

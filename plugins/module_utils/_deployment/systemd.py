@@ -33,6 +33,7 @@ from .host_tool.doubt_note import read_wait_reason
 from .service import Service, write_text
 
 _LAST_SYSTEMD_WITH_CONTINUED_COMMENTS = 253
+_STATES_BEFORE_START = ("condition", "start-pre")
 _EXEC_START_ARGV = re.compile(r"(?s).* argv\[\]=(.*?) ; ignore_errors=.*")
 
 
@@ -94,7 +95,7 @@ class SystemdService(Service):
         shown = self._show()
         main_pid, state = int(shown.get("MainPID") or 0), shown.get("ActiveState", "inactive")
         queued_behind = self._queued_behind(shown)
-        is_checking = shown.get("SubState") == "condition"
+        is_checking = shown.get("SubState") in _STATES_BEFORE_START
         engine = self._engine(main_pid)
         if engine is not None:
             # A container takes a while to start. It has certainly exited only if systemd is waiting to restart it.
@@ -137,7 +138,7 @@ class SystemdService(Service):
         """
         if not int(shown.get("Job") or 0) or int(shown.get("MainPID") or 0):
             return None
-        if shown.get("SubState") in ("condition", "start-pre"):
+        if shown.get("SubState") in _STATES_BEFORE_START:
             return ()
         if shown.get("ActiveState") not in ("inactive", "failed") and shown.get("SubState") != "auto-restart-queued":
             return None

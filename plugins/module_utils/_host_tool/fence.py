@@ -67,7 +67,7 @@ def main(config_dir: str, arguments: t.Sequence[str]) -> int:
 def _check_start(options: t.Mapping[str, str]) -> int:
     """Return 0 once the member may start, or ``EXIT_FENCED`` once a later restore of its cluster has quorum."""
     service = options["service"]
-    shown = show_unit(service, ["ActiveExitTimestampMonotonic", "NRestarts"], run_command)
+    shown = show_unit(service, ["ActiveExitTimestampMonotonic", "NRestarts", "SubState"], run_command)
     stopped_at = int(shown.get("ActiveExitTimestampMonotonic") or 0) / 1e6
     is_restart = stopped_at > 0 and time.monotonic() - stopped_at < _RESTART_SECONDS
     stop = _wait_for_decision(options, is_restart=is_restart)
@@ -75,8 +75,9 @@ def _check_start(options: t.Mapping[str, str]) -> int:
     if not stop:
         return 0  # the watcher logs the problems
     _log(f"{service} is not started, because {stop}. {REJOIN_REMEDY}.")
-    # systemd 243 to 245 restarts a unit whose condition has failed. Only a stop job ends that loop.
-    if int(shown.get("NRestarts") or 0):
+    # Only a stop job keeps systemd from repeating a failed ExecStartPre. Units up to release 2.0.0 run the check as
+    # ExecCondition, which only systemd 243 to 245 repeats.
+    if shown.get("SubState") == "start-pre" or int(shown.get("NRestarts") or 0):
         _queue_job("stop", service)
     return EXIT_FENCED
 
@@ -84,7 +85,7 @@ def _check_start(options: t.Mapping[str, str]) -> int:
 def _wait_for_decision(options: t.Mapping[str, str], *, is_restart: bool) -> str:
     """Ask the peers until a failover is certain or ruled out. Return why the member must not start, if it must not.
 
-    The wait has no limit, because systemd does not repeat a start whose condition has failed.
+    The wait has no limit, because only a later answer can decide the start.
     """
     service = options["service"]
     doubts: tuple[Doubt, ...] = ()

@@ -599,20 +599,13 @@ class ServerUpdate:
         self._write_bootstrap(host)
         if files.select_release(request.release):
             self._record(f"point {files.path(_instance.release_file(request.release))} to {request.release}")
-        if host.unit != request.unit:
-            if dry or context.service.write_unit(request.unit):
-                self._record(f"write the unit of {host.service.name}")
-        elif not dry and (host.process is None or self._needs_restart(host)):
-            context.service.write_unit(request.unit)  # a killed run may not have reloaded the service manager
+        self._write_host_tool_and_unit(host)
         if files.write_environment(request.environment):
             self._record(f"write {files.path(_instance.ENVIRONMENT)}")
         if request.etcdctl and files.write_etcdctl(request.etcdctl):
             self._record(f"write {files.path(_instance.ETCDCTL)}")
-        programs = {
-            "keep the scripts of etcd's package from the server": files.write_guard,
-            "write the command etcd-away": files.install_host_tool,
-        }
-        self._result.actions += [action for action, write in programs.items() if write()]
+        if files.write_guard():
+            self._record("keep the scripts of etcd's package from the server")
         if host.service.enabled != request.enabled:
             set_enabled = context.service.enable if request.enabled else context.service.disable
             if dry or set_enabled():
@@ -620,6 +613,17 @@ class ServerUpdate:
         if host.process is not None and host.service.keeper is not None:
             self._record(f"let {host.service.keeper} stop its server for good")
             self._result.notes += [] if dry else context.keepers.retire(host.service.keeper)
+
+    def _write_host_tool_and_unit(self, host: _HostState) -> None:
+        """Install the host tool, and then write the unit, which an earlier tool may misread."""
+        service, unit = self._context.service, self._request.unit
+        if self._context.files.install_host_tool():
+            self._record("write the command etcd-away")
+        if host.unit != unit:
+            if self._check_mode or service.write_unit(unit):
+                self._record(f"write the unit of {host.service.name}")
+        elif not self._check_mode and (host.process is None or self._needs_restart(host)):
+            service.write_unit(unit)  # a killed run may not have reloaded the service manager
 
     def _write_bootstrap(self, host: _HostState) -> None:
         """Write or remove ``bootstrap.env`` according to the request's bootstrap settings, and record any change."""

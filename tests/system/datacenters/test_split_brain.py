@@ -21,6 +21,8 @@ from ansible_collections.quorum.etcd.tests.unit.support import peer_pki
 STATUS = "quorum.etcd.status"
 # The watcher checks every ten seconds.
 STOP_LIMIT_SECONDS = 90.0
+# The state of a unit whose start the check has refused.
+FENCED = "failed"
 
 pytestmark = pytest.mark.soak
 
@@ -61,7 +63,7 @@ def journal(host: Host) -> str:
 
 
 def waits_in_doubt(host: Host) -> bool:
-    is_checking = shell(host, "systemctl show etcd --property=SubState --value") == "condition"
+    is_checking = shell(host, "systemctl show etcd --property=SubState --value") == "start-pre"
     return is_checking and bool(shell(host, "cat /run/etcd-fence.waiting 2>/dev/null || :"))
 
 
@@ -128,7 +130,7 @@ def test_a_left_behind_member_is_fenced_after_a_failover_and_a_new_member(make_s
     cluster.add("etcd3", etcd_datacenter="ams")
     cluster.site()
     power_on(lost)
-    assert state(lost) == "inactive"
+    assert state(lost) == FENCED
     assert read_new_cluster_id(cluster) in journal(lost)
 
     again = cluster.site()
@@ -162,7 +164,7 @@ def test_returning_members_of_the_lost_side_form_no_quorum(make_sides: MakeSides
     power_on(first)
     assert state(first) == "activating", "silence stops nobody"
     power_on(second)
-    assert state(second) == "inactive"
+    assert state(second) == FENCED
     shell(standby, f"ip route del blackhole {first.address}/32")
     eventually(lambda: state(first) in ("inactive", "failed"), "the first member stops", within=STOP_LIMIT_SECONDS)
     cluster.etcdctl("put who ams", host=standby.name)
@@ -307,7 +309,7 @@ def test_only_a_run_completes_a_failed_failover(make_sides: MakeSides, tmp_path:
     fail_over(cluster)
     cluster.etcdctl("put who ams", host=intact.name)
     power_on(lost)
-    assert state(lost) == "inactive"
+    assert state(lost) == FENCED
 
 
 def test_a_broken_watcher_is_reported_and_repaired(make_sides: MakeSides) -> None:
@@ -329,18 +331,19 @@ def test_a_broken_watcher_is_reported_and_repaired(make_sides: MakeSides) -> Non
     assert cluster.servers() == before
 
 
-def test_a_fenced_member_is_not_restarted_again_and_again(make_sides: MakeSides) -> None:
-    """systemd 243 to 245 treats a failed condition like any other failure, as all versions treat ``ExecStartPre``."""
+def test_a_left_behind_member_stays_fenced_after_a_failed_spawn_of_the_check(make_sides: MakeSides) -> None:
     cluster = make_sides()
     cluster.site()
     lost = cluster.hosts["etcd1"]
-    drop_in = "[Service]\nExecCondition=\nExecStartPre=\nExecStartPre=+/bin/sh -c '/etc/etcd/away --fence'\n"
-    lost.write("/etc/systemd/system/etcd.service.d/old-systemd.conf", drop_in)
+    lost.run("mv /var/lib/etcd /var/lib/unmounted && sync")
     podman(lost, "kill")
     fail_over(cluster)
     podman(lost, "start")
-    eventually(lambda: read_new_cluster_id(cluster) in journal(lost), "the member is fenced")
-    eventually(lambda: state(lost) in ("inactive", "failed"), "the loop ends", within=STOP_LIMIT_SECONDS)
+    eventually(lambda: "NAMESPACE" in journal(lost), "systemd cannot run the check")
+    shell(lost, "mv /var/lib/unmounted /var/lib/etcd")
+    eventually(lambda: state(lost) == FENCED, "systemd stops retrying", within=STOP_LIMIT_SECONDS)
+    assert journal(lost).count("etcd is not started, because") == 1
+    assert shell(lost, "systemctl show etcd --property=ExecMainPID --value") == "0"
 
 
 def test_the_watcher_stops_a_left_behind_member_whose_start_check_has_failed(make_sides: MakeSides) -> None:

@@ -246,7 +246,7 @@ def check_servers_are_fenced(fleet: Fleet, lost: t.Sequence[Host], *, may_have_r
     def read_property(name: str) -> set[str]:
         return {host.run(f"systemctl show etcd --value --property={name}").strip() for host in lost}
 
-    eventually(lambda: read_property("ActiveState") == {"inactive"}, "fencing has stopped the lost members")
+    eventually(lambda: read_property("ActiveState") <= {"inactive", "failed"}, "fencing has stopped the lost members")
     assert may_have_run or read_property("ActiveEnterTimestampMonotonic") == {"0"}
     (note,) = read_status(fleet.cluster)["fencing"]
     assert all(host.address in note for host in lost)

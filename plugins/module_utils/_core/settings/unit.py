@@ -20,7 +20,7 @@ from .surroundings import parse_directives
 # A process does not show which unit started it, so this variable in its environment holds a digest of the unit.
 DIGEST = "QUORUM_CONFIG_DIGEST"
 
-# The option in the start condition that selects fencing on proof. The host tool reads it from the unit, because the
+# The option of the start check that selects fencing on proof. The host tool reads it from the unit, because the
 # watcher outlives a change of the unit.
 ON_PROOF_OPTION = "--on-proof"
 # Tells an adoption that the user has turned fencing off, because units up to release 1.6.0 lack fencing by default.
@@ -29,11 +29,10 @@ FENCING_OFF_COMMENT = "# etcd_fencing is false\n"
 _MANAGED_PREFIXES = ("ETCD_", "QUORUM_")
 # The comment and the command of ``units/resume.conf``.
 _RESUME_LINES = re.compile(r"(?m)^# .*-resume .*\nExecStopPost=(?:.*\\\n)*.*\n")
-# All of ``units/fence.conf``, if it selects fencing on proof. These lines need no restart, because the watcher can
-# start beside a running server. The lines for strict fencing are part of the digests in running processes.
-_FENCE_ON_PROOF_LINES = re.compile(
-    rf"(?m)^#.*\nExecCondition=.* --fence {ON_PROOF_OPTION};.*\n#.*\nExecStartPre=(?:.*\\\n)*.*\n"
-)
+# All of ``units/fence.conf``, as any release has written it.
+_FENCE_LINES = re.compile(r"(?m)^(?:#.*\n)*Exec\w+=.*/away --fence\b.*\n(?:#.*\n)*ExecStartPre=(?:.*\\\n)*.*\n")
+# The lines for strict fencing are part of the digests in running processes, so they count in this earlier form.
+_FENCE_LINES_IN_DIGESTS = ((re.compile(r"(?m)^ExecStartPre=(?=.*/away --fence;)"), "ExecCondition="),)
 # A server that was started without these lines needs no restart: proxy variables are detected in its environment, it
 # would have failed if it lacked a capability that it needs, and how it is stopped or restarted does not affect the
 # running process. The digests in running processes omit these lines, so removing a pattern restarts every member.
@@ -107,10 +106,14 @@ def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
     if not written:
         return (Change("unit", None, "written"),)
     changes = []
-    had_lines, has_lines = (bool(_FENCE_ON_PROOF_LINES.search(unit)) for unit in (written, desired))
-    if had_lines != has_lines:
-        changes.append(Change("fencing on proof", *(("on", "off") if had_lines else ("off", "on"))))
+    old_lines, new_lines = ("".join(_FENCE_LINES.findall(unit)) for unit in (written, desired))
+    was_on_proof, is_on_proof = map(_selects_fencing_on_proof, (written, desired))
+    if was_on_proof != is_on_proof:
+        changes.append(Change("fencing on proof", *(("on", "off") if was_on_proof else ("off", "on"))))
         written, desired = (_without_fencing_on_proof(unit) for unit in (written, desired))
+    elif old_lines and new_lines and old_lines != new_lines:
+        changes.append(Change("commands for fencing", "outdated", "current"))
+        written = written.replace(old_lines, new_lines)
     before, after = _joined_directives(written), _joined_directives(desired)
     for name in dict.fromkeys([*before, *after]):
         if _NOT_SHOWN.fullmatch(name) and before.get(name) != after.get(name):
@@ -123,8 +126,13 @@ def unit_changes(desired: str, written: str | None) -> tuple[Change, ...]:
     return tuple(changes) or (Change("unit", "present order", "desired order"),)
 
 
+def _selects_fencing_on_proof(unit: str) -> bool:
+    return f"/away --fence {ON_PROOF_OPTION}" in unit
+
+
 def _without_fencing_on_proof(unit: str) -> str:
-    return _FENCE_ON_PROOF_LINES.sub("", unit).replace(FENCING_OFF_COMMENT, "")
+    """Return the unit without the lines that need no restart because the watcher can start beside a running server."""
+    return (_FENCE_LINES.sub("", unit) if _selects_fencing_on_proof(unit) else unit).replace(FENCING_OFF_COMMENT, "")
 
 
 def _joined_directives(unit: str) -> dict[str, str]:
@@ -198,7 +206,7 @@ def has_fencing(unit: str | None, service: str) -> bool:
 
 def has_strict_fencing(unit: str | None, service: str) -> bool:
     """Return whether a unit has fencing that also waits for strangers, as in all units up to release 1.6.0."""
-    return has_fencing(unit, service) and not _FENCE_ON_PROOF_LINES.search(unit or "")
+    return has_fencing(unit, service) and not _selects_fencing_on_proof(unit or "")
 
 
 def in_container(unit: str) -> bool:
@@ -227,5 +235,7 @@ def conflicting_drop_ins(
 def _significant_lines(unit: str) -> str:
     """Return the unit without comments and without the lines that do not require a restart."""
     unit = unit.replace(_WITHOUT_NO_NEW_PRIVILEGES, _WITH_NO_NEW_PRIVILEGES)
+    for pattern, earlier_form in _FENCE_LINES_IN_DIGESTS:
+        unit = pattern.sub(earlier_form, unit)
     lines = _LINES_THAT_NEED_NO_RESTART.sub("", _RESUME_LINES.sub("", _without_fencing_on_proof(unit))).splitlines()
     return "\n".join(line for line in lines if not line.startswith("#"))

@@ -462,7 +462,8 @@ def test_a_queued_start_names_what_it_waits_for(
     ("shown", "fenced"),
     [
         ("ActiveState=activating\nSubState=condition\nJob=7\nInvocationID=first", "a doubt"),
-        ("ActiveState=activating\nSubState=condition\nJob=8\nInvocationID=second", ""),
+        ("ActiveState=activating\nSubState=start-pre\nJob=7\nInvocationID=first", "a doubt"),
+        ("ActiveState=activating\nSubState=start-pre\nJob=8\nInvocationID=second", ""),
         ("ActiveState=failed\nSubState=failed\nJob=\nInvocationID=first", ""),
     ],
 )

@@ -64,6 +64,7 @@ class Machine(http.server.ThreadingHTTPServer):
         self.peers = [Peer("ams1", f"http://127.0.0.1:{self.server_port}", is_listed=True)]
         self.member = LocalMember(OWN)
         self.main_pid = 0
+        self.shown = ""
         self.is_readable = True
         self.unit = "--unit=etcd-fence "
         self.checks = 0
@@ -78,7 +79,7 @@ class Machine(http.server.ThreadingHTTPServer):
 
     def run_command(self, command: list[str]) -> tuple[int, str, str]:
         if command[:2] == ["systemctl", "show"]:
-            return 0, f"MainPID={self.main_pid}\n", ""
+            return 0, f"MainPID={self.main_pid}\n{self.shown}", ""
         self.commands.append(command)
         return 0, "", ""
 
@@ -135,6 +136,21 @@ def test_a_start_in_doubt_waits_for_a_decisive_answer(machine: Machine, answer: 
     machine.answer = answer
     assert start.result(LIMIT_SECONDS) == status
     assert not machine.doubt
+
+
+@pytest.mark.parametrize(
+    ("shown", "queues_stop"),
+    [
+        pytest.param("SubState=start-pre\nNRestarts=0", True, id="ExecStartPre"),
+        pytest.param("SubState=condition\nNRestarts=0", False, id="ExecCondition"),
+        pytest.param("SubState=condition\nNRestarts=1", True, id="ExecCondition that systemd repeats"),
+        pytest.param("SubState=running\nNRestarts=0", False, id="by hand"),
+    ],
+)
+def test_a_refused_start_is_not_repeated(machine: Machine, shown: str, queues_stop: bool) -> None:
+    machine.answer, machine.shown = SUCCESSOR, shown
+    assert fence.main("", []) == fence.EXIT_FENCED
+    assert machine.commands == [["systemctl", "stop", "--no-block", "etcd.service"]] * queues_stop
 
 
 def test_the_override_ends_a_doubt_but_an_unreadable_file_does_not(machine: Machine) -> None:

@@ -4,9 +4,13 @@
 
 from __future__ import annotations
 
+import dataclasses
+from unittest import mock
+
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     BOOTSTRAP,
     Host,
@@ -59,3 +63,12 @@ def test_formed_member_ignores_changed_bootstrap_settings(formed: Host) -> None:
     pid = running(formed).pid
     update(formed, request_for(formed, action="bootstrap", bootstrap={**BOOTSTRAP, "ETCD_INITIAL_CLUSTER_TOKEN": "y"}))
     assert (running(formed).pid, "restart" in formed.calls) == (pid, False)
+
+
+def test_the_unit_stays_if_the_host_tool_cannot_be_installed(formed: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    """An earlier host tool may misread a later unit."""
+    monkeypatch.setattr(Files, "install_host_tool", mock.Mock(side_effect=DataError("the disk is full")))
+    unit, request = formed.written, request_for(formed)
+    with pytest.raises(DataError):
+        update(formed, dataclasses.replace(request, unit=f"{request.unit}# a later unit\n"))
+    assert formed.written == unit

@@ -18,15 +18,21 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit im
     has_strict_fencing,
     unit_changes,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import unit as _unit
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import (
     check_fencing,
     voting_datacenters,
     with_standby_roles,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template, render_unit
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import (
+    read_template,
+    render_template,
+    render_unit,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
+from ansible_collections.quorum.etcd.tests.tools.environment import ROOT
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
 from ansible_collections.quorum.etcd.tests.unit.support.desired import BY_DNS, errors_of, spec
 
@@ -148,15 +154,47 @@ def test_invalid_data_center_variables_are_errors(specs: list[MemberSpec], expec
 
 
 @pytest.mark.parametrize("deployment", ["systemd", "docker", "podman"])
-def test_strict_fencing_only_adds_a_condition_and_a_watcher(deployment: str) -> None:
+def test_strict_fencing_only_adds_a_check_and_a_watcher(deployment: str) -> None:
     without = render_unit(spec(deployment=deployment, version="3.4.37")).splitlines()
     fenced = render_unit(spec(deployment=deployment, datacenter="fra")).splitlines()
     added = [line for line in fenced if line not in without]
     assert [line for line in fenced if line not in added] == without
-    condition, *watch = [line for line in added if not line.startswith("#")]
-    assert condition == "ExecCondition=+/bin/sh -c '/etc/etcd/away --fence; test $$? != 69'"
+    check, *watch = [line for line in added if not line.startswith("#")]
+    assert check == "ExecStartPre=+/bin/sh -c '/etc/etcd/away --fence; test $$? != 69'"
     assert "is-active etcd-fence ||" in watch[0], "a restart of the member restarts it, too"
     assert "! grep --quiet etcd-fence /etc/systemd/system/etcd.service ||" in watch[-1], "then it ends without a fence"
+
+
+@pytest.mark.parametrize(
+    ("deployment", "variables", "released_digest"),
+    [
+        ("systemd", {}, "190df4f5e2a4c79f"),
+        ("systemd", {"fencing": True}, "663ad0f1022db5a9"),
+        ("systemd", {"datacenter": "fra"}, "8cc54e287d248fcc"),
+        ("docker", {}, "2fc59565cfcf6387"),
+        ("docker", {"fencing": True}, "e4fbc2d87e5f0a15"),
+        ("docker", {"datacenter": "fra"}, "1a59c464a259afe2"),
+        ("podman", {}, "9e6fa4d8963389cb"),
+        ("podman", {"fencing": True}, "12a9d40f16906460"),
+        ("podman", {"datacenter": "fra"}, "c673bd512eff34a6"),
+    ],
+)
+def test_a_unit_of_release_2_0_0_keeps_its_mode_and_needs_no_restart(
+    monkeypatch: pytest.MonkeyPatch, deployment: str, variables: dict[str, t.Any], released_digest: str
+) -> None:
+    member = spec(deployment=deployment, **variables)
+    current = render_unit(member)
+    released_templates = {"fence.conf": (ROOT / "tests/unit/fixtures/released/fence-2.0.0.conf").read_text()}
+    monkeypatch.setattr(_unit, "read_template", lambda file: released_templates.get(file) or read_template(file))
+    released = render_unit(member)
+    assert digest(current) == digest(released) == released_digest
+    assert has_strict_fencing(current, "etcd") == has_strict_fencing(released, "etcd") == bool(variables)
+    assert [(change.before, change.after) for change in unit_changes(current, released)] == [("outdated", "current")]
+
+
+def test_a_unit_without_its_comments_keeps_fencing_on_proof() -> None:
+    lines = render_unit(spec()).splitlines(keepends=True)
+    assert not has_strict_fencing("".join(line for line in lines if not line.startswith("#")), "etcd")
 
 
 def test_the_sandbox_of_the_fencing_watcher_restarts_no_member() -> None:

@@ -1,0 +1,11 @@
+---
+breaking_changes:
+  - >-
+    etcd role - if fencing refuses the start of a left-behind member, the unit is now ``failed`` instead of
+    ``inactive``, and ``systemctl start`` fails. Adapt scripts that expect the previous state. A drop-in that resets
+    ``ExecStartPre`` now also removes the check before the start.
+bugfixes:
+  - >-
+    etcd role - with fencing, which is the default, a member stayed down if systemd could not run the check before the
+    start, as when the data disk was mounted late or the lookup of its user failed. systemd now repeats the start.
+    ``quorum.etcd.site`` corrects the unit without a restart of etcd.

@@ -9,3 +9,6 @@ bugfixes:
     etcd role - with fencing, which is the default, a member stayed down if systemd could not run the check before the
     start, as when the data disk was mounted late or the lookup of its user failed. systemd now repeats the start.
     ``quorum.etcd.site`` corrects the unit without a restart of etcd.
+  - >-
+    etcd role - the watcher of fencing did not start with systemd before version 243, as on RHEL 8, and later runs
+    failed with "Failed to create bus message".

@@ -32,7 +32,11 @@ _RESUME_LINES = re.compile(r"(?m)^# .*-resume .*\nExecStopPost=(?:.*\\\n)*.*\n")
 # All of ``units/fence.conf``, as any release has written it.
 _FENCE_LINES = re.compile(r"(?m)^(?:#.*\n)*Exec\w+=.*/away --fence\b.*\n(?:#.*\n)*ExecStartPre=(?:.*\\\n)*.*\n")
 # The lines for strict fencing are part of the digests in running processes, so they count in this earlier form.
-_FENCE_LINES_IN_DIGESTS = ((re.compile(r"(?m)^ExecStartPre=(?=.*/away --fence;)"), "ExecCondition="),)
+_FENCE_LINES_IN_DIGESTS = (
+    (re.compile(r"(?m)^ExecStartPre=(?=.*/away --fence;)"), "ExecCondition="),
+    (re.compile(r"(?m)^  for restart in .*\n  (?=systemd-run )"), "  exec "),
+    (re.compile(r'(?<=/away --fence --watch") && break; done'), ""),
+)
 # A server that was started without these lines needs no restart: proxy variables are detected in its environment, it
 # would have failed if it lacked a capability that it needs, and how it is stopped or restarted does not affect the
 # running process. The digests in running processes omit these lines, so removing a pattern restarts every member.

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import re
-import shlex
 
 from ..._cluster.fencing_rules import FAILING, MISSING, OUTDATED, RUNNING
 from ..._core.errors import ServiceError
@@ -15,7 +14,7 @@ from ..._core.model import RunCommand
 from ..._machine.process import arguments
 from ..._machine.systemd.properties import show_unit
 
-_START_COMMAND = re.compile(r"exec (systemd-run .*?)'$", re.DOTALL | re.MULTILINE)
+_START_COMMAND = re.compile(r"-fence \|\| \\\n(.*?)'$", re.DOTALL | re.MULTILINE)
 # Without this property, systemd takes SIGTERM for a clean exit, and does not restart the watcher.
 _RESTART_SIGNALS = "RestartForceExitStatus"
 
@@ -27,7 +26,7 @@ def observe_watcher(service: str, unit: str, run: RunCommand) -> str:
         return MISSING
     if shown.get("SubState", "").startswith("auto-restart"):
         return FAILING
-    if f'--property="{_RESTART_SIGNALS}=' in unit and not shown.get(_RESTART_SIGNALS):
+    if f'"{_RESTART_SIGNALS}=' in unit and not shown.get(_RESTART_SIGNALS):
         return OUTDATED
     # In releases without the host tool, the watcher was a separate script, which keeps running its old code.
     command = arguments(int(shown.get("MainPID") or 0))
@@ -44,7 +43,7 @@ def repair_watcher(service: str, unit: str, state: str, run: RunCommand) -> None
     if found is not None:
         if state == OUTDATED:  # A restart would keep the properties of the transient unit.
             run(["systemctl", "stop", f"{service}-fence.service"])
-        command = shlex.split(found.group(1).replace("\\\n", " "))
+        command = ["/bin/sh", "-c", found.group(1).replace("$$", "$")]
     status, _output, error = run(command)
     if status and observe_watcher(service, unit, run) != RUNNING:
         raise ServiceError(

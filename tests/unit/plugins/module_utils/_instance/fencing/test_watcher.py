@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import has_fencing
+from ansible_collections.quorum.etcd.plugins.module_utils._host_tool.commands import run_command
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing import watcher
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.watcher import (
     observe_watcher,
@@ -54,18 +55,28 @@ def test_a_watcher_that_would_not_return_after_sigterm_is_replaced(monkeypatch: 
     repair_watcher("etcd", UNIT, "outdated", systemd)
     stop, start = systemd.calls[-2:]
     assert stop[-2:] == ["stop", "etcd-fence.service"]
-    assert "--property=RestartForceExitStatus=SIGHUP SIGINT SIGTERM" in start
+    assert "systemd-run" in start[-1]
 
 
-def test_a_missing_watcher_is_started_as_the_unit_does() -> None:
+@pytest.mark.parametrize("rejects_signals", [False, True], ids=["systemd 243", "systemd 239"])
+def test_a_missing_watcher_is_started_as_the_unit_does(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, rejects_signals: bool
+) -> None:
+    rejection = 'case "$*" in *ExitStatus=*) exit 1 ;; esac' if rejects_signals else ""
+    (tmp_path / "systemd-run").write_text(f'#!/bin/sh\n{rejection}\nprintf "%s\\n" "$@" >>{tmp_path}/arguments\n')
+    (tmp_path / "systemd-run").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    repair_watcher("etcd", UNIT, "missing", run_command)
+    arguments = (tmp_path / "arguments").read_text().splitlines()
+    assert arguments.count("--unit=etcd-fence") == 1
+    assert "--property=RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK" in arguments
+    assert ("--property=RestartForceExitStatus=SIGHUP SIGINT SIGTERM" in arguments) != rejects_signals
+    assert arguments[-1].endswith("exec /etc/etcd/away --fence --watch")
+
+
+def test_only_a_unit_that_starts_the_watcher_has_fencing() -> None:
     assert has_fencing(UNIT, "etcd")
     assert not has_fencing("ExecStart=/usr/bin/etcd\n", "etcd")
-    systemd = FakeSystemd(shown=INACTIVE)
-    repair_watcher("etcd", UNIT, "missing", systemd)
-    (command,) = systemd.calls
-    assert command[0] == "systemd-run"
-    assert "--property=RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK" in command
-    assert command[-1].endswith("exec /etc/etcd/away --fence --watch")
 
 
 def test_a_failed_start_of_the_watcher_is_reported() -> None:

@@ -12,3 +12,6 @@ bugfixes:
   - >-
     etcd role - the watcher of fencing did not start with systemd before version 243, as on RHEL 8, and later runs
     failed with "Failed to create bus message".
+  - >-
+    etcd role - a call of the host tool no longer fails if a run replaces the tool at the same time. That can still
+    happen once, when the tool of an earlier release is replaced.

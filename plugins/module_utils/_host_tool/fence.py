@@ -156,9 +156,9 @@ def _check_periodically(options: t.Mapping[str, str]) -> t.Iterator[ObservedFenc
     Checks overlap, so that a silent peer does not delay the next question to the other peers. If a run replaces the
     host tool, this process becomes the new tool, which begins a check at once.
     """
-    tool, heartbeat = _read_tool_inode(), _Heartbeat(options["config_dir"])
+    heartbeat = _Heartbeat(options["config_dir"])
     pending: list[concurrent.futures.Future[ObservedFence]] = []
-    while _read_tool_inode() == tool:
+    while not _is_tool_replaced():
         if not has_fencing(_read_unit(options["service"]), options["service"]):
             return
         next_check = time.monotonic() + _WATCH_INTERVAL_SECONDS
@@ -225,9 +225,12 @@ def _read_unit(service: str) -> str:
     return read_text(f"/etc/systemd/system/{service}.service")
 
 
-def _read_tool_inode() -> int:
-    """Return the inode number of the host tool, which changes when a run installs another version."""
-    return os.stat(sys.argv[0]).st_ino
+def _is_tool_replaced() -> bool:
+    """Return whether the path of the host tool leads to another file than this process imports from."""
+    try:
+        return not os.path.samefile(sys.argv[0], sys.path[0])
+    except FileNotFoundError:  # the watcher outlives a deleted tool
+        return False
 
 
 def _queue_job(verb: str, service: str) -> int:

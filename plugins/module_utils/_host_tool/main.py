@@ -5,8 +5,7 @@
 """Dispatch the subcommands of the host tool, which runs on the hosts without Ansible.
 
 See ``_deployment/host_tool/installer`` for how the tool is installed. Python compiles a zipapp at each start, so each
-subcommand imports only its own code. All imports happen before the subcommand begins, because a run may replace the
-tool while the subcommand is running.
+subcommand imports only its own code.
 """
 
 from __future__ import annotations

@@ -13,9 +13,6 @@ import traceback
 import typing as t
 
 from .._backup.snapshot.binaries import read_variables
-
-# The client imports this only when it needs gRPC, and by then a run may have replaced the tool.
-from .._client import grpc  # noqa: F401  # pylint: disable=unused-import
 from .._client.options import login_from_environment
 from .._client.transport import Connection, local_url
 from .._core.errors import InvalidInput, QuorumError

@@ -21,7 +21,20 @@ from ...module_utils._deployment.host_tool.installer import VERSION, VERSION_ENT
 _SOURCES = Path(__file__).parents[2] / "module_utils"
 _ENTRY_POINT = "_host_tool/main.py"
 _PACKAGE = "quorum_etcd"
-_MAIN = f"import sys\n\nfrom {_PACKAGE}._host_tool.main import main\n\nsys.exit(main(sys.argv[1:]))\n"
+# Python opens a zipapp by its path for each import, and a run may replace the file at any time. This script therefore
+# imports from a file descriptor. Python may read the script itself from the successor of the file whose index it has
+# read, so the script's text, position and compression must be the same in all releases.
+_MAIN_ENTRY = "__main__.py"
+_MAIN = f"""\
+import os
+import sys
+
+sys.path[0] = "/proc/self/fd/%d" % os.open(sys.path[0], os.O_RDONLY)
+
+from {_PACKAGE}._host_tool.main import main
+
+sys.exit(main(sys.argv[1:]))
+"""
 
 
 @functools.lru_cache(maxsize=None)
@@ -37,7 +50,7 @@ def collect_entries() -> dict[str, bytes]:
             waiting += _find_imports(name, sources[name])
     packages = {str(parent / "__init__.py"): "" for name in sources for parent in PurePosixPath(name).parents}
     entries = {f"{_PACKAGE}/{name}": text for name, text in {**packages, **sources}.items()}
-    entries.update({"__main__.py": _MAIN, VERSION_ENTRY: f"{VERSION}\n"})
+    entries.update({_MAIN_ENTRY: _MAIN, VERSION_ENTRY: f"{VERSION}\n"})
     return {name: text.encode() for name, text in entries.items()}
 
 
@@ -56,8 +69,9 @@ def pack_entries(entries: t.Mapping[str, bytes]) -> str:
     """Build a zip archive, and return it in Base64. The order is fixed and there are no timestamps."""
     stream = io.BytesIO()
     with zipfile.ZipFile(stream, "w") as archive:
-        for name, content in sorted(entries.items()):
-            archive.writestr(zipfile.ZipInfo(name), content, zipfile.ZIP_DEFLATED)
+        archive.writestr(zipfile.ZipInfo(_MAIN_ENTRY), entries[_MAIN_ENTRY], zipfile.ZIP_STORED)
+        for name in sorted(entries.keys() - {_MAIN_ENTRY}):
+            archive.writestr(zipfile.ZipInfo(name), entries[name], zipfile.ZIP_DEFLATED)
     return base64.b64encode(stream.getvalue()).decode()
 
 

@@ -24,15 +24,34 @@ DOMAIN = "one.test"
 RUNNER = """#!/bin/sh
 exec /bin/sh -c "$(sed -n "s/^$2: *//p" Procfile)"
 """
-# Repeats the check that the unit would run if etcd started now. Python opens a zipapp again for each import, so the
-# earlier release's program may fail if it is replaced while it starts. Every other check must succeed.
+# Repeats the check that the unit would run if etcd started now. Only the program of an earlier release may fail, and
+# only if it is replaced while it starts, because Python opens that zipapp again for each import.
 REPEATED_FENCING_CHECKS = """
 until [ -e /run/done ]; do
   inode=$(stat --format=%i /etc/etcd/away) || exit 1
-  /etc/etcd/away --fence || [ "$(stat --format=%i /etc/etcd/away)" != "$inode" ] || exit 1
+  if grep --quiet -e --once /etc/etcd/away; then
+    /etc/etcd/away --fence --once || exit 1
+  else
+    /etc/etcd/away --fence || [ "$(stat --format=%i /etc/etcd/away)" != "$inode" ] || exit 1
+  fi
   sleep 0.5
 done
 rm /run/done
+"""
+# Replaces the host tool ten times a second with a copy whose entries are at other positions, and with the original.
+REPEATED_REPLACEMENTS = """
+import io, os, time, zipfile
+
+path = "/opt/etcd/quorum-etcd.pyz"
+original, copy = open(path, "rb").read(), io.BytesIO()
+with zipfile.ZipFile(io.BytesIO(original)) as source, zipfile.ZipFile(copy, "w") as target:
+    for name in source.namelist():
+        target.writestr(name, source.read(name))
+for content in [copy.getvalue(), original] * 50:
+    with open(f"{path}.new", "wb") as stream:
+        stream.write(content)
+    os.replace(f"{path}.new", path)
+    time.sleep(0.1)
 """
 
 pytestmark = pytest.mark.independent
@@ -141,6 +160,7 @@ def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> N
     with hosts[1].start(REPEATED_FENCING_CHECKS) as checking:
         try:
             hand_over(cluster)
+            hosts[1].run("python3", given=REPEATED_REPLACEMENTS)
         finally:
             hosts[1].run("touch /run/done")
     assert checking.returncode == 0

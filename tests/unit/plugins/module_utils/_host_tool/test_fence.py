@@ -109,6 +109,8 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[Machi
         monkeypatch.setattr(start_permit, "_DIRECTORY", str(tmp_path))
         monkeypatch.setenv("INVOCATION_ID", "1")
         machine.tool.touch()
+        os.link(machine.tool, tmp_path / "loaded")
+        monkeypatch.setattr(sys, "path", [str(tmp_path / "loaded"), *sys.path])
         monkeypatch.setattr(sys, "argv", [str(machine.tool)])
         threading.Thread(target=machine.serve_forever, args=(0.01,), daemon=True).start()
         yield machine
@@ -268,6 +270,8 @@ def test_the_watcher_becomes_a_new_host_tool_without_ending(machine: Machine, mo
     monkeypatch.setattr(os, "execv", execv)
     machine.answer = OWN
     watcher = start_in_thread(lambda: fence.main("", ["--watch"]))
+    machine.wait_for_checks()
+    machine.tool.unlink()
     machine.wait_for_checks()
     execv.assert_not_called()
     new_tool = machine.tool.with_suffix(".new")

@@ -34,6 +34,24 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_bui
 from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
 
 MAX_SIZE_BYTES = 550_000
+# Runs the tool as Python does, and moves another file into its place just before the tool is opened for the nth time.
+REPLACES_THE_TOOL = """
+import itertools, os, runpy, sys
+
+tool, successor, number = sys.argv[1:]
+openings = itertools.count(1)
+
+
+def replace_tool(event, arguments):
+    is_tool = event == "open" and (arguments[0] == tool or str(arguments[0]).startswith("/proc/self/fd/"))
+    if is_tool and next(openings) == int(number):
+        os.replace(successor, tool)
+
+
+sys.addaudithook(replace_tool)
+sys.argv = [tool, "drain", os.path.dirname(tool), "--help"]
+runpy.run_path(tool, run_name="__main__")
+"""
 
 
 def test_the_archive_is_small_and_reproducible(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -82,6 +100,25 @@ def test_the_tool_runs_without_any_library(tmp_path: Path) -> None:
         command = [sys.executable, "-I", "-S", tool.path, *arguments]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         assert (done.returncode, (done.stdout + done.stderr).split()[0]) == (status, "usage:")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("opening", [2, 3, 4, 5, 40])
+def test_a_call_survives_a_replacement_of_the_tool(tmp_path: Path, opening: int) -> None:
+    tool, successor = host_tool(tmp_path / "present"), host_tool(tmp_path / "next", 100, "moves all other entries")
+    tool.install("etcd")
+    successor.install("etcd")
+    command = [sys.executable, "-I", "-S", "-c", REPLACES_THE_TOOL, tool.path, successor.path, str(opening)]
+    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr, done.stdout.split()[:1]) == (0, "", ["usage:"])
+    assert not os.path.exists(successor.path)
+
+
+def test_the_first_entry_is_the_same_in_all_releases() -> None:
+    """Otherwise, a call of the previous release's tool can fail while a run replaces the tool."""
+    with zipfile.ZipFile(io.BytesIO(base64.b64decode(build_archive()))) as archive:
+        entry = archive.getinfo("__main__.py")
+    assert (entry.header_offset, entry.compress_type, entry.CRC) == (0, zipfile.ZIP_STORED, 0xC592DC24)
 
 
 def test_the_checksum_does_not_depend_on_the_compression() -> None:

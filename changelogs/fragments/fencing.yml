@@ -15,3 +15,7 @@ bugfixes:
   - >-
     etcd role - a call of the host tool no longer fails if a run replaces the tool at the same time. That can still
     happen once, when the tool of an earlier release is replaced.
+  - >-
+    etcd role - fencing no longer ends when the Python interpreter of the last run is removed, because the host tool
+    then uses the system's Python. A check before the start that fails is repeated, and a check that hangs has a time
+    limit.

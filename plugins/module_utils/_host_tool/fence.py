@@ -13,6 +13,7 @@ import concurrent.futures
 import contextlib
 import functools
 import os
+import signal
 import sys
 import time
 import typing as t
@@ -36,15 +37,12 @@ from .._core.settings.environment import QUOTED, RAW
 from .._core.settings.unit import has_fencing, has_strict_fencing, path_on_host
 from .._core.text import escape_unprintable
 from .._deployment.host_tool.doubt_note import write_wait_reason
-from .._deployment.host_tool.launcher import COMMAND, read_options
+from .._deployment.host_tool.launcher import COMMAND, EXIT_FENCED, read_options
 from .._instance.fencing.check import Inquiry, observe_start, prepare_inquiry
 from .._machine.files import read_text
 from .._machine.systemd.properties import show_unit
 from .._machine.waiting import start_in_thread
 from .commands import run_command
-
-EXIT_FENCED = 69
-"""The only exit status that keeps a member from starting. A check that cannot run must not take a cluster down."""
 
 _START_TIMEOUT_SECONDS = 2.0
 _DOUBT_PAUSE_SECONDS = 2.0
@@ -102,6 +100,7 @@ def _wait_for_decision(options: t.Mapping[str, str], *, is_restart: bool) -> str
             answers = inquiry.ask_until_fenced(_START_TIMEOUT_SECONDS, asks_own_quorum=expects_doubt)
             stop = reason_to_stop(inquiry.member, answers)
             if stop:
+                _lift_time_limit()
                 return stop
             doubts = update_doubts(inquiry.member, doubts, answers, time.monotonic())
             reason = reason_to_wait(inquiry.member, start, answers, doubts)
@@ -111,9 +110,15 @@ def _wait_for_decision(options: t.Mapping[str, str], *, is_restart: bool) -> str
         if not reason:
             return ""
         if reason != previous_reason:
+            _lift_time_limit()
             _publish_wait_reason(service, reason)
             _log(f"{service} is not started yet, because {reason}. {advise_on_wait(reason, service)}.")
         time.sleep(_DOUBT_PAUSE_SECONDS)
+
+
+def _lift_time_limit() -> None:
+    """Ignore the signal with which the launcher ends a check that hangs."""
+    signal.signal(signal.SIGALRM, signal.SIG_IGN)
 
 
 def _publish_wait_reason(service: str, reason: str) -> None:

@@ -22,17 +22,17 @@ def write_wait_reason(service: str, invocation_id: str, reason: str, root: str =
     :raises OSError: the file cannot be changed.
     """
     if reason:
-        write_atomically(_path(service, root), f"{invocation_id}\n{escape_unprintable(reason)}", 0o644)
+        write_atomically(note_path(service, root), f"{invocation_id}\n{escape_unprintable(reason)}", 0o644)
     else:
-        remove_file(_path(service, root))
+        remove_file(note_path(service, root))
 
 
 def read_wait_reason(service: str, invocation_id: str, root: str = "/") -> str:
     """Return why this start of the service waits, or an empty string if fencing does not delay it."""
-    written_by, _newline, reason = read_text(_path(service, root)).partition("\n")
+    written_by, _newline, reason = read_text(note_path(service, root)).partition("\n")
     return reason if written_by == invocation_id else ""
 
 
-def _path(service: str, root: str) -> str:
+def note_path(service: str, root: str = "/") -> str:
     """Return the path of the file. ``root`` is for tests."""
     return os.path.join(root, "run", f"{service}-fence.waiting")

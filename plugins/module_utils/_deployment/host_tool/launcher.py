@@ -26,25 +26,70 @@ import typing as t
 
 from ..._machine.files import read_text, write_atomically
 from ..._machine.trust import find_untrusted, reclaim_directory
-from .installer import HostTool, is_stable_interpreter, stable_interpreter_path
+from .doubt_note import note_path
+from .installer import DEFAULT_PYTHON, HostTool, is_stable_interpreter, stable_interpreter_path
 
 COMMAND, OPTIONS = "away", "away.json"
 LINK = "/usr/local/sbin/etcd-away"
+
+EXIT_FENCED = 69
+"""The only exit status that keeps a member from starting. A check that cannot run must not take a cluster down."""
+
+_START_CHECK_SECONDS = 60
+_RETRY_PAUSE_SECONDS = 2
+_SYSTEM_PYTHONS = f"{DEFAULT_PYTHON} {DEFAULT_PYTHON}.[1-9][0-9] {DEFAULT_PYTHON}.[89]"
 
 # This is a shell script, because fapolicyd denies Python scripts outside the directories that it trusts.
 _SCRIPT = """\
 #!/bin/sh
 # Managed by quorum.etcd. Starts the host tool for this instance.
 python={python}
-if [ "$1" = --fence ]; then
-  shift
-  # A first start has no data to fence, and need not wait for Python. The unit sets these variables.
-  if [ "$1" != --watch ] && [ -n "$ETCD_DATA_DIR" ] && [ -z "$ETCD_WAL_DIR" ] && [ ! -e "$ETCD_DATA_DIR/member" ]; then
-    exit 0
+
+run_tool() {{
+  if [ ! -x "$python" ]; then
+    for candidate in {system_pythons}; do
+      if "$candidate" -I -c 'import sys; sys.exit(sys.version_info < (3, 8))' 2>/dev/null; then
+        python=$candidate
+        break
+      fi
+    done
   fi
-  exec "$python" -I -B -X utf8 {tool} fence {config_dir} "$@"
+  exec "$python" -I -B -X utf8 {tool} "$@"
+}}
+
+read_uptime() {{
+  read -r now idle </proc/uptime || exit 1
+  now=${{now%.*}}
+}}
+
+check_start() {{
+  read_uptime
+  deadline=$((now + {limit_seconds}))
+  while [ "$now" -lt "$deadline" ]; do
+    # The tool ignores the signal once it has a reason to delay or refuse the start.
+    timeout --foreground --preserve-status --signal=ALRM $((deadline - now)) "$0" --fence --once
+    status=$?
+    case $status in 0 | {fenced}) exit $status ;; esac
+    read_uptime
+    # The time for which a voter has waited on purpose does not count.
+    if grep -qsxF "${{INVOCATION_ID:-none}}" {wait_note} && rm {wait_note}; then
+      deadline=$((now + {limit_seconds}))
+    fi
+    [ $((now + {pause_seconds})) -lt "$deadline" ] || break
+    sleep {pause_seconds}
+    read_uptime
+  done
+  echo "The member starts unchecked, because the host tool gave no verdict. Run quorum.etcd.site." >&2
+  exit 1
+}}
+
+[ "$1" = --fence ] || run_tool drain {config_dir} --called-as "${{0##*/}}" "$@"
+case $2 in --once | --watch) run_tool fence {config_dir} "$2" ;; esac
+# A first start has no data to fence, and need not wait for Python. The unit sets these variables.
+if [ -n "$ETCD_DATA_DIR" ] && [ -z "$ETCD_WAL_DIR" ] && [ ! -e "$ETCD_DATA_DIR/member" ]; then
+  exit 0
 fi
-exec "$python" -I -B -X utf8 {tool} drain {config_dir} --called-as "${{0##*/}}" "$@"
+check_start
 """
 _INTERPRETER = re.compile(r"^python=(.*)$", re.MULTILINE)
 
@@ -68,6 +113,7 @@ class DrainCommand:
         """
         self.link = os.path.join(os.path.dirname(LINK), drain_command_name(service))
         self.path = os.path.join(config_dir, COMMAND)
+        self._service = service
         self._config_dir = config_dir
         self._options_path = os.path.join(config_dir, OPTIONS)
         self._options = options
@@ -76,7 +122,14 @@ class DrainCommand:
     def _render(self, python: str) -> str:
         """Return the content of the launcher script for the interpreter ``python``."""
         paths = {"python": python, "config_dir": self._config_dir, "tool": self._tool.path}
-        return _SCRIPT.format(**{name: shlex.quote(path) for name, path in paths.items()})
+        return _SCRIPT.format(
+            **{name: shlex.quote(path) for name, path in paths.items()},
+            wait_note=shlex.quote(note_path(self._service)),
+            system_pythons=_SYSTEM_PYTHONS,
+            fenced=EXIT_FENCED,
+            limit_seconds=_START_CHECK_SECONDS,
+            pause_seconds=_RETRY_PAUSE_SECONDS,
+        )
 
     def is_outdated(self) -> bool:
         """Return whether the drain command must be written again.

@@ -68,6 +68,7 @@ class Machine(http.server.ThreadingHTTPServer):
         self.is_readable = True
         self.unit = "--unit=etcd-fence "
         self.checks = 0
+        self.has_time_limit = True
         self.doubt = ""
         self.commands: list[list[str]] = []
 
@@ -97,6 +98,7 @@ def machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> t.Iterator[Machi
             "run_command": machine.run_command,
             "write_wait_reason": lambda _service, _invocation_id, reason: setattr(machine, "doubt", reason),
             "_prepare_inquiry_from_options": machine.prepare,
+            "_lift_time_limit": lambda: setattr(machine, "has_time_limit", False),
             "_read_unit": lambda _service: machine.unit,
             "_DOUBT_PAUSE_SECONDS": 0.01,
             "_WATCH_INTERVAL_SECONDS": 0.05,
@@ -129,6 +131,7 @@ def start_in_doubt(machine: Machine) -> concurrent.futures.Future[int]:
     start = start_in_thread(lambda: fence.main("", []))
     machine.wait_for_checks()
     assert machine.doubt
+    assert not machine.has_time_limit
     return start
 
 
@@ -246,6 +249,7 @@ def test_the_watcher_ends_without_a_stop_when_the_unit_loses_fencing(machine: Ma
 def test_an_unreadable_file_does_not_keep_a_member_down(machine: Machine) -> None:
     machine.is_readable = False
     assert fence.main("", []) == 0
+    assert machine.has_time_limit
 
 
 def test_a_silent_peer_does_not_delay_the_refusal_of_a_start(machine: Machine) -> None:

@@ -19,8 +19,12 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool import installer, launcher
-from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.launcher import DrainCommand
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.launcher import (
+    EXIT_FENCED,
+    DrainCommand,
+)
 
+SHORT_LIMIT_SECONDS = 4
 PRINTS_ARGUMENTS = "import json, sys; print(json.dumps([sys.flags.isolated, *sys.argv[1:]]))"
 
 
@@ -71,9 +75,79 @@ def test_only_a_first_start_skips_the_fencing_check(
     command = make_command(tmp_path)
     command.write()
     (tmp_path / "data" / ("member" if has_data else "")).mkdir(parents=True)
-    environment = {"ETCD_DATA_DIR": str(tmp_path / "data"), "ETCD_WAL_DIR": wal_dir}
+    environment = {"PATH": os.defpath, "ETCD_DATA_DIR": str(tmp_path / "data"), "ETCD_WAL_DIR": wal_dir}
     done = subprocess.run([command.path, "--fence", option], env=environment, capture_output=True, check=True)
     assert bool(done.stdout) == starts_tool
+
+
+@pytest.fixture
+def _short_time_limit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(launcher, "_START_CHECK_SECONDS", SHORT_LIMIT_SECONDS)
+    monkeypatch.setattr(launcher, "_RETRY_PAUSE_SECONDS", 0)
+    monkeypatch.setattr(launcher, "note_path", lambda _service: str(tmp_path / "waiting"))
+
+
+def check_start(root: Path, monkeypatch: pytest.MonkeyPatch, *attempts: str) -> tuple[int, int]:
+    """Run the start check with a shell command in place of each call of Python, of which the last is repeated.
+
+    Return the exit status, and the number of calls.
+    """
+    cases = "".join(f"{number}) {attempt} ;;\n" for number, attempt in enumerate(attempts[:-1], 1))
+    python = root / "python"
+    python.write_text(f"#!/bin/sh\necho >>calls\ncase $(wc -l <calls) in\n{cases}*) {attempts[-1]} ;;\nesac\n")
+    python.chmod(0o755)
+    monkeypatch.setattr("sys.executable", str(python))
+    command = make_command(root)
+    command.write()
+    environment = {"PATH": os.defpath, "INVOCATION_ID": "start"}
+    done = subprocess.run([command.path, "--fence"], cwd=root, env=environment, timeout=120, check=False)
+    return done.returncode, (root / "calls").read_text().count("\n")
+
+
+@pytest.mark.parametrize("verdict", [0, EXIT_FENCED])
+def test_a_check_is_repeated_until_it_has_a_verdict(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, verdict: int
+) -> None:
+    monkeypatch.setattr(launcher, "_RETRY_PAUSE_SECONDS", 0)
+    assert check_start(tmp_path, monkeypatch, "exit 1", "kill -KILL $$", f"exit {verdict}") == (verdict, 3)
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("_short_time_limit")
+@pytest.mark.parametrize("attempt", ["sleep 0.2; exit 1", "exec sleep 1000"], ids=["fails", "hangs"])
+def test_a_check_without_a_verdict_ends_at_its_time_limit(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, attempt: str
+) -> None:
+    (tmp_path / "waiting").write_text("an earlier start\na doubt")
+    assert check_start(tmp_path, monkeypatch, attempt)[0] not in (0, EXIT_FENCED)
+    assert (tmp_path / "waiting").exists()
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("_short_time_limit")
+@pytest.mark.parametrize(
+    ("end", "calls"), [(f"exit {EXIT_FENCED}", 1), ("kill -KILL $$", 2)], ids=["ends", "is killed"]
+)
+def test_the_wait_of_a_voter_has_no_time_limit(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, end: str, calls: int
+) -> None:
+    waits = f'trap "" ALRM; echo "$INVOCATION_ID" >waiting; sleep {SHORT_LIMIT_SECONDS + 1}; {end}'
+    assert check_start(tmp_path, monkeypatch, waits, f"exit {EXIT_FENCED}") == (EXIT_FENCED, calls)
+
+
+@pytest.mark.parametrize("options", [["--fence"], ["--fence", "--watch"], ["--back"]], ids=" ".join)
+def test_a_supported_python_of_the_system_replaces_a_removed_interpreter(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, options: list[str]
+) -> None:
+    too_old = tmp_path / "python3"
+    too_old.write_text("#!/bin/sh\nexit 1\n")
+    too_old.chmod(0o755)
+    monkeypatch.setattr(launcher, "_SYSTEM_PYTHONS", f"{too_old} {tmp_path}/python3.[89] {sys.executable}")
+    monkeypatch.setattr("sys.executable", str(tmp_path / "removed"))
+    command = make_command(tmp_path)
+    command.write()
+    done = subprocess.run([command.path, *options], capture_output=True, check=True)
+    assert json.loads(done.stdout)[2] == str(tmp_path / "etcd")
 
 
 def test_the_script_is_a_shell_script(tmp_path: Path) -> None:

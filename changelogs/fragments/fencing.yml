@@ -19,3 +19,6 @@ bugfixes:
     etcd role - fencing no longer ends when the Python interpreter of the last run is removed, because the host tool
     then uses the system's Python. A check before the start that fails is repeated, and a check that hangs has a time
     limit.
+  - >-
+    status playbook - the finding ``fencing-stopped``, which fails ``etcd_status_fail``, now also reports a host tool
+    that cannot run.

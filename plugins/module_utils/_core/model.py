@@ -704,6 +704,7 @@ class InternalObservations:
     missing_engine_part: str = ""  # the program or service that the desired engine is installed without
     is_installing_packages: t.Optional[bool] = None  # None if the package manager's locks cannot be read
     runs_dnsmasq: t.Optional[bool] = None  # only observed for the status
+    host_tool_fault: str = ""  # why the host tool cannot run; only observed with fencing
     record_without_fencing: t.Optional[FenceRecord] = None
     servers_at_left_behind_addresses: t.Tuple[ServerAtLeftBehindAddress, ...] = ()
     stored_members: t.Tuple[StoredMember, ...] = ()  # only observed for a restore

@@ -138,7 +138,7 @@ def build_files(instance: Instance, run: RunCommand, *, owner: Owner | None = No
     commands: dict[str, t.Any] = {}
     if instance.deployment != "procfile":
         commands = {"command": _build_etcdctl_wrapper(instance), "guard": _build_package_guard(instance)}
-        commands["away"] = DrainCommand(instance.service, instance.config_dir, instance.options, instance.tool)
+        commands["away"] = DrainCommand(instance.service, instance.config_dir, instance.options, instance.tool, run)
     if engine is None:
         return Files(instance.config_dir, dry=dry, **commands)
 

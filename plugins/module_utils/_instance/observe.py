@@ -309,6 +309,7 @@ def observe(
             backup_disk=backups.disk,
             backup_usage=backups.usage,
             schedule_obstacle="" if schedule else _observe_schedule_obstacle(backup, backups, release_path),
+            host_tool_fault=_find_host_tool_fault(instance, files, run) if observes_fence else "",
             record_without_fencing=None if fence else record,
             servers_at_left_behind_addresses=servers_at_left_behind_addresses,
             stored_members=stored,
@@ -423,6 +424,12 @@ def _observe_fence(
     if process is None:
         return observed
     return dataclasses.replace(observed, watcher=observe_watcher(instance.service, files.unit or "", run))
+
+
+def _find_host_tool_fault(instance: Instance, files: ObservedFiles, run: RunCommand) -> str:
+    """Return why the host tool cannot run. Only an outdated launcher is tried, because the trial is slow."""
+    launcher = None if files.away else build_files(instance, run).away
+    return launcher.find_fault() if launcher is not None else ""
 
 
 def _start_asking_left_behind_addresses(

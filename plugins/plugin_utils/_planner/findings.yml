@@ -181,9 +181,9 @@ start-blocked:
 
 fencing-stopped:
   page: |
-    The unit `etcd-fence.service` is not running, so nothing would [stop the member](../explanations/fencing.md) after a
-    restore. systemd restarts the unit after a crash or a signal, but not after `systemctl stop`. No metric shows this
-    state, so there is no alert for it.
+    The [host tool](files.md#the-host-tool) cannot run, or the unit `etcd-fence.service` is not running, so nothing
+    would [stop the member](../explanations/fencing.md) after a restore. systemd restarts the unit after a crash or a
+    signal, but not after `systemctl stop`. No metric shows this state, so there is no alert for it.
   problem: fencing does not work
   remedy: Run quorum.etcd.site, which does not restart the member for that.
   cases:

@@ -325,7 +325,7 @@ def test_a_broken_watcher_is_reported_and_repaired(make_sides: MakeSides) -> Non
     assert not cluster.site().changes
 
     host.run("chmod -x /etc/etcd/away; systemctl restart etcd-fence")
-    assert re.search(r"etcd1: .*journalctl --unit=etcd-fence", cluster.play(STATUS).output)
+    assert "fencing-stopped" in cluster.play(STATUS, etcd_status_fail=True, fails=True).messages
     cluster.site()
     eventually(lambda: not mentions_fencing(cluster.play(STATUS)), "systemd restarts the watcher")
     assert cluster.servers() == before

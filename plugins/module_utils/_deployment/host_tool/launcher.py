@@ -24,6 +24,7 @@ import shlex
 import sys
 import typing as t
 
+from ..._core.model import RunCommand
 from ..._machine.files import read_text, write_atomically
 from ..._machine.trust import find_untrusted, reclaim_directory
 from .doubt_note import note_path
@@ -37,6 +38,8 @@ EXIT_FENCED = 69
 
 _START_CHECK_SECONDS = 60
 _RETRY_PAUSE_SECONDS = 2
+_TRIAL_TIMEOUT_SECONDS = 30
+_EXIT_TIMED_OUT = 124
 _SYSTEM_PYTHONS = f"{DEFAULT_PYTHON} {DEFAULT_PYTHON}.[1-9][0-9] {DEFAULT_PYTHON}.[89]"
 
 # This is a shell script, because fapolicyd denies Python scripts outside the directories that it trusts.
@@ -106,7 +109,9 @@ def list_linked_instances() -> dict[str, str]:
 class DrainCommand:
     """The ``etcd-away`` launcher of one instance, with its options and the host tool that it starts."""
 
-    def __init__(self, service: str, config_dir: str, options: t.Mapping[str, t.Any], tool: HostTool) -> None:
+    def __init__(
+        self, service: str, config_dir: str, options: t.Mapping[str, t.Any], tool: HostTool, run: RunCommand
+    ) -> None:
         """Derive the paths of the script, its options file and its link.
 
         ``options`` are the options of the module ``server`` that belong in ``away.json``.
@@ -118,6 +123,8 @@ class DrainCommand:
         self._options_path = os.path.join(config_dir, OPTIONS)
         self._options = options
         self._tool = tool
+        self._run = run
+        self._fault: str | None = None
 
     def _render(self, python: str) -> str:
         """Return the content of the launcher script for the interpreter ``python``."""
@@ -152,12 +159,38 @@ class DrainCommand:
                 and {**options, **self._options} == options
                 and os.path.lexists(self.link)
                 and self._tool.is_current()
+                and (os.path.samefile(python, sys.executable) or not self.find_fault())
             )
         except PermissionError:
             return False
-        except (OSError, ValueError):
+        except (OSError, TypeError, ValueError):
             return True
         return not is_current
+
+    def find_fault(self) -> str:
+        """Try the launcher, and return why the host tool cannot run, or an empty string if no fault is known.
+
+        The trial takes as long as Python needs to compile the tool, so only the first call makes it.
+        """
+        if self._fault is None:
+            self._fault = self._try_launcher()
+        return self._fault
+
+    def _try_launcher(self) -> str:
+        try:
+            if find_untrusted(self.path) or find_untrusted(self._tool.path):
+                return ""
+            read_options(self._config_dir)
+        except PermissionError:
+            return ""
+        except (OSError, TypeError, ValueError):
+            return f"{self._options_path} is missing or damaged"
+        status, output, errors = self._run(["timeout", str(_TRIAL_TIMEOUT_SECONDS), self.path, "--help"])
+        if status == _EXIT_TIMED_OUT:
+            return f"{self.path} does not answer within {_TRIAL_TIMEOUT_SECONDS} s"
+        if status or not output:  # an empty file is a valid program
+            return errors.strip().rpartition("\n")[2] or f"{self.path} or {self._tool.path} is damaged"
+        return ""
 
     def write(self) -> None:
         """Install the host tool, then write the options, the launcher script and its link on the PATH.
@@ -172,6 +205,7 @@ class DrainCommand:
         self._tool.install(service_user)
         write_atomically(self._options_path, json.dumps(self._options), 0o600)
         write_atomically(self.path, self._render(stable_interpreter_path(sys.executable)), 0o755)
+        self._fault = None
         if not os.path.lexists(self.link):
             os.makedirs(os.path.dirname(self.link), exist_ok=True)
             os.symlink(self.path, self.link)

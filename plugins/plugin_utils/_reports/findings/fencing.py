@@ -17,7 +17,7 @@ from ..._planner.pending_restore import find_unused_restores
 
 
 def diagnose_fencing(observed: t.Mapping[str, ObservedHost], names: t.Mapping[str, str]) -> t.Iterator[Problem]:
-    """Yield the findings about watchers that do not run, and about peers that members cannot check.
+    """Yield the findings about host tools and watchers that do not run, and about peers that members cannot check.
 
     :param names: the member name of each host.
     """
@@ -27,7 +27,11 @@ def diagnose_fencing(observed: t.Mapping[str, ObservedHost], names: t.Mapping[st
     for host, each in observed.items():
         if each.fence is None or host in unused_hosts:
             continue
-        yield from _diagnose_watcher(names[host], f"{each.service.name}-fence", each.fence.watcher)
+        fault = escape_unprintable(each.internal.host_tool_fault)
+        if fault:
+            yield finding("fencing-stopped", names[host], f"the host tool cannot run: {fault}")
+        else:
+            yield from _diagnose_watcher(names[host], f"{each.service.name}-fence", each.fence.watcher)
         is_fenced = each.fence.stop or each.fence.doubt or each.service.fenced
         for problem in () if is_fenced else each.fence.problems:
             names_by_problem.setdefault(problem, []).append(names[host])

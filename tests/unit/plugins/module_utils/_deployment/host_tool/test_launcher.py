@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.
     EXIT_FENCED,
     DrainCommand,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._host_tool.commands import run_command
 
 SHORT_LIMIT_SECONDS = 4
 PRINTS_ARGUMENTS = "import json, sys; print(json.dumps([sys.flags.isolated, *sys.argv[1:]]))"
@@ -42,7 +43,7 @@ def make_command(root: Path, service: str = "etcd", main: str = PRINTS_ARGUMENTS
     tool = installer.HostTool(str(root / "releases"), archive=base64.b64encode(stream.getvalue()).decode())
     config_dir = root / service
     config_dir.mkdir(exist_ok=True)
-    return DrainCommand(service, str(config_dir), {"service": service, **options}, tool)
+    return DrainCommand(service, str(config_dir), {"service": service, **options}, tool, run_command)
 
 
 def test_the_script_starts_the_tool_in_isolated_mode(tmp_path: Path) -> None:
@@ -148,6 +149,52 @@ def test_a_supported_python_of_the_system_replaces_a_removed_interpreter(
     command.write()
     done = subprocess.run([command.path, *options], capture_output=True, check=True)
     assert json.loads(done.stdout)[2] == str(tmp_path / "etcd")
+
+
+@pytest.mark.parametrize("name", ["etcd/away", "etcd/away.json", "releases/quorum-etcd.pyz"])
+@pytest.mark.parametrize("content", [None, "", "["], ids=["missing", "empty", "damaged"])
+def test_a_broken_file_is_a_fault_until_the_launcher_is_written_again(
+    tmp_path: Path, name: str, content: str | None
+) -> None:
+    command = make_command(tmp_path)
+    command.write()
+    if content is None:
+        (tmp_path / name).unlink()
+    else:
+        (tmp_path / name).write_text(content)
+    assert command.is_outdated()
+    assert command.find_fault()
+    command.write()
+    assert not command.find_fault()
+
+
+@pytest.mark.parametrize(
+    ("program", "is_broken"),
+    [(f'exec {sys.executable} "$@"', False), ("exit 1", True), ("exec sleep 1000", True)],
+    ids=["works", "fails", "hangs"],
+)
+def test_another_interpreter_is_only_replaced_if_it_is_broken(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, program: str, is_broken: bool
+) -> None:
+    python = tmp_path / "python"
+    python.write_text(f"#!/bin/sh\n{program}\n")
+    python.chmod(0o755)
+    with monkeypatch.context() as context:
+        context.setattr("sys.executable", str(python))
+        make_command(tmp_path).write()
+    if is_broken:
+        monkeypatch.setattr(launcher, "_TRIAL_TIMEOUT_SECONDS", 0.1)
+    command = make_command(tmp_path)
+    assert command.is_outdated() == bool(command.find_fault()) == is_broken
+
+
+def test_a_launcher_that_others_can_change_is_not_tried(tmp_path: Path) -> None:
+    command = make_command(tmp_path)
+    command.write()
+    Path(command.path).write_text(f"#!/bin/sh\ntouch {tmp_path}/ran\n")
+    Path(command.path).chmod(0o777)
+    assert not command.find_fault()
+    assert not (tmp_path / "ran").exists()
 
 
 def test_the_script_is_a_shell_script(tmp_path: Path) -> None:

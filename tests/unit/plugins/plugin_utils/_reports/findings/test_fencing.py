@@ -55,6 +55,17 @@ def test_site_starts_a_missing_watcher_without_a_restart() -> None:
     assert plan_remedies(scene).covers(found)
 
 
+@pytest.mark.parametrize("watcher", ["running", "failing"])
+def test_site_repairs_a_host_tool_that_cannot_run(watcher: str) -> None:
+    scene = after_failover().change(2, "fence", watcher=watcher).change(2, "files", away=False)
+    assert findings_of(scene.change(2, "fence", watcher="running")) == [], "an earlier release's tool still fences"
+    scene = scene.change(2, "internal", host_tool_fault="python3: not found")
+    (found,) = findings_of(scene)
+    assert (found.code, found.subject) == ("fencing-stopped", "etcd2")
+    assert found.code in describe_failure([status_of(scene)])
+    assert plan_remedies(scene).covers(found)
+
+
 def test_site_reports_a_watcher_that_keeps_failing() -> None:
     scene = after_failover().change(2, "fence", watcher="failing")
     (found,) = findings_of(scene)

@@ -155,7 +155,7 @@ PARTS = (
         "machines",
         "power cuts and failing disks on virtual machines",
         PREPARE_MACHINES,
-        _pytest("tests/machines/test_failures.py"),
+        _pytest("tests/machines/test_failures.py", "tests/machines/test_late_disk.py"),
         needs=TEST_HOSTS,
     ),
     _part(

@@ -10,6 +10,7 @@ Most clusters come from release 1.2.0, which did not yet check a server's next s
 from __future__ import annotations
 
 import contextlib
+import functools
 import subprocess
 import typing as t
 from pathlib import Path
@@ -29,18 +30,20 @@ from ansible_collections.quorum.etcd.tests.system.harness import (
     Host,
     Run,
     Server,
+    eventually,
     lab,
     restarted,
     role_play,
 )
-from ansible_collections.quorum.etcd.tests.system.steps import use_ansible
+from ansible_collections.quorum.etcd.tests.system.steps import CONTAINERS, STORAGE, use_ansible
 from ansible_collections.quorum.etcd.tests.tools import environment
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
 pytestmark = pytest.mark.soak
 
-RELEASE_1_2 = "8ff112c4"
+RELEASE_1_2, RELEASE_2_0 = "8ff112c4", "ad76feef"
 IMAGE = f"localhost/etcd:v{VERSION}"
+ENGINE_PACKAGES = {"docker": "docker.io", "podman": "podman runc"}
 NAME_IN_HOSTS_FILE = "{{ inventory_hostname }}.members.test"
 # The test machine may really be busy or slow.
 LOAD_CODES = list_performance_codes() - {"versions-differ", "settings-differ"}
@@ -74,22 +77,22 @@ def keep_all_queries_in_lab(cluster: Cluster) -> None:
         host.write("/etc/resolv.conf", f"nameserver {nameserver.address}\n")
 
 
-def install_docker(cluster: Cluster, hosts: t.Iterable[Host]) -> dict[str, t.Any]:
-    """Put Docker and an image archive on these hosts, and return the variables that use both."""
+def install_engine(cluster: Cluster, hosts: t.Iterable[Host], engine: str) -> dict[str, t.Any]:
+    """Put a container engine and an image archive on these hosts, and return the variables that use both."""
     archive = ROOT / ".cache" / "mirror" / f"{cluster.hosts['etcd1'].lab}.tar"
     subprocess.run([LAB / "image", "save", VERSION, archive, IMAGE], check=True)
     url = f"{cluster.variables['etcd_release_sources'][0]}/{archive.name}"
     try:
         for host in hosts:
-            host.run(f"{APT} docker.io && curl --silent --fail --output /srv/etcd.tar {url}")
+            host.run(f"{APT} {ENGINE_PACKAGES[engine]} && curl --silent --fail --output /srv/etcd.tar {url}")
     finally:
         archive.unlink()
-    return {"etcd_deployment": "docker", "etcd_image": IMAGE, "etcd_image_sources": ["file:///srv/etcd.tar"]}
+    return {"etcd_deployment": engine, "etcd_image": IMAGE, "etcd_image_sources": ["file:///srv/etcd.tar"]}
 
 
 def use_docker(cluster: Cluster) -> None:
     """Run all members in Docker."""
-    cluster.variables.update(install_docker(cluster, cluster.hosts.values()))
+    cluster.variables.update(install_engine(cluster, cluster.hosts.values(), "docker"))
     # The harness runs etcdctl in a container only if a host variable names the engine.
     for variables in cluster.members.values():
         variables["etcd_deployment"] = "docker"
@@ -159,6 +162,31 @@ def join_new_member(cluster: Cluster, playbook: Plays = SITE) -> None:
     cluster.play(playbook)
     cluster.check()
     assert_no_finding(cluster)
+
+
+@pytest.mark.parametrize("variables", [{}, {"etcd_fencing": True}], ids=["on proof", "strict"])
+def test_each_deployment_of_release_2_0_gets_the_current_fencing_without_a_restart(
+    start_hosts: StartHosts, variables: dict[str, t.Any]
+) -> None:
+    cluster = start_hosts(3)
+    _native, docker, podman = cluster.hosts.values()
+    podman.write("/etc/containers/storage.conf", STORAGE)
+    podman.write("/etc/containers/containers.conf", CONTAINERS)
+    cluster.members[docker.name].update(install_engine(cluster, [docker], "docker"))
+    cluster.members[podman.name].update(install_engine(cluster, [podman], "podman"))
+    keep_all_queries_in_lab(cluster)
+    create(cluster, RELEASE_2_0, **variables)
+
+    hand_over(cluster)
+
+    for host in cluster.hosts.values():
+        assert not host.run("systemctl show etcd --property=ExecCondition --value").strip()
+        host.reboot()
+        eventually(
+            functools.partial(host.run, "systemctl is-active etcd-fence | grep -x active", check=False), "watcher"
+        )
+    cluster.check()
+    assert not cluster.site().changes
 
 
 def test_members_at_loopback_addresses(start_hosts: StartHosts) -> None:
@@ -241,7 +269,9 @@ def read_pids(cluster: Cluster) -> dict[str, str]:
 def test_no_server_of_the_last_release_restarts(start_hosts: StartHosts, bootstrap: str) -> None:
     """etcd1 runs under systemd, and etcd2 in a bridge network. With discovery, etcd3 runs a proxy."""
     cluster = start_hosts(4 if bootstrap == "discovery" else 2)
-    cluster.members["etcd2"].update(install_docker(cluster, [cluster.hosts["etcd2"]]), etcd_container_network="bridge")
+    cluster.members["etcd2"].update(
+        install_engine(cluster, [cluster.hosts["etcd2"]], "docker"), etcd_container_network="bridge"
+    )
     if bootstrap == "discovery":
         registry = {"ansible_host": cluster.hosts["etcd4"].address}
         variables = {**cluster.variables, "etcd_cluster_name": "registry"}

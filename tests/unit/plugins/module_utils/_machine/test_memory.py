@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.performance import MemoryUsage, memory_usage
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.memory import MemoryUsage, memory_usage
 
 MACHINE = "MemTotal:       1000 kB\nMemFree:          10 kB\nMemAvailable:    600 kB\n"
 

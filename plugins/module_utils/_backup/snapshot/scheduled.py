@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import os
 import signal
@@ -18,11 +19,11 @@ import time
 
 from ..._core.backup_config import BackupConfig
 from ..._core.backup_schedule import LOGIN_PASSWORD, LOGIN_USER
-from ..._machine.files import modification_time, read_text
+from ..._machine.files import modification_time, read_text, remove_file, write_atomically
 from ..retention import DEFAULT_SUFFIX, count_share, is_from_default_schedule
 from .binaries import Binaries, instance_binaries
 from .directory import make_directory, require_mounted, service_user_name
-from .files import Snapshot, SnapshotError, list_local_snapshots
+from .files import Snapshot, SnapshotError, list_local_snapshots, safe_file_name
 from .metrics import remove_metrics, write_certificate_metrics, write_gauges, write_metrics
 from .repository import record_stored_snapshot, verify_and_record_store
 from .reserve import require_room_for_upload
@@ -160,12 +161,31 @@ def take_snapshot_if_own_turn(config: BackupConfig, programs: Binaries) -> Snaps
     remove_metrics(config, "backup", except_of=seen.ids[0])
     # The timer fires ``offset`` seconds after the start of a period. Rounding allows for clocks that differ a little.
     period = round((time.time() - config.offset_seconds) / config.every_seconds)
-    if _lacks_first_snapshot(config, seen):
+    attempt_path = _first_attempt_path(config, seen)
+    if _lacks_first_snapshot(config, seen) and not os.path.exists(attempt_path):
         # All voters start at once, and must not all load their disks at the same time.
         time.sleep(seen.turn_position() * seen.size / _SLOW_BACKUP_BYTES_PER_SECOND)
+        _prepare_directory(config, programs)
+        with contextlib.suppress(OSError):  # on a full disk, the attempt must still make room
+            write_atomically(attempt_path, "", 0o600)
     elif not seen.is_own_turn(period):
         return None
-    return take_with_retention(config, programs, seen)
+    snapshot = take_with_retention(config, programs, seen)
+    remove_file(attempt_path)
+    return snapshot
+
+
+def _first_attempt_path(config: BackupConfig, seen: Cluster) -> str:
+    """Return the file that marks a voter's first snapshot as attempted, but not taken.
+
+    Such a voter waits for its turns. Voters are alike, so all voters would otherwise repeat the failure together.
+    """
+    return os.path.join(config.directory, f".{seen.ids[0]}-{safe_file_name(seen.member)}.attempted")
+
+
+def _prepare_directory(config: BackupConfig, programs: Binaries) -> None:
+    require_mounted(config.directory)
+    make_directory(config.directory, service_user_name(programs.owner))
 
 
 def _lacks_first_snapshot(config: BackupConfig, seen: Cluster) -> bool:
@@ -216,8 +236,7 @@ def store(config: BackupConfig, programs: Binaries, snapshot: Snapshot, *, is_la
 
 def take_with_retention(config: BackupConfig, programs: Binaries, seen: Cluster) -> Snapshot:
     """Take a snapshot, and apply the rules of retention before and after that."""
-    require_mounted(config.directory)
-    make_directory(config.directory, service_user_name(programs.owner))
+    _prepare_directory(config, programs)
     needs = make_room_for_snapshot(config, programs.owner, seen, functools.partial(_store_late, config))
     suffix = DEFAULT_SUFFIX if config.is_default else ""
     snapshot = take_verified_snapshot(

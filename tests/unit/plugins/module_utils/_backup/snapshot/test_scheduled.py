@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import json
 import re
 import subprocess
@@ -188,3 +189,25 @@ def test_a_base_snapshot_is_stored_in_the_repository_at_once(
     monkeypatch.setenv("RESTIC_REPOSITORY", "plain")
     scheduled.back_up(scheduled.load_config(config_path), etcd.binaries, Cluster(etcd.binaries))
     assert len(restic.entries) == 1
+
+
+@pytest.mark.parametrize("error", [SnapshotError("failed"), KeyboardInterrupt()], ids=["failed", "stopped"])
+def test_a_voter_whose_first_snapshot_has_failed_waits_for_its_turn(
+    config_path: str, etcd: FakeEtcd, clock: FakeClock, monkeypatch: pytest.MonkeyPatch, error: BaseException
+) -> None:
+    config = dataclasses.replace(scheduled.load_config(config_path), is_default=True)
+    monkeypatch.setattr("time.sleep", lambda _seconds: None)
+
+    def takes_snapshot(now: float) -> bool:
+        clock.now = now
+        return scheduled.take_snapshot_if_own_turn(config, etcd.binaries) is not None
+
+    with monkeypatch.context() as patch:
+        patch.setattr(scheduled, "take_verified_snapshot", mock.Mock(side_effect=error))
+        with pytest.raises(type(error)):
+            takes_snapshot(100)
+    assert [takes_snapshot(now) for now in (200, 300, 400)] == [False, True, False]
+
+    for path in Path(config.directory).glob("*.db*"):
+        path.unlink()
+    assert takes_snapshot(500), "the success has ended the wait"

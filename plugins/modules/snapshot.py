@@ -20,6 +20,8 @@ description:
     second, temporary snapshot from another member instead.
   - If there is no space for the second snapshot, or no other healthy member, the comparison may be skipped.
     RV(snapshot.problem) then gives the reason.
+  - If the test restore would take memory that an etcd server on the host needs, or is killed, only the checksum is
+    verified. With O(moment), the module fails instead.
   - The metadata of each snapshot is stored next to it, in a file with the extension C(.json).
     M(quorum.etcd.snapshot_info) reads these files.
 extends_documentation_fragment:

@@ -27,6 +27,7 @@ from .snapshot.files import (
     move_snapshot_into,
     safe_file_name,
 )
+from .snapshot.memory import require_server_memory
 from .snapshot.repository import record_stored_snapshot, verify_and_record_store
 from .snapshot.restic import Restic
 from .snapshot.room import count_stored_seconds, expire_snapshots
@@ -70,7 +71,7 @@ def build_point_in_time_snapshot(programs: Binaries, directory: str, cluster: st
         file = os.path.join(temporary, name)
         ids = Cluster.known_ids(programs)
         snapshot = write_snapshot_from_archive(
-            programs, directory, cluster, file, moment, lambda: Cluster(programs), ids
+            programs, directory, cluster, file, moment, lambda: Cluster(programs), ids, budgeted=True
         )
         return move_snapshot_into(snapshot, directory)
 
@@ -151,6 +152,7 @@ def verify_backup_is_possible(request: BackupRequest, programs: Binaries) -> Non
         require_mounted(request.path)
     verify_directory(request.path, service_user_name(programs.owner))
     if request.moment:
-        plan_replay(request.path, request.cluster, float(request.moment), Cluster.known_ids(programs))
+        replay = plan_replay(request.path, request.cluster, float(request.moment), Cluster.known_ids(programs))
+        require_server_memory(replay.base.path)
     elif programs.expected_cluster_id:
         Cluster.known_ids(programs)  # raises OtherCluster

@@ -28,6 +28,7 @@ from .._core.version import Version
 from .restore_room import require_restore_room
 from .snapshot.binaries import Binaries, copy_image_binaries
 from .snapshot.files import Snapshot, SnapshotError, is_intact, pack_snapshot
+from .snapshot.memory import require_server_memory
 from .snapshot.order import read_position
 from .snapshot.server import Hash
 from .snapshot.unprivileged import scratch_directory
@@ -77,6 +78,8 @@ def write_snapshot_from_archive(
     moment: float | None = None,
     members: t.Callable[[], Cluster] | None = None,
     ids: t.Sequence[str] = (),
+    *,
+    budgeted: bool = False,
 ) -> Snapshot:
     """Write an ordinary snapshot of a point in time to ``file``, and return its description.
 
@@ -84,15 +87,25 @@ def write_snapshot_from_archive(
     :param moment: the point in time in seconds since the epoch; by default the latest state.
     :param members: a function that observes the running cluster, for the verification.
     :param ids: IDs that the cluster has had; needed if other clusters in the directory have the same name.
+    :param budgeted: refuse if the members on this host would not keep their memory. A restore never sets this.
     :raises SnapshotError: the point in time cannot be restored, a file is damaged, or at least half of the compared
         members have different data.
-    :raises Refused: there is too little disk space, or the backup needs another release of etcd.
+    :raises Refused: there is too little disk space or memory, or the backup needs another release of etcd.
     """
-    return _write_snapshot(programs, plan_replay(backups, cluster, moment, ids), cluster, file, members)
+    replay = plan_replay(backups, cluster, moment, ids)
+    if budgeted:
+        require_server_memory(replay.base.path)  # before the database is copied
+    return _write_snapshot(programs, replay, cluster, file, members, budgeted=budgeted)
 
 
 def _write_snapshot(
-    programs: Binaries, replay: Replay, cluster: str, file: str, members: t.Callable[[], Cluster] | None = None
+    programs: Binaries,
+    replay: Replay,
+    cluster: str,
+    file: str,
+    members: t.Callable[[], Cluster] | None = None,
+    *,
+    budgeted: bool = False,
 ) -> Snapshot:
     """Replay the WAL with a temporary server, write the result to ``file``, and return its description.
 
@@ -107,6 +120,7 @@ def _write_snapshot(
             replay.pieces,
             replay.index,
             data_dir,
+            budgeted=budgeted,
         )
         pack_snapshot(data_dir, file)
     problem = _compare_with_members(content, members)

@@ -9,11 +9,15 @@ from __future__ import annotations
 import os
 import re
 import typing as t
+from pathlib import PurePosixPath
 
 from .files import read_text
 
 _MEMINFO_LINE = re.compile(r"^Mem(Total|Available): +(\d+) kB$", re.MULTILINE)
 _ZFS_CACHE = re.compile(r"^(size|c_min) +\d+ +(\d+)$", re.MULTILINE)
+_FILE_PAGES = re.compile(r"^(RssFile|VmLck):\s+(\d+) kB$", re.MULTILINE)
+# In cgroup v1, the lowest limit of all ancestors, including the ancestors that a container cannot see.
+_INHERITED_LIMIT = re.compile(r"^hierarchical_memory_limit (\d+)$", re.MULTILINE)
 
 
 class MemoryUsage(t.NamedTuple):
@@ -51,7 +55,35 @@ _HIERARCHIES = {
 
 def memory_usage(pid: int, root: str = "/") -> MemoryUsage:
     """Return the memory usage of the machine or of one of a process's cgroups, whichever is fullest in percent."""
-    return max([_machine_usage(root), *_cgroup_usages(pid, root)], key=lambda usage: usage.used / max(usage.limit, 1))
+    usages = [_machine_usage(root), *_cgroup_usages(pid, root).values()]
+    return max(usages, key=lambda usage: usage.used / max(usage.limit, 1))
+
+
+def measure_spare_bytes(pid: int, protected_pids: t.Iterable[int], root: str = "/") -> int | None:
+    """Return how much more memory a process and its children can take, or ``None`` if that is unknown.
+
+    Swap does not count. Neither do the file pages of ``protected_pids``, although the kernel reports these pages as
+    available.
+    """
+    protected_bytes = {each: measure_file_page_bytes(each, root) for each in protected_pids}
+    machine = _machine_usage(root)
+    spare = [machine.limit - machine.used - sum(protected_bytes.values())] if machine.limit else []
+    for directory, usage in _cgroup_usages(pid, root).items():
+        inside_bytes = sum(size for each, size in protected_bytes.items() if directory in _list_cgroups(each, root))
+        spare.append(usage.limit - usage.used - inside_bytes)
+    return max(min(spare), 0) if spare else None
+
+
+def measure_file_page_bytes(pid: int, root: str = "/") -> int:
+    """Return the resident bytes of a process's code and mapped files that the kernel can evict, or 0 if unknown."""
+    sizes = {name: 1024 * int(size) for name, size in _FILE_PAGES.findall(_read(root, f"proc/{pid}/status"))}
+    return max(sizes.get("RssFile", 0) - sizes.get("VmLck", 0), 0)
+
+
+def offer_to_oom_killer() -> None:
+    """Make the calling process the first that the kernel kills if memory runs out. Call this before ``setuid``."""
+    with open("/proc/self/oom_score_adj", "w", encoding="ascii") as stream:
+        stream.write("1000")
 
 
 def _machine_usage(root: str) -> MemoryUsage:
@@ -67,29 +99,43 @@ def _reclaimable_zfs_bytes(root: str) -> int:
     return max(sizes.get("size", 0) - sizes.get("c_min", 0), 0)
 
 
-def _cgroup_usages(pid: int, root: str) -> t.Iterator[MemoryUsage]:
-    """Yield the memory usage of a process's cgroup and of its ancestors, for each cgroup that has a limit."""
+def _cgroup_usages(pid: int, root: str) -> dict[str, MemoryUsage]:
+    """Return the memory usage of a process's cgroup and of its ancestors by directory, for each cgroup with a limit."""
+    usages = {
+        directory: _cgroup_usage(directory, hierarchy) for directory, hierarchy in _list_cgroups(pid, root).items()
+    }
+    return {directory: usage for directory, usage in usages.items() if usage is not None}
+
+
+def _list_cgroups(pid: int, root: str) -> dict[str, _Hierarchy]:
+    """Return the directories of a process's cgroup and of its ancestors, each with its hierarchy.
+
+    The top directory is included, because it has the limit of a host that is a container.
+    """
+    directories = {}
     for line in _read(root, f"proc/{pid}/cgroup").splitlines():
         _number, controllers, group = line.split(":", 2)
-        hierarchy = _HIERARCHIES.get(controllers)
-        while hierarchy is not None and group.strip("/"):
-            usage = _cgroup_usage(os.path.join(root, hierarchy.root, group.strip("/")), hierarchy)
-            if usage is not None:
-                yield usage
-            group = os.path.dirname(group)
+        hierarchy, path = _HIERARCHIES.get(controllers), PurePosixPath(group.lstrip("/"))
+        if hierarchy is not None and ".." not in path.parts:  # a cgroup outside the namespace has no directory
+            directories.update({os.path.join(root, hierarchy.root, each): hierarchy for each in (path, *path.parents)})
+    return directories
 
 
 def _cgroup_usage(directory: str, hierarchy: _Hierarchy) -> MemoryUsage | None:
     """Return the memory usage of a cgroup, or ``None`` if it has no limit.
 
     The page cache and reclaimable slabs are not counted, because etcd's memory-mapped database may fill that cache.
+    cgroup v1 does not report which part of the kernel's memory is reclaimable, so none of that memory is counted.
     """
-    limits = [int(limit) for name in hierarchy.limits for limit in _read(directory, name).split() if limit.isdigit()]
+    statistics = _read(directory, "memory.stat")
+    limits = [limit for name in hierarchy.limits for limit in _read(directory, name).split() if limit.isdigit()]
+    limits += _INHERITED_LIMIT.findall(statistics)
     usage = _read(directory, hierarchy.usage)
-    cached = re.findall(rf"^{hierarchy.cache} (\d+)$", _read(directory, "memory.stat"), re.MULTILINE)
+    cached = re.findall(rf"^{hierarchy.cache} (\d+)$", statistics, re.MULTILINE)
+    cached += _read(directory, "memory.kmem.usage_in_bytes").split()
     if not limits or not usage:
         return None
-    return MemoryUsage(int(usage) - sum(map(int, cached)), min(limits))
+    return MemoryUsage(int(usage) - sum(map(int, cached)), min(map(int, limits)))
 
 
 def _read(directory: str, name: str) -> str:

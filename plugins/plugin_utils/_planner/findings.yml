@@ -370,6 +370,7 @@ backup-unverified:
     | Reason | Remedy |
     |---|---|
     | No test restore, or no space for the data of another member | Provide [more space](files.md#disk-space-for-backups). |
+    | Lack of memory | Provide [more memory](../explanations/backup-design.md#memory). |
     | No other voter has returned its data | Start the other voters, and let each voter reach their client URLs. A loopback URL, or a URL that several voters share, does not count. |
     | The members have discarded the history | Compact less often than a backup takes. |
     | A member has other data | See [member-data-differs](#member-data-differs). |
@@ -380,6 +381,8 @@ backup-unverified:
   remedy: >-
     Free space for the test restore if it is lacking, and let each voter reach the client URL of another voter. Then run
     quorum.etcd.backup.
+  cases:
+    memory: Give the voters' hosts more memory, or move other programs to other machines. Then run quorum.etcd.backup.
 
 repository-overdue:
   page: |

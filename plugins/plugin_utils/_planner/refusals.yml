@@ -151,6 +151,11 @@ Backups and restores:
     reason: the file system of etcd_backup_dir hangs or is not mounted on {hosts}, so no snapshot can be written
     remedy: Repair the file server or the disk and mount it, or set etcd_backup_dir to another directory.
 
+  memory-short:
+    page: |
+      A history query, or a snapshot of an earlier point in time, needs a temporary etcd server, which would take
+      [memory that a member on the host needs](../explanations/backup-design.md#memory).
+
   no-healthy-member:
     page: |
       A backup, a report of database usage or a restore of individual keys needs a healthy voter. A defragmentation or a

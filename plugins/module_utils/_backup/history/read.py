@@ -31,6 +31,7 @@ from ..._data_directory.wal_record import Fields, as_integer
 from ..._data_directory.wal_tail import adapt_for_replay
 from ..point_in_time import Replay
 from ..snapshot.binaries import Binaries
+from ..snapshot.memory import require_server_memory
 from ..snapshot.unprivileged import scratch_directory
 from ..wal_archive.pieces import PRECISION_SECONDS, Content, Piece, committed_index, read_applied_index, read_content
 from ..wal_archive.replay import apply_wal, create_data_dir, write_next_portion
@@ -50,6 +51,7 @@ from .requests import (
 )
 
 _REFUSED = re.compile(r'"ts":"([^".]+).*"failed to apply request".*?\bID:\s*(\d+)')
+_LOG_REJECTIONS = {"ETCD_LOG_LEVEL": "warn", "ETCD_LOGGER": "zap"}
 _POLL_SECONDS = 0.1  # the time between two reads of the WAL; a change is dated to the read before it
 _MAX_MESSAGES_PER_SECOND = 100  # above this many equal messages in a second, etcd drops most of them
 
@@ -246,8 +248,10 @@ class Reader:
         """Replay a part of the WAL, and add its matching changes to ``changes``.
 
         :raises SnapshotError: the part is damaged, or etcd does not start with it.
+        :raises MemoryShortage: the replay does not fit next to the members on this host.
         """
         replay = part.replay
+        require_server_memory(replay.base.path)  # before the database is copied
         programs = self._programs(replay.base.version)
         with scratch_directory(self._directory, programs.owner) as temporary:
             data_dir = os.path.join(temporary, "data")
@@ -259,7 +263,7 @@ class Reader:
             while reached < replay.index and not self.is_full:
                 portion = _Portion(part, index, revision)
                 reached = write_next_portion(data_dir, replay.pieces, replay.index, portion.record_and_filter_piece)
-                with apply_wal(programs, data_dir, reached, ETCD_LOG_LEVEL="warn", ETCD_LOGGER="zap") as server:
+                with apply_wal(programs, data_dir, reached, budgeted=True, **_LOG_REJECTIONS) as server:
                     refusals = Refusals.of(server.read_log_lines())
                 with contextlib.closing(Database(path)) as database:
                     self._record_names(portion.names)
@@ -304,7 +308,7 @@ class Reader:
         last = committed_index(early[-1], later) if early and later else 0
         while reached + 3 < last < replay.index:
             reached = write_next_portion(data_dir, replay.pieces, replay.index, end=early[-1])
-            with apply_wal(programs, data_dir, reached):
+            with apply_wal(programs, data_dir, reached, budgeted=True):
                 pass
         return reached
 

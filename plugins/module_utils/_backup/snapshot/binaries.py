@@ -29,9 +29,11 @@ from ..._core.formats.server_log import parse_line
 from ..._core.settings.envfile import parse
 from ..._machine.executables import USUAL_PATH
 from ..._machine.files import move_atomically, read_text, reporting_os_errors, sync
+from ..._machine.memory import offer_to_oom_killer
 from ..._machine.progress import STALL_TIMEOUT_SECONDS, Watch, run_until_stalled
 from ..._machine.trust import require_trusted
 from .files import DAMAGED, PARTIAL, SnapshotError
+from .memory import raise_if_out_of_memory, reporting_no_memory
 from .pacing import WritePacer
 from .unprivileged import (
     Ids,
@@ -196,6 +198,7 @@ class Binaries:
         :param paced: whether to flush the database in steps, so that a member on the same disk keeps writing.
         :raises SnapshotError: the snapshot is damaged or unreadable, there is not enough disk space, or the binary
             fails for another reason.
+        :raises MemoryShortage: the binary was killed, or lacks memory.
         """
         program = "etcdutl" if os.path.exists(self.path("etcdutl")) else "etcdctl"  # before 3.6, both can restore
         with tempfile.TemporaryDirectory(prefix=PARTIAL, dir=os.path.dirname(data_dir)) as scratch:
@@ -215,6 +218,7 @@ class Binaries:
                     code, _out, problem = self._run_unprivileged(*call, *known, shared=(source, target), watch=watch)
             if not code:
                 os.rename(os.path.join(output, "data"), data_dir)
+        raise_if_out_of_memory(program, code, problem)
         if code and "missing hash" in problem:
             raise SnapshotError(
                 f"{path} does not end with a checksum. Either it is damaged, or it is a backup in another format, "
@@ -251,7 +255,13 @@ class Binaries:
 
         :param shared: the files and directories whose descriptors the process inherits.
         """
-        with self._reporting(name, words[0]), share_for_execution(self.path(name), self.owner) as binary:
+
+        def prepare() -> None:
+            offer_to_oom_killer()  # the restore of etcd 3.4 builds the whole index of keys
+            set_user_and_parent_death_signal(self.owner)
+
+        executable = share_for_execution(self.path(name), self.owner)
+        with self._reporting(name, words[0]), reporting_no_memory(name), executable as binary:
             done = run_until_stalled(
                 [self.path(name), *words],
                 watch=watch,
@@ -261,7 +271,7 @@ class Binaries:
                 stdin=subprocess.DEVNULL,
                 pass_fds=[descriptor for each in (binary, *shared) for descriptor in each.descriptors],
                 start_new_session=True,
-                preexec_fn=lambda: set_user_and_parent_death_signal(self.owner),
+                preexec_fn=prepare,
             )
         return done.returncode, done.stdout, done.stderr
 

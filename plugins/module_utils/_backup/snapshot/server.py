@@ -24,6 +24,7 @@ import time
 import typing as t
 
 from ..._core.formats.server_log import fatal_error
+from ..._machine.memory import offer_to_oom_killer
 from ..._machine.process import TEMPORARY_PEER_SOCKET
 from ..._machine.progress import (
     IDLE_SERVER_WORK_PER_SECOND,
@@ -35,13 +36,15 @@ from ..._machine.progress import (
 from ..._machine.waiting import attempts
 from .binaries import Binaries, failure_reason, isolate_network
 from .files import SnapshotError
+from .memory import EvictionWatch, MemoryShortage, raise_if_out_of_memory, reporting_no_memory
 from .unprivileged import Shared, lend_directory, set_user_and_parent_death_signal, share_for_execution
 
 _START_POLL_SECONDS = 0.05
 
 # The names of the Unix sockets. etcd 3.4 only accepts names that look like HOST:PORT.
 _CLIENT, _PEER = "client:0", TEMPORARY_PEER_SOCKET
-_ANSWER_POLL_SECONDS = 1.0  # how often the server is checked while a request waits for its answer
+_ANSWER_POLL_SECONDS = 0.05  # how often the server is checked while a request waits for its answer
+_EXIT_TIMEOUT_SECONDS = 5.0  # a dying server closes its connections shortly before it exits
 _LOG, _SOCKETS = "log", "sockets"
 _CREDENTIALS = struct.Struct("iII")  # process, user and group at the other end of a socket
 _UNREACHABLE_PROXY = "http://127.0.0.1:0"  # a proxy that does not exist
@@ -83,20 +86,29 @@ class _UnixConnection(http.client.HTTPConnection):
 class TemporaryServer:
     """A running etcd server that only this process can reach, see ``run_temporary_server``."""
 
-    def __init__(self, directory: str, process: subprocess.Popen[bytes], log: t.IO[bytes], uid: int) -> None:
+    def __init__(
+        self, directory: str, process: subprocess.Popen[bytes], log: t.IO[bytes], uid: int, *, budgeted: bool = False
+    ) -> None:
         """Store the directory, process, log file and user ID of a server that has already been started."""
         self._uid = uid
         self._place = directory
         self._process = process
         self._log = log
+        self._eviction = EvictionWatch(process.pid) if budgeted else None
 
     def verify_running(self, progress: Progress | None = None) -> None:
-        """Check that the server is still running and, if ``progress`` is given, that it has not stalled."""
+        """Check that the server is still running and, if ``progress`` is given, that it has not stalled.
+
+        :raises MemoryShortage: the server was killed, or is ``budgeted`` and must stop.
+        """
         if self._process.poll() is not None:
             self._log.seek(0)
             log = self._log.read().decode("utf-8", "replace")
+            raise_if_out_of_memory("the temporary etcd server", self._process.returncode, log)
             reason = failure_reason(fatal_error(log.splitlines()) or log, self._process.returncode)
             raise SnapshotError(f"etcd does not start with this data: {reason}")
+        if self._eviction is not None:
+            self._eviction.verify()
         if progress is not None and progress.check_stalled(time.monotonic(), measure_server_work(self._process.pid)):
             raise SnapshotError(
                 f"etcd does not answer with this data, and has done nothing for {STALL_TIMEOUT_SECONDS:.0f} s."
@@ -169,6 +181,7 @@ def run_temporary_server(
     owner: tuple[int, int] | None = None,
     connected: bool = False,
     leaderless: int = 0,
+    budgeted: bool = False,
     **settings: str,
 ) -> t.Iterator[TemporaryServer]:
     """Run a temporary etcd server on a data directory for a ``with`` block, and yield it once it answers.
@@ -182,8 +195,10 @@ def run_temporary_server(
     :param leaderless: elect no leader for about this many seconds, because a leader expires leases and deletes their
         keys. Leases that the server grants from its WAL in the meantime last at least 1.5 times this long. 0 means no
         delay.
+    :param budgeted: stop the server as soon as the host's memory runs out. A restore never sets this.
     :param settings: additional ``ETCD_*`` variables.
     :raises SnapshotError: the server does not start.
+    :raises MemoryShortage: the server was killed or stopped.
     """
     owner = owner if connected else programs.owner
     with contextlib.ExitStack() as stack:
@@ -216,11 +231,10 @@ def run_temporary_server(
             """Isolate the child process and drop its privileges, before it executes etcd."""
             if not connected:
                 isolate_network()
-            with open("/proc/self/oom_score_adj", "w", encoding="ascii") as stream:
-                stream.write("1000")  # if memory runs out, the kernel kills this server rather than the member
+            offer_to_oom_killer()
             set_user_and_parent_death_signal(owner)
 
-        with subprocess.Popen(
+        with reporting_no_memory("the temporary etcd server"), subprocess.Popen(
             [programs.path("etcd")],
             executable=binary.path,
             pass_fds=(*binary.descriptors, *data.descriptors),
@@ -232,14 +246,23 @@ def run_temporary_server(
             stderr=log,
             preexec_fn=prepare,  # noqa: PLW1509 - no module has threads here
         ) as process:
+            uid = os.geteuid() if owner is None else owner[0]
+            server = TemporaryServer(directory, process, log, uid, budgeted=budgeted)
             try:
-                server = TemporaryServer(directory, process, log, os.geteuid() if owner is None else owner[0])
                 progress = Progress(time.monotonic(), STALL_TIMEOUT_SECONDS, IDLE_SERVER_WORK_PER_SECOND)
                 for _attempt in attempts(math.inf, _START_POLL_SECONDS):
                     if server.is_responding():
                         break
                     server.verify_running(progress)
                 yield server
+            except (ConnectionError, http.client.HTTPException):
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    process.wait(_EXIT_TIMEOUT_SECONDS)
+                server.verify_running()
+                raise
+            except MemoryShortage:
+                process.kill()  # a clean shutdown would need the evicted pages
+                raise
             finally:
                 process.terminate()
                 try:

@@ -25,6 +25,7 @@ import tempfile
 import time
 import typing as t
 
+from ..._core.backup_memory import NO_MEMORY
 from ..._core.backup_space import LARGE_DATABASE_BYTES, NEW_WAL_BYTES, SnapshotNeeds, calculate_snapshot_needs
 from ..._core.comparison import Comparison, group_equal_hashes
 from ..._core.errors import not_a_member_error, other_cluster_error
@@ -44,6 +45,7 @@ from .files import (
     safe_file_name,
     verify,
 )
+from .memory import MemoryShortage, require_server_memory
 from .order import read_position
 from .pacing import remove_in_steps
 from .server import Hash, run_temporary_server
@@ -241,8 +243,8 @@ def take_verified_snapshot(
 ) -> Snapshot:
     """Take a snapshot of the cluster into ``directory``, verify it against the members, and return its description.
 
-    The snapshot only appears there after the verification. If ``prove`` is false, or there is no space for a test
-    restore, only the checksum is verified, and the result's hash is 0.
+    The snapshot only appears there after the verification. If ``prove`` is false, or the test restore lacks space or
+    memory, only the checksum is verified, and the result's hash is 0.
 
     A snapshot that could not be compared is still kept, and its ``problem`` says why.
 
@@ -299,13 +301,19 @@ def _save_and_verify(
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(moment))
     path = os.path.join(directory, f"{safe_file_name(cluster)}-{stamp}-{safe_file_name(seen.member)}{name_suffix}.db")
     programs.save(path)
-    content, problem = Hash(0, 0, 0), "it was not restored for a test"
+    hashes, problem = None, "it was not restored for a test"
     if prove:
-        content, members, problem = _collect_hashes(programs, seen, path, directory, needs)
+        try:
+            hashes = _collect_hashes(programs, seen, path, directory, needs)
+        except MemoryShortage as shortage:
+            problem = f"{NO_MEMORY}: {shortage.reason}"
+    if hashes is not None:
+        content, members, problem = hashes
         comparison = seen.group_voters(content, members, moment)
         record_comparison(os.path.dirname(directory), seen.ids[0], comparison, seen.member_ids)
         problem = problem or _compare(seen, content, members)
     else:
+        content = Hash(0, 0, 0)
         verify(path)
     snapshot = Snapshot(
         path=path,
@@ -323,7 +331,7 @@ def _save_and_verify(
         members=seen.urls,
         branches=seen.branches,
     )
-    return snapshot if prove else dataclasses.replace(snapshot, revision=read_position(snapshot).revision)
+    return snapshot if hashes is not None else dataclasses.replace(snapshot, revision=read_position(snapshot).revision)
 
 
 class _Hashes(t.NamedTuple):
@@ -335,9 +343,13 @@ class _Hashes(t.NamedTuple):
 
 
 def _collect_hashes(programs: Binaries, seen: Cluster, path: str, directory: str, needs: SnapshotNeeds) -> _Hashes:
-    """Restore a snapshot as a test, and collect the hashes with which to compare it."""
+    """Restore a snapshot as a test, and collect the hashes with which to compare it.
+
+    :raises MemoryShortage: a temporary server does not fit next to the member, or was killed.
+    """
+    require_server_memory(path)
     if seen.is_only_voter:
-        content = hash_snapshot(programs, path, directory, paced=True)
+        content = hash_snapshot(programs, path, directory, is_backup=True)
         return _Hashes(content, {programs.endpoint: content})
     if seen.size > LARGE_DATABASE_BYTES:
         return _hash_other_snapshots(programs, seen, path, directory, needs)
@@ -349,7 +361,7 @@ def _hash_members(programs: Binaries, seen: Cluster, path: str, directory: str) 
 
     :raises SnapshotError: the snapshot is damaged.
     """
-    content = hash_snapshot(programs, path, directory, paced=True)
+    content = hash_snapshot(programs, path, directory, is_backup=True)
     stall = _describe_stall(content)
     return _Hashes(content, {} if stall else seen.hashes(_revision_to_request(content)), stall)
 
@@ -374,10 +386,10 @@ def _hash_other_snapshots(
     members = {}
     with contextlib.suppress(SnapshotError):  # the first snapshot is still usable without the second
         programs.save(second, other)
-    content = hash_snapshot(programs, path, directory, paced=True)
+    content = hash_snapshot(programs, path, directory, is_backup=True)
     revision = _revision_to_request(content)
     with contextlib.suppress(SnapshotError):
-        members[other] = hash_snapshot(programs, second, directory, revision, paced=True)
+        members[other] = hash_snapshot(programs, second, directory, revision, is_backup=True)
     if not _select_comparable(content, members):
         return _Hashes(content, members)
     members[programs.endpoint] = content
@@ -385,27 +397,29 @@ def _hash_other_snapshots(
     further_urls = seen.list_other_voter_urls() if is_in_doubt and seen.identify_voter(other) else []
     for url in (url for url in further_urls if seen.identify_voter(url) != seen.identify_voter(other)):
         remove_in_steps(second)  # there may be no space for a third snapshot
-        with contextlib.suppress(SnapshotError):
+        with contextlib.suppress(SnapshotError, MemoryShortage):  # a difference that was already found still counts
             programs.save(second, url)
-            members[url] = hash_snapshot(programs, second, directory, revision, paced=True)
+            members[url] = hash_snapshot(programs, second, directory, revision, is_backup=True)
     return _Hashes(content, members)
 
 
-def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int = 0, *, paced: bool = False) -> Hash:
+def hash_snapshot(programs: Binaries, path: str, directory: str, revision: int = 0, *, is_backup: bool = False) -> Hash:
     """Restore a snapshot below ``directory``, start a temporary server on it, and return the server's hash.
 
     The hash is taken at ``revision``, or at the latest revision if that is 0.
 
-    :param paced: whether to write and delete the restored database in steps, as a backup does.
+    :param is_backup: whether to spare a running member: write and delete the restored database in steps, and stop if
+        the host's memory runs out.
     :raises SnapshotError: the snapshot is damaged, etcd does not start with it, or it lacks ``revision``.
+    :raises MemoryShortage: the test was killed or stopped.
     """
     size = os.path.getsize(path) if os.path.exists(path) else 0
     with scratch_directory(directory, programs.owner, required_space(size) + NEW_WAL_BYTES) as scratch:
         data_dir = os.path.join(scratch, "data")
-        programs.restore(path, data_dir, paced=paced)
-        with run_temporary_server(programs, data_dir, leaderless=50) as server:
+        programs.restore(path, data_dir, paced=is_backup)
+        with run_temporary_server(programs, data_dir, leaderless=50, budgeted=is_backup) as server:
             content = server.hash(revision)
-        if paced:
+        if is_backup:
             remove_in_steps(DataDirectories.of(data_dir).database)
         return content
 

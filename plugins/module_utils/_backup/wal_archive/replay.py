@@ -43,6 +43,7 @@ from ..disk_usage import measure_file
 from ..restore_room import require_restore_room
 from ..snapshot.binaries import Binaries
 from ..snapshot.files import CHECKSUM_SIZE, SnapshotError
+from ..snapshot.memory import require_server_memory
 from ..snapshot.server import Hash, TemporaryServer, run_temporary_server
 from .pieces import Content, Piece, committed_index, read_content, read_piece
 
@@ -60,7 +61,14 @@ _STEP = "replaying the WAL"
 
 
 def replay_archive(
-    programs: Binaries, base: str, raft: Piece, pieces: t.Sequence[Piece], index: int, data_dir: str
+    programs: Binaries,
+    base: str,
+    raft: Piece,
+    pieces: t.Sequence[Piece],
+    index: int,
+    data_dir: str,
+    *,
+    budgeted: bool = False,
 ) -> Hash:
     """Create ``data_dir`` by replaying archived pieces on a snapshot up to ``index``. Return the hash of the result.
 
@@ -68,13 +76,14 @@ def replay_archive(
     :param raft: the piece with the raft snapshot from which etcd replays the WAL.
     :param index: the raft index of the last entry to apply.
     :param data_dir: may exist, but must not contain ``member/snap``. It is not removed after a failure.
+    :param budgeted: see ``apply_wal``.
     :raises SnapshotError: a file is damaged, or etcd does not start or does not apply the WAL.
-    :raises Refused: disk space runs out.
+    :raises Refused: disk space or memory runs out.
     """
     create_data_dir(base, raft, data_dir)
     while True:
         reached = write_next_portion(data_dir, pieces, index)
-        with apply_wal(programs, data_dir, reached) as server:
+        with apply_wal(programs, data_dir, reached, budgeted=budgeted) as server:
             if reached == index:
                 return server.hash()
 
@@ -159,21 +168,28 @@ def write_next_portion(
 
 
 @contextlib.contextmanager
-def apply_wal(programs: Binaries, data_dir: str, index: int, **settings: t.Any) -> t.Iterator[TemporaryServer]:
+def apply_wal(
+    programs: Binaries, data_dir: str, index: int, *, budgeted: bool = False, **settings: t.Any
+) -> t.Iterator[TemporaryServer]:
     """Start a temporary server on ``data_dir``, and yield it once it has applied and stored the WAL up to ``index``.
 
     Without peers, etcd does not write its most recently applied entries to the database when it exits. It does write
     them before it takes a raft snapshot, so this function waits for that raft snapshot.
 
+    :param budgeted: run the server only if the members on this host keep their memory. A restore never sets this.
     :param settings: additional ``ETCD_*`` variables.
     :raises SnapshotError: etcd does not start with this data, or does not apply the WAL.
-    :raises Refused: the disk fills up.
+    :raises Refused: the disk fills up, or memory is short.
     """
+    if budgeted:
+        places = DataDirectories.of(data_dir)
+        require_server_memory(places.database, os.path.getsize(os.path.join(places.log, _FILE)))
     database = DataDirectories.of(data_dir).snap
     skips: dict[str, t.Any] = {"ETCD_V2_DEPRECATION": _SKIP_V2_CHECK} if programs.help_mentions(_SKIP_V2_CHECK) else {}
     with run_temporary_server(
         programs,
         data_dir,
+        budgeted=budgeted,
         ETCD_SNAPSHOT_COUNT="1",
         **_TOLERANT_SETTINGS,
         **skips,

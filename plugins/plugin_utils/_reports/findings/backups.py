@@ -13,6 +13,7 @@ import dataclasses
 import posixpath
 import typing as t
 
+from ....module_utils._core.backup_memory import NO_MEMORY
 from ....module_utils._core.backup_schedule import (
     STOPPED,
     ObservedSchedule,
@@ -228,7 +229,10 @@ def _diagnose_verification(cluster: str, evidence: BackupEvidence) -> t.Iterator
     is_on_time = not _is_overdue(evidence, latest.time, interval_seconds)
     if latest.unproven and is_on_time and _is_overdue(evidence, verified_time, interval_seconds):
         age = f"the latest verified snapshot is {_age(evidence, verified_time)} old; " if verified_time else ""
-        yield finding("backup-unverified", cluster, f"{age}the snapshot of {latest.member}: {latest.unproven}")
+        case = "memory" if latest.unproven.startswith(NO_MEMORY) else ""
+        yield finding(
+            "backup-unverified", cluster, f"{age}the snapshot of {latest.member}: {latest.unproven}", case=case
+        )
 
 
 def _diagnose_repository(cluster: str, evidence: BackupEvidence, repository: Repository) -> Results:

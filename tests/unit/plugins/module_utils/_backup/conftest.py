@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import memory
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool import launcher
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import progress
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
@@ -25,6 +26,12 @@ from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import Plai
 def _hide_installed_members(monkeypatch: pytest.MonkeyPatch) -> None:
     """Keep backups from leaving space for members on the machine that runs the tests."""
     monkeypatch.setattr(launcher, "LINK", "/nowhere/etcd-away")
+
+
+@pytest.fixture(autouse=True)
+def _hide_memory(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep backups from depending on the memory of the machine that runs the tests."""
+    monkeypatch.setattr(memory, "measure_spare_bytes", lambda *_arguments: None)
 
 
 @pytest.fixture

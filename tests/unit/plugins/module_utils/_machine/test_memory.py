@@ -8,7 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.memory import MemoryUsage, memory_usage
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.memory import (
+    MemoryUsage,
+    measure_spare_bytes,
+    memory_usage,
+)
 
 MACHINE = "MemTotal:       1000 kB\nMemFree:          10 kB\nMemAvailable:    600 kB\n"
 
@@ -68,3 +72,57 @@ def write(root: Path, files: dict[str, str]) -> None:
 def test_the_memory_limit_with_the_least_room_counts(tmp_path: Path, files: dict[str, str], usage: MemoryUsage) -> None:
     write(tmp_path, files)
     assert memory_usage(7, str(tmp_path)) == usage
+
+
+def cgroup_v2(name: str, limit: int | str, used: int, cached: int = 0) -> dict[str, str]:
+    """Return the files of a cgroup, whose sizes are given in KiB."""
+    directory = f"sys/fs/cgroup/{name}"
+    return {
+        f"{directory}/memory.max": f"{limit if isinstance(limit, str) else limit << 10}\n",
+        f"{directory}/memory.current": f"{(used + cached) << 10}\n",
+        f"{directory}/memory.stat": f"inactive_file {cached << 10}\n",
+    }
+
+
+# The backup has the process ID 7, and the member has the process ID 8.
+UNITS = {
+    "proc/7/cgroup": "0::/system.slice/etcd-backup.service\n",
+    "proc/8/cgroup": "0::/system.slice/etcd.service/container\n",
+    "proc/8/status": "VmLck:\t       0 kB\nRssAnon:\t     300 kB\nRssFile:\t     100 kB\n",
+}
+CONTAINER_V1 = {
+    "proc/7/cgroup": "4:memory:/docker/host\n",
+    "proc/8/cgroup": "4:memory:/docker/host\n",
+    "sys/fs/cgroup/memory/memory.limit_in_bytes": "9223372036854771712\n",
+    "sys/fs/cgroup/memory/memory.usage_in_bytes": f"{400 << 10}\n",
+    "sys/fs/cgroup/memory/memory.kmem.usage_in_bytes": f"{50 << 10}\n",
+    "sys/fs/cgroup/memory/memory.stat": f"hierarchical_memory_limit {500 << 10}\ntotal_active_file {150 << 10}\n",
+}
+
+
+@pytest.mark.parametrize(
+    ("files", "spare_kib"),
+    [
+        pytest.param({}, 500, id="the member keeps its file pages"),
+        pytest.param({"proc/8/status": "VmLck:\t 80 kB\nRssFile:\t 100 kB\n"}, 580, id="locked pages are in use"),
+        pytest.param({"proc/8/status": ""}, 600, id="the member has exited"),
+        pytest.param({"proc/8/status": "RssFile:\t 700 kB\n"}, 0, id="the database fills the cache"),
+        pytest.param(cgroup_v2("system.slice", "max", 400), 500, id="no limit"),
+        pytest.param(cgroup_v2("system.slice", 700, 400, 300), 200, id="a common ancestor with a full cache"),
+        pytest.param(cgroup_v2(".", 700, 400), 200, id="the host is a container"),
+        pytest.param(cgroup_v2("system.slice/etcd-backup.service", 90, 20), 70, id="a limit for the backup"),
+        pytest.param(cgroup_v2("system.slice/etcd.service/container", 310, 300), 500, id="a limit for the member"),
+        pytest.param({**cgroup_v2(".", 700, 400), "proc/7/cgroup": "0::/../x\n"}, 500, id="outside the namespace"),
+        pytest.param(CONTAINER_V1, 200, id="an invisible ancestor in cgroup v1"),
+        pytest.param({**cgroup_v2(".", 700, 400), "proc/meminfo": ""}, 200, id="only the cgroup is known"),
+    ],
+)
+def test_the_spare_memory_is_the_least_of_all_limits_of_the_process(
+    tmp_path: Path, files: dict[str, str], spare_kib: int
+) -> None:
+    write(tmp_path, {**UNITS, **files})
+    assert measure_spare_bytes(7, [8], str(tmp_path)) == spare_kib << 10
+
+
+def test_the_spare_memory_is_unknown_without_statistics(tmp_path: Path) -> None:
+    assert measure_spare_bytes(7, [8], str(tmp_path)) is None

@@ -109,6 +109,12 @@ def test_the_units_see_the_files_that_they_need(changes: dict[str, t.Any], sees:
         assert f"PrivateTmp={'false' if sees else 'true'}\n" in files[unit]
 
 
+@pytest.mark.parametrize("unit", ["service", "log_service"])
+def test_the_units_survive_a_killed_test_restore_and_do_not_limit_restic(unit: str) -> None:
+    text = render_schedule_files({**OPTIONS, "log_every": "1m"})[unit]
+    assert re.findall(r"(?m)^(?:OOM\w+|Memory(?:High|Max|Limit)|LimitAS)=.*", text) == ["OOMPolicy=continue"]
+
+
 def test_the_units_have_the_proxy_of_the_hosts_logins() -> None:
     """Else a repository behind a proxy gets the backups that are taken by hand, and never a scheduled one."""
     files = render_schedule_files({**OPTIONS, "log_every": "1m"})

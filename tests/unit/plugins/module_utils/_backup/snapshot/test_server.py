@@ -240,7 +240,7 @@ def _runs(stat: Path) -> bool:
 def test_the_fatal_error_of_a_server_is_preferred_to_later_messages() -> None:
     log = io.BytesIO(b'{"level":"fatal","msg":"cannot open","error":"wal-damaged"}\n{"level":"info","msg":"closed"}\n')
     with pytest.raises(SnapshotError, match="wal-damaged"):
-        server.TemporaryServer(".", mock.Mock(), log, 0).verify_running()
+        server.TemporaryServer(".", mock.Mock(returncode=1), log, 0).verify_running()
 
 
 def test_a_health_check_does_not_wait_forever(api: ApiServer, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -261,10 +261,8 @@ def test_a_server_is_isolated_and_marked_for_the_oom_killer_before_it_drops_its_
     programs.owner = None
     with server.run_temporary_server(programs, str(tmp_path), connected=connected):
         monkeypatch.setattr(server, "isolate_network", system.isolate)
-        monkeypatch.setattr(
-            server, "open", lambda *_arguments, **_options: contextlib.nullcontext(system), raising=False
-        )
+        monkeypatch.setattr(server, "offer_to_oom_killer", system.offer)
         monkeypatch.setattr(server, "set_user_and_parent_death_signal", system.drop_privileges)
         start.call_args.kwargs["preexec_fn"]()
     isolation = [] if connected else [mock.call.isolate()]
-    assert system.method_calls == [*isolation, mock.call.write("1000"), mock.call.drop_privileges(None)]
+    assert system.method_calls == [*isolation, mock.call.offer(), mock.call.drop_privileges(None)]

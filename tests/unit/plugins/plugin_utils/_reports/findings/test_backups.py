@@ -11,6 +11,7 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_memory import NO_MEMORY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import (
     STOPPED,
     ObservedSchedule,
@@ -78,6 +79,12 @@ def stored_text(*members: ObservedHost) -> str:
 )
 def test_snapshots_that_stay_unverified_are_a_finding(members: list[ObservedHost], expected: list[str]) -> None:
     assert codes(*members) == expected
+
+
+@pytest.mark.parametrize(("reason", "names_memory"), [(f"{NO_MEMORY}: killed", True), ("no space", False)])
+def test_the_remedy_for_unverified_snapshots_fits_their_reason(reason: str, names_memory: bool) -> None:
+    (found,) = status(member(1, unproven=reason, proven_at=0.0)).findings
+    assert (found.code, reason in found.reason, "memory" in found.remedy) == ("backup-unverified", True, names_memory)
 
 
 def test_the_turns_of_members_without_the_default_schedule_are_not_overdue() -> None:

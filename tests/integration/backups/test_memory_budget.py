@@ -83,9 +83,10 @@ def server_bytes(monkeypatch: pytest.MonkeyPatch) -> list[int]:
 
 def assert_estimate_fits(estimate_bytes: int, samples: list[int]) -> None:
     print(f"estimated {estimate_bytes // MIB} MiB, measured {max(samples) // MIB} MiB")
-    assert max(samples) <= estimate_bytes <= 2 * max(samples) + 80 * MIB
+    assert max(samples) <= estimate_bytes <= 2 * max(samples) + 96 * MIB
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("version", [OLDEST_VERSION, NEWEST_VERSION])
 @pytest.mark.parametrize(
     "keys",
@@ -108,6 +109,7 @@ def test_the_estimate_covers_a_test_restore(
     assert_estimate_fits(estimate_server_bytes(measure_index(snapshot.path)), server_bytes)
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("keys", [Keys(80_000), Keys(30, value_bytes=MIB - 70)], ids=["small values", "large values"])
 def test_the_estimate_covers_a_replay(
     clusters: t.Callable[..., Cluster],

@@ -70,6 +70,8 @@ plugin_routing:
       action_plugin: quorum.etcd.run_module
     snapshot_info:
       action_plugin: quorum.etcd.run_module
+    snapshot_retention:
+      action_plugin: quorum.etcd.run_module
     srv_info:
       action_plugin: quorum.etcd.run_module
     switchover:

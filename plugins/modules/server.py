@@ -496,7 +496,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils._cluster.skipped_checks import SKIPPABLE_START_CHECKS
 from ..module_utils._core.choices import NO_PEER_CHECK, ROLL_BACK_UNLESS_CONNECTED
 from ..module_utils._core.errors import InvalidInput, refusals_as_failures
-from ..module_utils._core.model import FenceRecord, dataclass_from_mapping, decode, is_masked
+from ..module_utils._core.model import FenceRecord, decode, is_masked
 from ..module_utils._deployment.files import PREVIOUS
 from ..module_utils._deployment.relocation import describe_progress
 from ..module_utils._instance.instance import instance_from_params, stop
@@ -694,7 +694,7 @@ def _apply_state(module: AnsibleModule, context: Context) -> UpdateResult:
         return change_drain_state(context, params, check_mode=check_mode)
     from ..module_utils._rollout.removal import RemovalRequest, remove_server
 
-    return remove_server(context, instance, dataclass_from_mapping(RemovalRequest, params), run, check_mode=check_mode)
+    return remove_server(context, instance, RemovalRequest.from_options(params), run, check_mode=check_mode)
 
 
 def _needs_data_copy(module: AnsibleModule) -> bool:

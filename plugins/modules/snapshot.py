@@ -109,6 +109,13 @@ options:
   fetch:
     description: A directory on the controller to which the snapshot is also copied.
     type: path
+  internal:
+    description:
+      - Details of a plan, from the role P(quorum.etcd.etcd#role). Do not set this option, because its content can
+        change in any release.
+    type: dict
+    default: {}
+    version_added: 3.0.0
 seealso:
   - module: quorum.etcd.snapshot_info
 author:
@@ -233,7 +240,8 @@ from ..module_utils._backup.module_binaries import connected_binaries
 from ..module_utils._backup.on_demand import BackupRequest, take_backup, verify_backup_is_possible
 from ..module_utils._core.duration import parse_duration
 from ..module_utils._core.errors import InvalidInput
-from ..module_utils._core.model import dataclass_from_mapping
+from ..module_utils._core.model import dataclass_from_mapping, decode
+from ..module_utils._core.unrequested_snapshots import Origin
 from ..module_utils._module_support.argspec import ArgumentSpec, backups_spec, connection_spec, parse_id, run_module
 
 
@@ -247,7 +255,8 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
         keep_seconds = parse_duration(params["keep"]) if params["keep"] else 0
     except ValueError as error:
         raise InvalidInput(f"keep: {error}.") from error
-    request = dataclass_from_mapping(BackupRequest, params, keep_seconds=keep_seconds)
+    origin = decode(Origin, params["internal"].get("origin", {}))
+    request = dataclass_from_mapping(BackupRequest, params, keep_seconds=keep_seconds, origin=origin)
     programs = connected_binaries(params)
     if params["cluster_id"]:
         programs.expected_cluster_id = parse_id(params["cluster_id"], "cluster")
@@ -266,6 +275,7 @@ def main() -> None:
         "restic": {"type": "dict", "default": {}, "no_log": True},
         "new_repository": {"type": "bool", "default": False},
         "fetch": {"type": "path"},
+        "internal": {"type": "dict", "default": {}},
     }
     run_module(run, ArgumentSpec(own, backups_spec(), connection_spec()))
 

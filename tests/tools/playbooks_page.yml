@@ -127,6 +127,7 @@ destroy:
   never:
     - Destroys a cluster that `etcd_destroy` does not name.
     - Deletes data, unless you set `etcd_destroy_data`.
+    - Deletes a backup that you have asked for, or a backup of another cluster.
     - Removes firewall rules, or the CAs on the controller.
 
 adopt:

@@ -22,6 +22,7 @@ from .clock import Clock
 from .retention import is_from_default_schedule, select_protected
 from .snapshot.files import PARTIAL, list_local_snapshots
 from .snapshot.stored_note import read_clock
+from .unrequested import observe_unrequested
 from .wal_archive.pieces import archive_directory
 
 _BLOCK_BYTES = 512  # the unit of st_blocks
@@ -56,6 +57,8 @@ def measure_backups(directory: str, cluster: str, ids: t.Sequence[str], config_d
         members=tuple(sorted({snapshot.member for snapshot in own})),
         archive=measure_archive(config, clock),
         snapshots=kept,
+        other_snapshot_count=len(snapshots) - len(own),
+        unrequested=observe_unrequested(config, snapshots),
     )
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Take a backup on request, as opposed to the scheduled backups."""
+"""Take a backup on request or for a version change, as opposed to the scheduled backups."""
 
 from __future__ import annotations
 
@@ -13,22 +13,28 @@ import tempfile
 import typing as t
 
 from .._core.backup_config import BackupConfig
+from .._core.backup_space import SnapshotNeeds
+from .._core.unrequested_snapshots import Origin
 from .fetch import copy_for_fetch
 from .point_in_time import plan_replay, write_snapshot_from_archive
+from .retention import select_earlier_attempts, select_replaced_attempts
 from .schedule import write_snapshot_metrics
 from .snapshot.binaries import Binaries
+from .snapshot.completion import read_completions, remove_completion
 from .snapshot.directory import lock_backup_directory, require_mounted, service_user_name, verify_directory
 from .snapshot.files import (
     PARTIAL,
     BackupDiskFull,
     Snapshot,
     SnapshotError,
+    delete_snapshot,
     list_local_snapshots,
     move_snapshot_into,
     safe_file_name,
 )
 from .snapshot.memory import require_server_memory
 from .snapshot.repository import record_stored_snapshot, verify_and_record_store
+from .snapshot.reserve import measure_single_demand
 from .snapshot.restic import Restic
 from .snapshot.room import count_stored_seconds, expire_snapshots
 from .snapshot.stored_note import note_path
@@ -38,7 +44,10 @@ from .wal_archive.pieces import format_timestamp
 
 @dataclasses.dataclass(frozen=True)
 class BackupRequest:
-    """The options of the module ``snapshot``, which documents them. With a ``keep_seconds`` of 0, nothing is pruned."""
+    """The options of the module ``snapshot``, which documents them. With a ``keep_seconds`` of 0, nothing is pruned.
+
+    :ivar origin: the step of a version change for which the role takes the snapshot.
+    """
 
     path: str
     cluster: str
@@ -49,6 +58,7 @@ class BackupRequest:
     restic: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict, repr=False)
     new_repository: bool = False
     fetch: str = ""
+    origin: Origin = dataclasses.field(default_factory=Origin)
 
     @property
     def config(self) -> BackupConfig:
@@ -84,6 +94,8 @@ def take_backup(request: BackupRequest, programs: Binaries, warn: t.Callable[[st
     if request.moment:
         snapshot = build_point_in_time_snapshot(programs, request.path, request.cluster, float(request.moment))
         removed = _expire(request, snapshot)
+    elif request.origin.kind:
+        snapshot, removed = take_for_version_change(request, programs)
     else:
         snapshot, removed = take_and_prune(request, programs)
     problem = _store_in_repository(request, programs, snapshot, warn) if request.restic else ""
@@ -120,6 +132,31 @@ def take_and_prune(request: BackupRequest, programs: Binaries) -> tuple[Snapshot
             raise
         snapshot = take()
     return snapshot, removed + _expire(request, snapshot)
+
+
+def take_for_version_change(request: BackupRequest, programs: Binaries) -> tuple[Snapshot, list[str]]:
+    """Take a snapshot, and delete the snapshots of earlier attempts. Return the snapshot and the deleted paths.
+
+    :raises SnapshotError: the snapshot could not be taken, or would use the space that must stay free for etcd.
+    """
+
+    def measure_needs(seen: Cluster) -> SnapshotNeeds:
+        demand = measure_single_demand(request.config, programs.owner, seen.size)
+        return dataclasses.replace(demand, is_only_voter=seen.is_only_voter).snapshot_needs
+
+    earlier = list_local_snapshots(request.path)  # listed first, so that two runs never replace each other's snapshot
+    snapshot = take_verified_snapshot(
+        programs, request.path, request.cluster, room=measure_needs, name_suffix=request.origin.suffix
+    )
+    with lock_backup_directory(request.path):
+        attempts = select_earlier_attempts(snapshot, earlier, read_completions(earlier))
+        replaced = select_replaced_attempts(snapshot, attempts)
+        for attempt in attempts:
+            if attempt in replaced:
+                delete_snapshot(attempt)
+            else:
+                remove_completion(attempt)  # the change was reverted, and is now unfinished again
+    return snapshot, [attempt.path for attempt in replaced]
 
 
 def _expire(request: BackupRequest, newest: Snapshot) -> list[str]:

@@ -4,8 +4,8 @@
 
 """Decide which backups a host deletes, and which it uploads first. This module does no I/O.
 
-A backup has *expired* when it is older than the retention. ``decide`` follows these rules, which
-``tests/unit/simulations/test_retention.py`` checks:
+A backup has *expired* when it is older than the retention. For the snapshot before a version change, that time begins
+when the change is complete. ``decide`` follows these rules, which ``tests/unit/simulations/test_retention.py`` checks:
 
 1. No snapshot is deleted before its time unless the repository holds it: its file is there with its size. No piece of
    the WAL archive is deleted before its time, even if it was uploaded, because each upload replaces the previous
@@ -18,11 +18,12 @@ A backup has *expired* when it is older than the retention. ``decide`` follows t
    holds room that the next backup needs.
 4. A wrong clock shortens nothing that can be restored, because all ages come from ``clock.Clock``.
 5. The forecast is silent only if the schedule keeps running. It uses the same ``Demand``, and counts what rule 1 keeps.
-6. The default schedule never uploads, and deletes only the snapshots that it has taken. Its margin can prevent a
-   snapshot, but never causes a deletion.
+6. The default schedule never uploads, and deletes only the snapshots that it has taken, and those of version changes.
+   Its margin can prevent a snapshot, but never causes a deletion.
 
 While there is room, a member keeps more than rule 1 demands: its share of the snapshots that are due within the
-retention, whatever their age, and the pieces that these snapshots need.
+retention, whatever their age, and the pieces that these snapshots need. That share never keeps the snapshot of a
+version change.
 """
 
 from __future__ import annotations
@@ -30,24 +31,24 @@ from __future__ import annotations
 import dataclasses
 import enum
 import itertools
-import re
 import typing as t
 
 from .._core.backup_config import BackupConfig
 from .._core.backup_space import PIECE_BYTES, UNLIMITED_BYTES, Demand
 from .._core.duration import DAY_SECONDS
 from .._core.lineage import CLOCK_SKEW_SECONDS, History, Trace
+from .._core.unrequested_snapshots import BEFORE, DEFAULT, Completion, Origin
+from .._core.version import Version
 from .clock import Clock
 from .snapshot.files import Snapshot
 from .wal_archive.pieces import Chain, Piece, index_at, pieces_before, pieces_to_replay
 
-DEFAULT_SUFFIX = "-default"  # ends the file names of the default schedule, after the member's name
-_DEFAULT_NAME = re.compile(rf"-\d{{8}}T\d{{6}}Z-[^-/]+{DEFAULT_SUFFIX}(-[0-9a-f]+)?\.db\Z")
+DEFAULT_SUFFIX = Origin(DEFAULT).suffix
 _CHAIN_IDLE_SECONDS = DAY_SECONDS  # a chain without a new piece for this long has ended
 
 
 class Occasion(enum.Enum):
-    """When the rules are applied. Snapshots expire only at a turn, unless their room is needed."""
+    """When the rules are applied. A schedule's snapshots expire only at a turn, unless their room is needed."""
 
     BEFORE_SNAPSHOT = enum.auto()
     AFTER_SNAPSHOT = enum.auto()
@@ -80,6 +81,7 @@ class Situation:
     :ivar sizes: by path, the bytes that the deletion of a snapshot or a piece is expected to free.
     :ivar repository: ``None`` without a repository, or if it cannot be listed.
     :ivar is_deletion_futile: whether a deletion has freed nothing, as on a file system that has snapshots of its own.
+    :ivar completions: by path, the records of the snapshots whose version change is over.
     """
 
     config: BackupConfig
@@ -96,10 +98,16 @@ class Situation:
     sizes: t.Mapping[str, int] = dataclasses.field(default_factory=dict)
     repository: Repository | None = None
     is_deletion_futile: bool = False
+    completions: t.Mapping[str, Completion] = dataclasses.field(default_factory=dict)
+
+    def is_old(self, snapshot: Snapshot) -> bool:
+        """Return whether a snapshot was taken before the retention."""
+        return self.clock.count_age_seconds(snapshot.time) > self.config.keep_seconds
 
     def has_expired(self, snapshot: Snapshot) -> bool:
-        """Return whether a snapshot is older than the retention."""
-        return self.clock.count_age_seconds(snapshot.time) > self.config.keep_seconds
+        """Return whether the retention of a snapshot has ended."""
+        start = find_retention_start(snapshot, self.completions)
+        return start is not None and self.clock.count_age_seconds(start) > self.config.keep_seconds
 
 
 class Action(enum.Enum):
@@ -128,21 +136,24 @@ class Decision:
 def decide(situation: Situation) -> Decision:
     """Return what the host does next with its backups."""
     own_ids = _find_own_ids(situation)
-    own = _select_own(situation, own_ids, situation.snapshots)
+    of_cluster = _select_of_cluster(situation, own_ids, situation.snapshots)
+    own = _select_scheduled(situation, of_cluster)
     protected = select_protected(own, situation.own.cluster_id, situation.clock)
     goals = _list_goals(situation, own)
     is_short = bool(goals) and situation.free_bytes < goals[0]
 
-    surplus = [snapshot for snapshot in own[_count_kept(situation, own) :] if situation.has_expired(snapshot)]
-    # A snapshot that stays only because it is verified must not hold the archive beyond the retention.
-    unheld_paths = {snapshot.path for snapshot in surplus if snapshot in protected}
+    surplus = [snapshot for snapshot in own[_count_kept(situation, own) :] if situation.is_old(snapshot)]
+    # A snapshot that stays only because it is verified, or for a version change, must not hold the archive for longer.
+    unheld_paths = {each.path for each in surplus if each in protected or not situation.has_expired(each)}
     holders = [snapshot for snapshot in situation.snapshots if snapshot.path not in unheld_paths]
     pieces = tuple(piece for chain in situation.chains for piece in _select_unneeded_pieces(situation, chain, holders))
-    snapshots = (
-        *(snapshot for snapshot in surplus if snapshot not in protected),
-        *filter(situation.has_expired, _select_own(situation, own_ids, situation.descriptions)),
-    )
-    snapshots = () if situation.occasion is Occasion.BETWEEN_TURNS else snapshots
+    snapshots = _select_expired_of_version_changes(situation, of_cluster)
+    if situation.occasion is not Occasion.BETWEEN_TURNS:
+        descriptions = _select_of_cluster(situation, own_ids, situation.descriptions)
+        snapshots += (
+            *(each for each in surplus if each.path not in unheld_paths and each not in snapshots),
+            *(each for each in descriptions if situation.is_old(each) and _may_delete(situation, each)),
+        )
     if snapshots or pieces:
         return Decision(Action.EXPIRE, snapshots, pieces, is_short)
     if not is_short:
@@ -158,7 +169,56 @@ def decide(situation: Situation) -> Decision:
 
 def is_from_default_schedule(snapshot: Snapshot) -> bool:
     """Return whether the default schedule has taken a snapshot."""
-    return bool(_DEFAULT_NAME.search(snapshot.path))
+    return Origin.parse(snapshot.path).kind == DEFAULT
+
+
+def find_retention_start(snapshot: Snapshot, completions: t.Mapping[str, Completion]) -> float | None:
+    """Return the timestamp from which the retention of a snapshot runs, or ``None`` if it has not begun."""
+    if Origin.parse(snapshot.path).kind != BEFORE:
+        return snapshot.time
+    return completions[snapshot.path].time if snapshot.path in completions else None
+
+
+def find_minor_version(snapshot: Snapshot) -> str:
+    """Return the minor version that has written a snapshot, or an empty string if it is unknown."""
+    version = Version.parse_or_none(snapshot.version)
+    return version.line if version else ""
+
+
+def is_attempt(snapshot: Snapshot, completions: t.Mapping[str, Completion]) -> bool:
+    """Return whether a snapshot precedes a version change that is unfinished or was reverted."""
+    completion = completions.get(snapshot.path)
+    has_succeeded = completion is not None and completion.minor_version != find_minor_version(snapshot)
+    return Origin.parse(snapshot.path).kind == BEFORE and not has_succeeded
+
+
+def select_earlier_attempts(
+    newest: Snapshot, earlier: t.Iterable[Snapshot], completions: t.Mapping[str, Completion]
+) -> list[Snapshot]:
+    """Return the snapshots that the same cluster has taken before other attempts at the same step as ``newest``."""
+
+    def identify_step(snapshot: Snapshot) -> tuple[object, ...]:
+        return snapshot.cluster_id, snapshot.cluster, find_minor_version(snapshot), Origin.parse(snapshot.path)
+
+    return [
+        snapshot
+        for snapshot in earlier
+        if snapshot.path != newest.path and identify_step(snapshot) == identify_step(newest)
+        if is_attempt(snapshot, completions)
+    ]
+
+
+def select_replaced_attempts(newest: Snapshot, attempts: t.Sequence[Snapshot]) -> list[Snapshot]:
+    """Return the snapshots of earlier attempts that ``newest`` makes unnecessary.
+
+    An unverified snapshot may be unusable, so the verified snapshots stay with it, or else the snapshot from before the
+    first attempt. The other snapshots go, or a host that can never verify a snapshot would keep a copy of each attempt.
+    """
+    if newest.proven:
+        return list(attempts)
+    ordered = sorted(attempts, key=lambda snapshot: (snapshot.revision, snapshot.time))
+    unverified = [snapshot for snapshot in ordered if not snapshot.proven]
+    return unverified if len(unverified) < len(ordered) else unverified[1:]
 
 
 def select_protected(newest_first: t.Sequence[Snapshot], cluster_id: str, clock: Clock) -> list[Snapshot]:
@@ -193,7 +253,8 @@ def minimum_to_keep(newest_first: t.Sequence[float], keep: float, now: float, le
 
 def list_expired(situation: Situation) -> list[Snapshot]:
     """Return the expired snapshots that the schedule deletes, now or after later snapshots."""
-    return list(filter(situation.has_expired, _select_own(situation, _find_own_ids(situation), situation.snapshots)))
+    of_cluster = _select_of_cluster(situation, _find_own_ids(situation), situation.snapshots)
+    return [snapshot for snapshot in of_cluster if _may_delete(situation, snapshot) and situation.has_expired(snapshot)]
 
 
 def _find_own_ids(situation: Situation) -> set[str]:
@@ -209,23 +270,41 @@ def _count_kept(situation: Situation, newest_first: t.Sequence[Snapshot]) -> int
     return minimum_to_keep(times, situation.config.keep_seconds, clock.now, share)
 
 
-def _select_own(situation: Situation, own_ids: t.Container[str], snapshots: t.Iterable[Snapshot]) -> list[Snapshot]:
-    """Return the snapshots that the schedule may ever delete, newest first, including those from before a rename.
+def _may_delete(situation: Situation, snapshot: Snapshot) -> bool:
+    """Return whether the schedule may ever delete a snapshot of its cluster."""
+    return bool(Origin.parse(snapshot.path).kind) or not situation.config.is_default
 
-    Another cluster name is still in use if it has an unexpired snapshot. It belongs to a cluster that was cloned with
-    its IDs.
+
+def _select_scheduled(situation: Situation, of_cluster: t.Iterable[Snapshot]) -> list[Snapshot]:
+    """Return the snapshots that count as the schedule's. Only the default schedule leaves some out."""
+    return [each for each in of_cluster if is_from_default_schedule(each) or not situation.config.is_default]
+
+
+def _select_expired_of_version_changes(situation: Situation, of_cluster: t.Sequence[Snapshot]) -> tuple[Snapshot, ...]:
+    """Return the expired snapshots of version changes, except for the snapshots that stay at any age."""
+    expired = [each for each in of_cluster if Origin.parse(each.path).target and situation.has_expired(each)]
+    protected = select_protected(of_cluster, situation.own.cluster_id, situation.clock) if expired else []
+    return tuple(snapshot for snapshot in expired if snapshot not in protected)
+
+
+def _select_of_cluster(
+    situation: Situation, own_ids: t.Container[str], snapshots: t.Iterable[Snapshot]
+) -> list[Snapshot]:
+    """Return the cluster's snapshots, newest first, including those from before a rename.
+
+    Another cluster name is still in use if it has a snapshot within the retention. It belongs to a cluster that was
+    cloned with its IDs.
     """
     used_names = {
         snapshot.cluster
         for snapshot in situation.snapshots
         if snapshot.cluster != situation.config.cluster and snapshot.trace.cluster_id in own_ids
-        if not situation.has_expired(snapshot)
+        if not situation.is_old(snapshot)
     }
     own = (
         snapshot
         for snapshot in snapshots
         if next(iter(snapshot.ids), "") in own_ids and snapshot.cluster not in used_names
-        if is_from_default_schedule(snapshot) or not situation.config.is_default
     )
     return sorted(own, key=lambda snapshot: situation.clock.count_age_seconds(snapshot.time))
 

@@ -17,6 +17,7 @@ import typing as t
 
 from .backup_config import BackupConfig
 from .settings.envfile import parse
+from .unrequested_snapshots import UnrequestedSnapshot
 
 MASK = "********"
 REPOSITORY = "RESTIC_REPOSITORY"
@@ -95,6 +96,8 @@ class BackupUsage:
     :ivar other_snapshot_bytes: the snapshots of other clusters, which the cluster's schedule never deletes.
     :ivar members: the members that have taken the cluster's snapshots. Several members may share the directory.
     :ivar snapshots: the cluster's snapshots, newest first.
+    :ivar other_snapshot_count: the number of the snapshots of other clusters.
+    :ivar unrequested: the snapshots of all clusters that nobody has asked for.
     """
 
     snapshot_bytes: int = 0
@@ -102,6 +105,8 @@ class BackupUsage:
     members: t.Tuple[str, ...] = ()
     archive: ArchiveUsage = dataclasses.field(default_factory=ArchiveUsage)
     snapshots: t.Tuple[KeptSnapshot, ...] = ()
+    other_snapshot_count: int = 0
+    unrequested: t.Tuple[UnrequestedSnapshot, ...] = ()
 
     @property
     def total_bytes(self) -> int:

@@ -14,6 +14,7 @@ import typing as t
 from .._backup.clock import Clock, Reading
 from .._backup.installed_schedule import InstalledSchedule
 from .._backup.retention import Occasion, Situation, list_expired
+from .._backup.snapshot.completion import read_completions
 from .._backup.snapshot.directory import verify_directory
 from .._backup.snapshot.files import list_local_snapshots
 from .._core.backup_config import BackupConfig
@@ -69,4 +70,5 @@ def _count_expiring_snapshots(desired: DesiredSchedule, cluster_id: str) -> int:
     if newest is None:
         return 0
     config, clock = BackupConfig(newest.cluster, keep_seconds=desired.keep_seconds), Clock.begin(Reading(time.time()))
-    return len(list_expired(Situation(config, Occasion.AFTER_SNAPSHOT, clock, newest.trace, snapshots)))
+    situation = Situation(config, Occasion.AFTER_SNAPSHOT, clock, newest.trace, snapshots)
+    return len(list_expired(dataclasses.replace(situation, completions=read_completions(snapshots))))

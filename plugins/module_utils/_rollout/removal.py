@@ -11,10 +11,12 @@ import os
 import typing as t
 
 from .._backup.schedule import Schedule
+from .._backup.unrequested import UnrequestedSnapshots
 from .._core.errors import Refused
-from .._core.model import ObservedData, RunCommand
+from .._core.model import ObservedData, RunCommand, dataclass_from_mapping, decode
+from .._core.unrequested_snapshots import SnapshotOwner
 from .._data_directory import datadir
-from .._instance.instance import Instance, decommission, find_data_directories
+from .._instance.instance import Instance, decommission, find_data_directories, stop
 from .._machine.mounts import is_below
 from .._machine.service_user import Owner
 from .context import Context, UpdateResult
@@ -25,6 +27,8 @@ class RemovalRequest:
     """The options of the module ``server`` for ``state=absent``.
 
     ``member_id``, ``last_index`` and ``unused`` describe the data as the plan has seen it.
+
+    :ivar snapshots: the snapshots to delete with the data. Only the plan that destroys a cluster names any.
     """
 
     member_id: str = ""
@@ -32,6 +36,17 @@ class RemovalRequest:
     unused: bool = False
     keep_certificates: bool = False
     delete_data: bool = False
+    snapshots: UnrequestedSnapshots | None = None
+
+    @classmethod
+    def from_options(cls, options: t.Mapping[str, t.Any]) -> RemovalRequest:
+        """Build a request from the options of the module ``server``."""
+        planned = options["internal"].get("snapshots")
+        if not planned:
+            return dataclass_from_mapping(cls, options)
+        directory = os.path.expanduser(os.path.expandvars(planned["directory"]))  # like an option of the type ``path``
+        owners = [decode(SnapshotOwner, owner) for owner in planned["owners"]]
+        return dataclass_from_mapping(cls, options, snapshots=UnrequestedSnapshots(directory, owners, options["owner"]))
 
 
 def remove_server(
@@ -55,7 +70,13 @@ def remove_server(
     directories = _directories_to_remove(data, instance.data_dir)
     if written is not None:
         _check_directory_owners(directories, instance.data_dir, context.owner)
+    if request.snapshots is not None:
+        request.snapshots.verify_change_is_possible()
     actions = Schedule(instance.service, instance.config_dir, run).remove(check_mode=check_mode)
+    if request.snapshots is not None:
+        # The snapshots go before the data, which tells a repeated run whose snapshots they are.
+        actions += [] if check_mode else stop(context.service, check_mode=False)
+        actions += request.snapshots.delete_all(check_mode=check_mode)
     actions += decommission(
         context.service,
         context.files,

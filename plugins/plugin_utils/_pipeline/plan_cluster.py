@@ -81,7 +81,7 @@ from .gather_clusters import (
     raise_if_invalid,
     read_spec,
 )
-from .inputs.backup_directory import with_own_backup_directory
+from .inputs.backup_directory import note_remaining_copies, with_own_backup_directory
 from .inputs.consents import refuse_disputed_consents, without_objected_permissions
 from .inputs.plan_options import plan_options
 from .lost_clusters import update_record, with_record
@@ -291,6 +291,7 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     if cluster.operation == BACKUP and not run.check_mode:
         claim_snapshot_directory(cluster_values(specs).backup_fetch_dir, cluster.owner)
     notes = [*cluster_plan.warnings, *list_client_notes(cluster, cluster_plan, running, run.variables)]
+    notes += note_remaining_copies(cluster)
     cluster = cluster._replace(specs=specs)
     hosts = [build_host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
     hosts = list(map(without_users_and_schedule, hosts))

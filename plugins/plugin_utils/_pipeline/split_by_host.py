@@ -37,6 +37,7 @@ from .._planner.plan import (
     DESTROY,
     RESTORE,
     RESTORE_KEYS,
+    RETENTION,
     SWITCHOVER,
     AbsentHost,
     HostPlan,
@@ -203,7 +204,7 @@ def build_host_plan(
             "cluster_id": cluster_plan.cluster_id,
             **({"fence_record": encode(cluster_plan.fence_record)} if cluster_plan.fence_record else {}),
             "keep_certificates": runs_proxy
-            or any(own.step.action not in ("remove", DESTROY, CERTIFY) for own in steps if own is not None),
+            or any(own.step.action not in ("remove", DESTROY, CERTIFY, RETENTION) for own in steps if own is not None),
         },
         member={
             **_tls_options_until_restart(desired, observed),

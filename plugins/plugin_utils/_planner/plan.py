@@ -31,6 +31,7 @@ from .step_options import (
     ProvideOptions,
     RestoreKeysOptions,
     RestoreOptions,
+    RetentionOptions,
     StartAfterReconnecting,
     StartWithoutWaiting,
     StepOptions,
@@ -50,10 +51,12 @@ USAGE = "usage"
 RESTORE_KEYS = "restore-keys"  # a restore of some keys only, for which no server stops
 SWITCHOVER = "switchover"
 FAILOVER = "failover"  # a restore in the surviving data center
+RETENTION = "retention"  # only the action of a step
 
 # The actions that are not listed have no options.
 _OPTION_TYPES: dict[str, type | tuple[type, ...]] = {
     BACKUP: BackupOptions,
+    RETENTION: RetentionOptions,
     "provide": ProvideOptions,
     "prepare": PrepareOptions,
     RESTORE: RestoreOptions,
@@ -179,6 +182,7 @@ class PlanOptions:
     :ivar fencing: whether the members use fencing. With ``None``, they do if they have a data center.
     :ivar fences_on_proof: whether fencing is not strict, and so restricts no change.
     :ivar backup_dirs: the directory for snapshots, by host.
+    :ivar backup_keeps: the value of etcd_backup_keep, by host.
     :ivar lost_cluster: a clause that says how the controller knows that the cluster has had data; otherwise empty.
     :ivar start_empty: the names of the lost clusters that an empty cluster may replace.
     :ivar destroy: the names of the clusters to destroy.
@@ -215,6 +219,7 @@ class PlanOptions:
     fencing: bool | None = None
     fences_on_proof: bool = False
     backup_dirs: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    backup_keeps: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     lost_cluster: str = ""
     start_empty: tuple[str, ...] = ()
     destroy: tuple[str, ...] = ()
@@ -242,6 +247,7 @@ class Step:
     * ``stop``: stop the server, and change nothing else.
     * ``certify``: install certificates.
     * ``backup``: take a snapshot.
+    * ``retention``: delete snapshots that nobody has asked for, or begin their retention.
     * ``defragment``: release the free space in the database.
     * ``usage``: report which keys fill the database.
     * ``restore-keys``: write keys from a snapshot.

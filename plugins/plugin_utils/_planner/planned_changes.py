@@ -73,6 +73,7 @@ CODES = {
     "dns-resolver": "A host's resolver settings change.",
     # Operations
     "snapshot": "A snapshot is taken.",
+    "snapshot-retention": "A snapshot that nobody has asked for is deleted, or its retention runs.",
     "defragment": "A member is defragmented.",
     "data-restore": "A member's data is replaced by a backup.",
     "keys-restore": "Keys are written from a backup.",

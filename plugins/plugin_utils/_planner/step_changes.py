@@ -13,7 +13,18 @@ from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.model import Desired, ObservedHost
 from .differences import PEER_URLS
-from .plan import BACKUP, CERTIFY, DEFRAGMENT, RESTORE, RESTORE_KEYS, SWITCHOVER, Plan, Step, find_restart_changes
+from .plan import (
+    BACKUP,
+    CERTIFY,
+    DEFRAGMENT,
+    RESTORE,
+    RESTORE_KEYS,
+    RETENTION,
+    SWITCHOVER,
+    Plan,
+    Step,
+    find_restart_changes,
+)
 from .planned_changes import PlannedChange
 from .step_options import DefragmentOptions, DestroyOptions, StartAfterReconnecting
 
@@ -23,6 +34,7 @@ _ACTION_CODES = {
     "sync_files": "server-files",
     CERTIFY: "certificates",
     BACKUP: "snapshot",
+    RETENTION: "snapshot-retention",
     DEFRAGMENT: "defragment",
     RESTORE: "data-restore",
     RESTORE_KEYS: "keys-restore",
@@ -90,4 +102,8 @@ def _syncs_files(step: Step, observed: ObservedHost) -> bool:
 
 def _warn_of(step: Step) -> str:
     deletes = isinstance(step.options, DestroyOptions) and step.options.delete_data
-    return "The members' data is deleted instead of moved aside. Only a backup can bring it back." if deletes else ""
+    warning = (
+        "The members' data is deleted instead of moved aside, and so are the snapshots of the default schedule and of "
+        "version changes. Only another backup can bring the data back."
+    )
+    return warning if deletes else ""

@@ -11,6 +11,7 @@ import typing as t
 
 from ...module_utils._core.left_behind_members import LeftBehindMember, Succession
 from ...module_utils._core.lineage import Restore, WantedCluster
+from ...module_utils._core.unrequested_snapshots import Origin, SnapshotOwner
 
 # --- Where a step finds a snapshot ---
 
@@ -68,9 +69,21 @@ class BackupOptions:
     """Take a snapshot.
 
     :ivar destination: only needed in a plan of another kind than ``backup``, whose ``HostPlan.operation`` is empty.
+    :ivar origin: the step of a version change for which the snapshot is taken; empty if a user asks for it.
     """
 
     destination: BackupDestination | None = None
+    origin: Origin = dataclasses.field(default_factory=Origin)
+
+
+@dataclasses.dataclass(frozen=True)
+class RetentionOptions:
+    """Delete snapshots that nobody has asked for, or begin their retention. See the module ``snapshot_retention``."""
+
+    place: BackupDestination
+    owners: tuple[SnapshotOwner, ...]
+    delete: tuple[str, ...] = ()
+    completed_version: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -213,9 +226,14 @@ class StopOptions:
 
 @dataclasses.dataclass(frozen=True)
 class DestroyOptions:
-    """Remove the server and the proxy. The data is moved aside, unless ``delete_data`` is set."""
+    """Remove the server and the proxy. The data is moved aside, unless ``delete_data`` is set.
+
+    :ivar snapshot_owners: the clusters whose unrequested snapshots are deleted from ``backup_dir``.
+    """
 
     delete_data: bool = False
+    backup_dir: str = ""
+    snapshot_owners: tuple[SnapshotOwner, ...] = ()
 
 
 # --- The start of a cluster whose members have new addresses ---
@@ -239,6 +257,7 @@ class StartAfterReconnecting:
 # The steps that run one operation, and neither change the membership nor start a server afterwards.
 OperationOptions = t.Union[
     BackupOptions,
+    RetentionOptions,
     ProvideOptions,
     PrepareOptions,
     VerifyOptions,

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .plan import BACKUP, CERTIFY, DEFRAGMENT, DESTROY, RESTORE, RESTORE_KEYS, SWITCHOVER, USAGE, Step
+from .plan import BACKUP, CERTIFY, DEFRAGMENT, DESTROY, RESTORE, RESTORE_KEYS, RETENTION, SWITCHOVER, USAGE, Step
 from .step_options import ProvideOptions
 
 _MAX_NAMED_HOSTS = 5
@@ -22,6 +22,7 @@ _PHRASES = {
     "stop": "stop {}",
     CERTIFY: "install certificates on {}",
     BACKUP: "take a snapshot on {}",
+    RETENTION: "apply the retention of snapshots on {}",
     DEFRAGMENT: "defragment {}",
     USAGE: "measure the keys on {}",
     RESTORE_KEYS: "restore keys through {}",

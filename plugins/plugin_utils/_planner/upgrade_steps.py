@@ -6,7 +6,8 @@
 
 A run takes one step, observes all members again, and plans the rest. The plans of later steps are forecasts: they show
 what is going to happen, and allow the run to refuse it before the first step. Each step that changes the minor version
-begins with a snapshot, and so does an upgrade or a downgrade with only one step.
+begins with a snapshot, and so does an upgrade or a downgrade with only one step. The retention of these snapshots
+begins at the end of the last step.
 """
 
 from __future__ import annotations
@@ -25,6 +26,7 @@ from ...module_utils._core.model import (
     Status,
     Versions,
 )
+from ...module_utils._core.unrequested_snapshots import BEFORE, Origin
 from ...module_utils._core.version import Version
 from .._desired.finding_note import FindingNote
 from .._desired.releases.etcd_releases import RECOMMENDED_RELEASES, describe_serious_bugs, list_serious_bugs
@@ -34,7 +36,12 @@ from .member_options import format_remove_option
 from .plan import BACKUP, CONVERGE, AbsentHost, Plan, PlanOptions, RemovalTargets, Turn, classify_host
 from .planner import plan
 from .refusals import PlanRefused, make_refusal, refusal_headline
-from .snapshots.backup import make_final_backup_turn
+from .snapshots.backup import can_take_snapshot, make_final_backup_turn
+from .snapshots.version_snapshots import (
+    append_retention_turn,
+    find_host_of_last_attempt,
+    list_turns_for_replaced_attempts,
+)
 from .step_options import BackupDestination, BackupOptions
 from .upgrades.version_checks import begins_minor_change
 from .upgrades.versions import VERSION_FLOORS
@@ -82,6 +89,7 @@ def plan_upgrade_steps(
     if len(steps) == 1:
         only = plan(steps[0], observed, absent, options, rename)
         last = _prepend_backup(only, steps[0], observed, absent, options)
+        last = _append_retention(last, steps[0], observed, options)
         if not options.again:
             return _with_known_bugs(last, steps, observed)
         is_last_step = _begins_minor_change(only, steps[0], observed, options)
@@ -102,7 +110,10 @@ def plan_upgrade_steps(
             proxies = proxies or step_plan.proxies
             if number + 1 < len(steps):
                 step_plan = dataclasses.replace(step_plan, turns=tuple(filter(_changes_servers, step_plan.turns)))
-            plans.append(_prepend_backup(step_plan, members, now, present, allowed))
+            step_plan = _prepend_backup(step_plan, members, now, present, allowed)
+            if number + 1 == len(steps):
+                step_plan = _append_retention(step_plan, members, now, allowed, plans)
+            plans.append(step_plan)
         except PlanRefused as refused:
             refusals.update(dict.fromkeys(refused.refusals))
         now = _forecast_observations([desired for desired in staying if desired.host not in proxies], now)
@@ -203,15 +214,59 @@ def _prepend_backup(
     taken = plan(desired_hosts, observed, (), dataclasses.replace(options, operation=BACKUP)).turns[0].steps[0]
     if classify_host(observed[taken.host]) == "unmanaged":
         raise PlanRefused(headline, (make_refusal("version-change-needs-snapshot/unmanaged", options.cluster),))
-    writer = next(desired for desired in desired_hosts if desired.host == taken.host)
-    directory = options.backup_dirs.get(writer.host, "")
-    backup = BackupOptions(BackupDestination(directory, writer.config_dir, options.cluster))
+    view = _view_remaining_members(step_plan, desired_hosts, observed, options)
+    origin = Origin(BEFORE, _find_target(step_plan, desired_hosts, observed))
+    previous_host = find_host_of_last_attempt(view, origin)
+    host = previous_host if can_take_snapshot(view, previous_host) else taken.host
+    writer = next(desired for desired in desired_hosts if desired.host == host)
+    destination = BackupDestination(options.backup_dirs.get(host, ""), writer.config_dir, options.cluster)
     reason = "the minor version changes; etcd_skip_version_snapshot skips this turn"
-    turn = Turn((dataclasses.replace(taken, options=backup),), reason)
-    turns = (turn, *step_plan.turns)
-    if _needs_final_backup(step_plan, writer, observed[writer.host]):
-        turns += (make_final_backup_turn(writer, backup),)
+    turn = Turn((dataclasses.replace(taken, host=host, options=BackupOptions(destination, origin)),), reason)
+    turns = (turn, *list_turns_for_replaced_attempts(view), *step_plan.turns)
+    if _needs_final_backup(step_plan, writer, observed[host]):
+        turns += (make_final_backup_turn(writer, destination),)
     return dataclasses.replace(step_plan, turns=turns)
+
+
+def _find_target(step_plan: Plan, desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost]) -> str:
+    """Return the minor version to which a plan changes members, given that it begins such a change."""
+    started_hosts = _list_started_hosts(step_plan)
+    return next(
+        Version.parse(desired.version).line
+        for desired in desired_hosts
+        if desired.host in started_hosts and (present := observed[desired.host].version)
+        if present.line != Version.parse(desired.version).line
+    )
+
+
+def _append_retention(
+    last_plan: Plan,
+    desired_hosts: t.Sequence[Desired],
+    observed: t.Mapping[str, ObservedHost],
+    options: PlanOptions,
+    earlier_plans: t.Sequence[Plan] = (),
+) -> Plan:
+    """Return the plan with its turn for the snapshots of version changes. Without a quorum, all snapshots stay."""
+    if options.operation != CONVERGE or last_plan.kind not in (CONVERGE, "nothing"):
+        return last_plan
+    view = _view_remaining_members(last_plan, desired_hosts, observed, options)
+    return append_retention_turn(view, last_plan, earlier_plans) if view.members else last_plan
+
+
+def _view_remaining_members(
+    step_plan: Plan, desired_hosts: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost], options: PlanOptions
+) -> ClusterView:
+    """Return a view of the cluster that a plan was made for, without the hosts that have no member afterwards."""
+    without_member = {*step_plan.proxies, *step_plan.targets.hosts}
+    return ClusterView(
+        tuple(desired for desired in desired_hosts if desired.host not in without_member),
+        observed,
+        (),
+        options,
+        cluster_id=step_plan.cluster_id,
+        members=listed_members(observed.values(), with_quorum=True),
+        targets=step_plan.targets,
+    )
 
 
 def _needs_final_backup(step_plan: Plan, writer: Desired, observed: ObservedHost) -> bool:

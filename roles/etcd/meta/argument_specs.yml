@@ -616,7 +616,7 @@ argument_specs:
       etcd_skip_version_snapshot:
         description:
           - Whether a change of etcd's minor version begins without a snapshot. Otherwise, the run first writes a
-            snapshot to O(etcd_backup_dir).
+            snapshot to O(etcd_backup_dir), which expires O(etcd_backup_keep) after the change is complete.
         type: bool
         default: false
         version_added: 2.0.0
@@ -651,7 +651,9 @@ argument_specs:
         elements: str
         default: []
       etcd_destroy_data:
-        description: Whether the data of destroyed clusters is deleted instead of moved aside.
+        description:
+          - Whether the data of destroyed clusters is deleted instead of moved aside, together with their snapshots of
+            the default schedule and of version changes on the hosts.
         type: bool
         default: false
       etcd_backup_every:
@@ -659,8 +661,8 @@ argument_specs:
           - The interval between scheduled snapshots of the cluster, such as V(15m), V(1h) or V(1d). The healthy members
             take the snapshots in rotation, and each member stores them on its own disk.
           - By default, the cluster takes one snapshot a day, without a WAL archive. This default schedule never uploads
-            to O(etcd_backup_restic), and expires only its own snapshots. It does not apply to a Procfile, or to a host
-            with another tool's backups.
+            to O(etcd_backup_restic), and expires only its own snapshots and those of version changes. It does not apply
+            to a Procfile, or to a host with another tool's backups.
           - If it is V(off) or an empty string, no snapshots are scheduled.
         type: str
       etcd_backup_log_every:
@@ -956,7 +958,7 @@ argument_specs:
     short_description: Destroy etcd clusters
     description:
       - Permanently removes the clusters in O(etcd_destroy). The servers and their files are removed, and their data is
-        moved aside or deleted. Backups and installed releases are kept.
+        moved aside or deleted. Installed releases and the backups that you have asked for are kept.
     author:
       - the quorum.etcd authors
     options: *options

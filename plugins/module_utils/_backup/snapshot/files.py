@@ -20,10 +20,12 @@ from ..._core.errors import QuorumError
 from ..._core.identity import Identity, peer_addresses
 from ..._core.lineage import Trace
 from ..._core.settings.data_directories import DataDirectories
-from ..._machine.files import list_directory, move_atomically, write_atomically
+from ..._machine.files import list_directory, move_atomically, remove_file, write_atomically
 from ..._machine.owner_files import open_file, read_file
+from .pacing import remove_in_steps
 
 PARTIAL = ".partial-"
+COMPLETION_SUFFIX = ".completed"  # follows the name of a snapshot, see ``completion``
 CHECKSUM_SIZE = 32  # bytes at the end of a snapshot: the SHA-256 of the rest
 _BLOCK_BYTES = 1 << 20
 _RESERVE_BYTES = 128 << 20  # a member on the same disk preallocates two WAL files
@@ -143,17 +145,17 @@ def list_local_snapshots(directory: str, cluster: str = "") -> tuple[Snapshot, .
     """
     return tuple(
         snapshot
-        for snapshot in _read_descriptions(directory)
+        for snapshot in read_descriptions(directory)
         if _is_whole(snapshot) and cluster in ("", snapshot.cluster)
     )
 
 
 def list_deleted_snapshots(directory: str) -> tuple[Snapshot, ...]:
     """List the snapshots of which only the description is left, newest first."""
-    return tuple(each for each in _read_descriptions(directory) if each.cluster_id and not os.path.lexists(each.path))
+    return tuple(each for each in read_descriptions(directory) if each.cluster_id and not os.path.lexists(each.path))
 
 
-def _read_descriptions(directory: str) -> list[Snapshot]:
+def read_descriptions(directory: str) -> list[Snapshot]:
     """Return the valid descriptions in a directory, newest first."""
     described = []
     for name in list_directory(directory):
@@ -188,6 +190,13 @@ def move_snapshot_into(snapshot: Snapshot, directory: str) -> Snapshot:
     os.chmod(snapshot.path, 0o600)
     move_atomically(snapshot.path, target_path)
     return Snapshot(**json.loads(text))
+
+
+def delete_snapshot(snapshot: Snapshot) -> None:
+    """Delete the files of a snapshot that exist. The description goes last, because it identifies the other files."""
+    remove_in_steps(snapshot.path)
+    remove_file(snapshot.path + COMPLETION_SUFFIX)
+    remove_file(f"{snapshot.path}.json")
 
 
 def safe_file_name(name: str) -> str:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measure the free space that scheduled backups need, and that they must leave for the members on their host."""
+"""Measure the free space that automatic backups need, and that they must leave for the members on their host."""
 
 from __future__ import annotations
 
@@ -64,6 +64,12 @@ def measure_demand(config: BackupConfig, turn: LastTurn) -> Demand:
         surplus_bytes=count_wal_surplus_bytes(storage, device),
         margin_bytes=count_margin_bytes(shutil.disk_usage(directory).total) if config.is_default else 0,
     )
+
+
+def measure_single_demand(config: BackupConfig, owner: Ids | None, database_bytes: int) -> Demand:
+    """Return the demand of a single snapshot that leaves the members their space, but no room for a restore."""
+    demand = Demand(database_bytes, measure_reserve(config, config.directory, database_bytes))
+    return adapt_to_test_restore(config, demand, owner)
 
 
 def adapt_to_test_restore(config: BackupConfig, demand: Demand, owner: Ids | None) -> Demand:

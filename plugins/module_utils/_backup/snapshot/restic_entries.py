@@ -21,7 +21,7 @@ SNAPSHOT_TAG, LOG_TAG, PROBE_TAG = "quorum.etcd", "quorum.etcd.log", "quorum.etc
 SHORT_ID_LENGTH = 8
 _MAX_NAMED_ENTRIES = 20
 _STAMP = re.compile(r"-(\d{8}T\d{6}Z)-")
-_MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+)\.db$")
+_MEMBER = re.compile(r"-\d{8}T\d{6}Z-(.+?)(?:-(?:before|after)-\d+\.\d+)?\.db$")
 _CLUSTER_TAG_PREFIX = "cluster="  # one tag for each ID of the cluster; entries of early releases have no such tag
 _BRANCH_TAG_PREFIX = "branch="
 # Numbers are stored with an entry as an exclude pattern with this prefix, which matches no file and which `restic

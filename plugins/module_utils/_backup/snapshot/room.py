@@ -24,10 +24,10 @@ from ..._machine.mounts import unmounted_parent
 from ..disk_usage import FreedSpace, measure_archive, measure_file
 from ..retention import Action, Decision, Occasion, Repository, Situation, count_share, decide
 from ..wal_archive.pieces import Chain, Piece, chains_before_rename, list_chains, read_applied_index, replaced_pieces
+from .completion import list_timestamps, read_completions
 from .directory import DirectoryBusy, is_safe, lock_backup_directory
 from .enforcement import apply_rules
-from .files import Snapshot, SnapshotError, list_deleted_snapshots, list_local_snapshots
-from .pacing import remove_in_steps
+from .files import Snapshot, SnapshotError, delete_snapshot, list_deleted_snapshots, list_local_snapshots
 from .reserve import adapt_to_test_restore, is_on_same_file_system, measure_demand
 from .restic import Restic
 from .restic_program import is_repository_configured
@@ -93,12 +93,10 @@ def expire_snapshots(config: BackupConfig, newest: Snapshot, voter_count: int = 
     :param config: without an interval for a backup on request.
     """
     snapshots, descriptions = list_local_snapshots(config.directory), list_deleted_snapshots(config.directory)
-    clock = update_clock(config, [snapshot.time for snapshot in snapshots])
-    decision = decide(
-        Situation(
-            config, Occasion.AFTER_SNAPSHOT, clock, newest.trace, snapshots, descriptions, voter_count=voter_count
-        )
-    )
+    completions = read_completions(snapshots)
+    clock = update_clock(config, list_timestamps(snapshots, completions))
+    situation = Situation(config, Occasion.AFTER_SNAPSHOT, clock, newest.trace, snapshots, descriptions)
+    decision = decide(dataclasses.replace(situation, voter_count=voter_count, completions=completions))
     _delete_files(decision)
     return [snapshot.path for snapshot in decision.snapshots if snapshot not in descriptions]
 
@@ -112,6 +110,7 @@ def _observe(config: BackupConfig, occasion: Occasion, own: Trace, turn: LastTur
     """List the directory of a schedule. Only a schedule with a WAL archive ever deletes pieces."""
     directory = config.directory
     snapshots = list_local_snapshots(directory)
+    completions = read_completions(snapshots)
     chains: tuple[Chain, ...] = ()
     if config.log_every_seconds:
         chains = list_chains(directory, config.cluster)
@@ -122,7 +121,7 @@ def _observe(config: BackupConfig, occasion: Occasion, own: Trace, turn: LastTur
     return Situation(
         config,
         occasion,
-        update_clock(config, [snapshot.time for snapshot in snapshots]),
+        update_clock(config, list_timestamps(snapshots, completions)),
         own,
         snapshots,
         list_deleted_snapshots(directory),
@@ -135,6 +134,7 @@ def _observe(config: BackupConfig, occasion: Occasion, own: Trace, turn: LastTur
         turn.voter_count,
         free_bytes=shutil.disk_usage(directory).free,
         repository=_describe_repository(config),
+        completions=completions,
     )
 
 
@@ -232,8 +232,7 @@ def prune_repository(config: BackupConfig, repository: Restic, newest: Snapshot)
 def _delete_files(decision: Decision) -> None:
     """Delete the files of a decision. Another process may have deleted them already."""
     for snapshot in decision.snapshots:
-        remove_in_steps(snapshot.path)
-        remove_file(f"{snapshot.path}.json")
+        delete_snapshot(snapshot)
     _remove_pieces(decision.pieces)
 
 

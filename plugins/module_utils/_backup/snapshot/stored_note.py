@@ -134,6 +134,14 @@ def read_clock(config: BackupConfig, snapshot_times: t.Sequence[float] = ()) -> 
     return clock.advance(reading, config.every_seconds or DAY_SECONDS)
 
 
+def is_clock_recorded_since_boot(config: BackupConfig) -> bool:
+    """Return whether ``read_clock`` can measure all the time since the record of the clock was stored."""
+    with contextlib.suppress(KeyError, ValueError, TypeError):
+        recorded = decode(Clock, json.loads(read_text(_hidden_path(schedule_note_path(config), "clock"))))
+        return recorded.boot_id == boot_id()
+    return False
+
+
 def update_clock(config: BackupConfig, snapshot_times: t.Sequence[float]) -> Clock:
     """Store and return the result of ``read_clock``."""
     clock = read_clock(config, snapshot_times).pin(snapshot_times)

@@ -9,11 +9,13 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ....module_utils._backup.snapshot.files import list_local_snapshots
 from ....module_utils._core.branches import COPY
+from ..._ansible.inventory_dir import existing_path
 from ..._controller_state.identification import identify_cluster
 from ..._controller_state.ownership import find_cluster_directory, snapshot_copy_directory, with_recorded_ids
 from ..._desired.spec_fields import cluster_values
-from ..._planner.plan import BACKUP, RESTORE
+from ..._planner.plan import BACKUP, DESTROY, RESTORE
 from ..split_by_host import Cluster
 
 
@@ -42,3 +44,13 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
     for directory in directories:
         owner = with_recorded_ids(owner, directory)
     return cluster._replace(specs=specs, owner=owner, copy_directories=tuple(directories))
+
+
+def note_remaining_copies(cluster: Cluster) -> list[str]:
+    """Return a list with a note if the run destroys a cluster that has copies of snapshots on the controller."""
+    common = cluster_values(cluster.specs)
+    if cluster.operation != DESTROY or cluster.name not in common.destroy or not common.backup_fetch_dir:
+        return []
+    authorities = find_cluster_directory(common.tls_dir, cluster.owner, asks=False)[0]
+    directory = existing_path(snapshot_copy_directory(common.backup_fetch_dir, cluster.owner, authorities, reads=True))
+    return [f"the snapshots in {directory} on the controller remain"] if list_local_snapshots(directory) else []

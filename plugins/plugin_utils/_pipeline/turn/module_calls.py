@@ -31,6 +31,7 @@ from ..._planner.step_options import (
     ProvideOptions,
     RestoreKeysOptions,
     RestoreOptions,
+    RetentionOptions,
     SnapshotOnController,
     SnapshotOnHost,
     StartAfterReconnecting,
@@ -217,6 +218,8 @@ def _generate_operation_calls(plan: HostPlan, options: OperationOptions) -> Call
     """Yield the calls for a step that starts no server, such as a backup or a stage of a restore."""
     if isinstance(options, BackupOptions):
         yield from _back_up(plan, options)
+    elif isinstance(options, RetentionOptions):
+        yield Call("snapshot_retention", {**to_module_options(options), "service_user": plan.desired.user})
     elif isinstance(options, RestoreKeysOptions):
         yield from _restore_keys(plan, options)
     elif isinstance(options, ProvideOptions):

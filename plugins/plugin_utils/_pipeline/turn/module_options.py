@@ -15,6 +15,7 @@ import typing as t
 from ....module_utils._core.model import encode
 from ..._planner.step_options import (
     ArchivedMoment,
+    BackupDestination,
     BackupOptions,
     DefragmentOptions,
     DestroyOptions,
@@ -23,6 +24,7 @@ from ..._planner.step_options import (
     ProvideOptions,
     RestoreKeysOptions,
     RestoreOptions,
+    RetentionOptions,
     SnapshotOnHost,
     SnapshotSize,
     StartAfterReconnecting,
@@ -38,12 +40,16 @@ from ..._planner.step_options import (
 _PLACE_OPTIONS = {"file": "snapshot", "convert": "snapshot", "data": "backups", "moment": "backups"}
 
 
-def to_module_options(options: StepOptions) -> dict[str, t.Any]:
+def to_module_options(options: StepOptions) -> dict[str, t.Any]:  # noqa: PLR0911 - one for each type
     """Return the options of a step as the options of its module."""
     if options is None or isinstance(options, (VerifyOptions, StopOptions)):
         return {}
     if isinstance(options, BackupOptions):
         return _encode_backup(options)
+    if isinstance(options, RetentionOptions):
+        return _encode_retention(options)
+    if isinstance(options, DestroyOptions):
+        return _encode_destroy(options)
     if isinstance(options, ProvideOptions):
         return _encode_provide(options)
     if isinstance(options, PrepareOptions):
@@ -53,7 +59,7 @@ def to_module_options(options: StepOptions) -> dict[str, t.Any]:
     if isinstance(options, StartWithoutWaiting):
         return {"phase": "start"}
     # The fields of the remaining types are named like the options of their modules.
-    if isinstance(options, (SwitchoverOptions, DestroyOptions, StartAfterReconnecting)):
+    if isinstance(options, (SwitchoverOptions, StartAfterReconnecting)):
         return encode(options)
     return _encode_fields_with_values(options)
 
@@ -68,7 +74,25 @@ def _encode_backup(options: BackupOptions) -> dict[str, t.Any]:
     destination = options.destination
     if destination is None:
         return {}
+    internal = {"internal": {"origin": encode(options.origin)}} if options.origin.kind else {}
+    return {**_encode_destination(destination), **internal}
+
+
+def _encode_destination(destination: BackupDestination) -> dict[str, t.Any]:
     return {"config_dir": destination.config_dir, "path": destination.directory, "cluster": destination.cluster}
+
+
+def _encode_retention(options: RetentionOptions) -> dict[str, t.Any]:
+    """Return the options for the module ``snapshot_retention``."""
+    fields = {name: value for name, value in encode(options).items() if name != "place"}
+    return {**_encode_destination(options.place), **fields}
+
+
+def _encode_destroy(options: DestroyOptions) -> dict[str, t.Any]:
+    """Return the options for the state ``absent`` of the module ``server``."""
+    snapshots = {"directory": options.backup_dir, "owners": list(map(encode, options.snapshot_owners))}
+    internal = {"internal": {"snapshots": snapshots}} if options.snapshot_owners else {}
+    return {"delete_data": options.delete_data, **internal}
 
 
 def _encode_provide(options: ProvideOptions) -> dict[str, t.Any]:

@@ -15,7 +15,7 @@ from .module_calls import Call, Calls
 
 RunModule = t.Callable[[Call], t.Dict[str, t.Any]]
 
-_MODULES_WITHOUT_LOGIN = ("certificate_files", "proxy")  # all other modules talk to etcd
+_MODULES_WITHOUT_LOGIN = ("certificate_files", "proxy", "snapshot_retention")  # all other modules talk to etcd
 
 
 @dataclasses.dataclass(frozen=True)

@@ -2,29 +2,42 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the removal of all servers of a cluster."""
+"""Plan the removal of all servers of a cluster, and of the snapshots that go with their data."""
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.address import parse_url
+from ....module_utils._core.backup_schedule import repository_location
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedFirewall, ObservedHost
-from ....module_utils._core.text import format_extra_vars_option
+from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 from ..draft import Draft
 from ..hosts.cluster_identity import choose_cluster_by_data
 from ..hosts.matching import match_members
 from ..messages import Message, PlanNote, PlanWarning, raise_if_refused
 from ..plan import DESTROY, Step, Turn, classify_host
 from ..refusals import make_refusal
+from ..snapshots.own_snapshots import (
+    OwnSnapshots,
+    find_directory_problem,
+    find_own_snapshots,
+    make_retention_step,
+    name_snapshots,
+)
 from ..step_options import DestroyOptions
 from ..view import ClusterView
+
+_NO_SNAPSHOTS = OwnSnapshots((), {})
 
 
 def draft_destruction(view: ClusterView) -> Draft:
     """Draft the removal of all servers at the same time. Their data is moved aside, or deleted with ``delete_data``.
+
+    ``delete_data`` includes the cluster's snapshots that nobody has asked for.
 
     :raises PlanRefused: etcd_destroy is empty, hosts are absent, or the hosts are in several clusters.
     """
@@ -37,11 +50,83 @@ def draft_destruction(view: ClusterView) -> Draft:
         if reason:
             steps.append(Step(desired.host, DESTROY, reason, decommission=True, options=DestroyOptions(delete_data)))
     if not steps:
-        return Draft(view, "nothing")
+        return Draft(view, "nothing", messages=list(_name_remaining_backups(view, _NO_SNAPSHOTS)))
     view = choose_cluster_by_data(view)
     raise_if_refused(view, _check_destruction(view, steps))
-    turn = Turn(tuple(steps), "the cluster is permanently shut down")
-    return Draft(view, DESTROY, [turn], [*_warn_of_leftovers(view), *_warn_of_open_ports(view)])
+    deleted = find_own_snapshots(view) if delete_data else _NO_SNAPSHOTS
+    steps = [_with_snapshot_deletion(view, step, deleted) for step in steps]
+    turns = [
+        *_list_turns_for_hosts_without_data(view, deleted),
+        Turn(tuple(steps), "the cluster is permanently shut down"),
+    ]
+    messages = [*_warn_of_leftovers(view), *_warn_of_open_ports(view), *_name_remaining_backups(view, deleted)]
+    return Draft(view, DESTROY, turns, messages)
+
+
+def _has_data_of_cluster(view: ClusterView, host: str) -> bool:
+    return view.observed[host].data.cluster_id == view.cluster_id
+
+
+def _with_snapshot_deletion(view: ClusterView, step: Step, deleted: OwnSnapshots) -> Step:
+    """Return the step with the deletion of the host's snapshots, including any that is taken after the plan."""
+    snapshots = deleted.by_host.get(step.host)
+    if snapshots is None or not (snapshots or _has_data_of_cluster(view, step.host)):
+        return step
+    options = DestroyOptions(view.options.delete_data, view.options.backup_dirs[step.host], deleted.owners)
+    return dataclasses.replace(step, reason=f"{step.reason}; {_describe_deletion(view, step.host)}", options=options)
+
+
+def _list_turns_for_hosts_without_data(view: ClusterView, deleted: OwnSnapshots) -> list[Turn]:
+    """Return a list with the turn that deletes snapshots on the hosts that lack the cluster's data, or an empty list.
+
+    That turn comes first. Once the other hosts have lost their data, a repeated run could not identify the cluster.
+    """
+    steps = tuple(
+        make_retention_step(view, host, deleted.owners, _describe_deletion(view, host), delete=snapshots)
+        for host, snapshots in deleted.by_host.items()
+        if snapshots and not _has_data_of_cluster(view, host)
+    )
+    return [Turn(steps, "only the data of other hosts identifies these snapshots")] if steps else []
+
+
+def _describe_deletion(view: ClusterView, host: str) -> str:
+    directory = view.options.backup_dirs[host]
+    return f"the cluster's snapshots of the default schedule and of version changes in {directory} are deleted"
+
+
+def _name_remaining_backups(view: ClusterView, deleted: OwnSnapshots) -> t.Iterator[Message]:
+    """Name the backups that outlive the cluster, and that no schedule of this cluster expires any more."""
+    repositories = {}
+    for desired in view.desired:
+        host, observed = desired.host, view.observed[desired.host]
+        directory, schedule = view.options.backup_dirs.get(host, ""), observed.schedule
+        remaining = _list_remaining_backups(observed, {snapshot.name for snapshot in deleted.by_host.get(host, ())})
+        if problem := find_directory_problem(observed):
+            yield PlanWarning(f"any backups in {directory} on {host} remain: {problem.rstrip('.')}")
+        elif remaining:
+            yield PlanWarning(f"these backups remain in {directory} on {host}: {'; '.join(remaining)}")
+        if schedule is not None and schedule.directory.rstrip("/") not in ("", directory.rstrip("/")):
+            previous = escape_unprintable(schedule.directory)
+            yield PlanWarning(f"the backups in {previous} on {host} remain, because etcd_backup_dir is {directory}")
+        repositories[repository_location(schedule.variables) if schedule else ""] = None
+    for location in filter(None, repositories):
+        yield PlanWarning(f"the backups in the restic repository {escape_unprintable(location)} remain")
+
+
+def _list_remaining_backups(observed: ObservedHost, deleted_names: t.AbstractSet[str]) -> list[str]:
+    """Return a phrase for each kind of backup that stays in a host's backup directory."""
+    usage = observed.internal.backup_usage
+    names = [snapshot.name for snapshot in usage.snapshots]
+    kept_names = [name for name in names if name not in deleted_names]
+    phrases = [name_snapshots(kept_names)] if kept_names else []
+    other_count = usage.other_snapshot_count - len(deleted_names - set(names))
+    if other_count:
+        # A host without data cannot tell whose snapshots it has.
+        whose = " of other clusters" if observed.data.cluster_id else ""
+        phrases.append(f"{other_count} snapshot{'' if other_count == 1 else 's'}{whose}")
+    if usage.archive.size_bytes:
+        phrases.append("the WAL archive")
+    return phrases
 
 
 def _describe_removal(observed: ObservedHost, *, delete_data: bool) -> str:

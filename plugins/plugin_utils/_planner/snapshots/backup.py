@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 
 from ....module_utils._core.model import Desired, Status
+from ....module_utils._core.unrequested_snapshots import AFTER, Origin
 from ....module_utils._core.version import Version
 from ..checks.preflight import prefer_denied_access
 from ..draft import Draft
@@ -43,7 +44,7 @@ def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
 
     Every host whose backup is from a later minor version takes a new backup, because a release cannot read the
     databases of a later release. An upgrade adds no backup to the default schedule, which has no WAL archive to
-    replay, and would never delete that backup.
+    replay.
     """
     backups = {}
     for host, observed in view.observed.items():
@@ -65,15 +66,22 @@ def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
     turns = []
     for desired in view.desired:
         if desired.host in hosts:
-            options = BackupOptions(BackupDestination(directory, desired.config_dir, view.options.cluster))
-            turns.append(make_final_backup_turn(desired, options))
+            destination = BackupDestination(directory, desired.config_dir, view.options.cluster)
+            turns.append(make_final_backup_turn(desired, destination))
     return dataclasses.replace(plan, kind=CONVERGE, turns=(*plan.turns, *turns)) if turns else plan
 
 
-def make_final_backup_turn(desired: Desired, options: BackupOptions) -> Turn:
+def make_final_backup_turn(desired: Desired, destination: BackupDestination) -> Turn:
     """Return a turn for the end of a plan, in which a member takes a snapshot with the desired minor version."""
-    step = Step(desired.host, BACKUP, "takes a new snapshot", options=options)
-    return Turn((step,), f"the last backup was not taken with etcd {Version.parse(desired.version).line}")
+    line = Version.parse(desired.version).line
+    step = Step(desired.host, BACKUP, "takes a new snapshot", options=BackupOptions(destination, Origin(AFTER, line)))
+    return Turn((step,), f"the last backup was not taken with etcd {line}")
+
+
+def can_take_snapshot(view: ClusterView, host: str) -> bool:
+    """Return whether a host has a healthy voter of the cluster, and a backup directory that responds."""
+    writers = _find_snapshot_writers(view)
+    return any((desired.host, status.cluster_id) == (host, view.cluster_id) for desired, status in writers)
 
 
 def _find_snapshot_writers(view: ClusterView) -> list[tuple[Desired, Status]]:

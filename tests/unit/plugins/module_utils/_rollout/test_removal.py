@@ -13,8 +13,10 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.unrequested import UnrequestedSnapshots
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData
+from ansible_collections.quorum.etcd.plugins.module_utils._core.unrequested_snapshots import SnapshotOwner
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance
@@ -170,3 +172,31 @@ def test_dependent_units_are_forgotten_only_if_no_new_server_follows(
 ) -> None:
     installation.remove(**options)
     assert installation.dependents.forget.called is forgets
+
+
+def test_snapshots_go_after_the_server_has_stopped_and_before_its_data(installation: Installation) -> None:
+    def fail_to_delete(**_options: bool) -> list[str]:
+        assert installation.host.process is None
+        raise DataError("The directory is read-only.")
+
+    with pytest.raises(DataError):
+        installation.remove(delete_data=True, snapshots=mock.Mock(delete_all=fail_to_delete))
+    assert (installation.deleted, installation.host.written is None) == ([], False)
+    result = installation.remove(delete_data=True, snapshots=mock.Mock(delete_all=lambda **_options: ["delete a.db"]))
+    assert ("delete a.db" in result.actions, installation.deleted) == (True, [installation.data_dir])
+
+
+def test_a_server_keeps_running_if_its_snapshots_cannot_be_deleted(installation: Installation) -> None:
+    snapshots = mock.Mock(verify_change_is_possible=mock.Mock(side_effect=Refused("Another user owns the directory.")))
+    with pytest.raises(Refused):
+        installation.remove(delete_data=True, snapshots=snapshots)
+    assert (installation.host.process is None, installation.deleted) == (False, [])
+
+
+def test_only_a_plan_adds_snapshots_to_the_data(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("HOME", "/home/app")
+    options = {"delete_data": True, "owner": "etcd", "internal": {}}
+    assert RemovalRequest.from_options(options) == RemovalRequest(delete_data=True)
+    planned = {"directory": "~/backups", "owners": [{"cluster_id": "c1", "cluster": "etcd"}]}
+    request = RemovalRequest.from_options({**options, "internal": {"snapshots": planned}})
+    assert request.snapshots == UnrequestedSnapshots("/home/app/backups", [SnapshotOwner("c1", "etcd")], "etcd")

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, WantedCluster
+from ansible_collections.quorum.etcd.plugins.module_utils._core.unrequested_snapshots import Origin, SnapshotOwner
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     ArchivedMoment,
     BackupDestination,
@@ -20,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     ProvideOptions,
     RestoreKeysOptions,
     RestoreOptions,
+    RetentionOptions,
     SnapshotOnController,
     SnapshotOnHost,
     SnapshotSize,
@@ -50,6 +52,7 @@ RESTIC = ProvideOptions(
     "restic", download=True, wanted=WantedCluster(("c1",), is_recorded=True), restore=Restore("copy")
 )
 KEYS = RestoreKeysOptions(SnapshotOnController(), ("/app/",), overwrite=True, delete=False)
+OWNERS = (SnapshotOwner("c1", "etcd"),)
 OPTIONS: list[tuple[str, StepOptions]] = [
     ("restart", None),
     ("start", None),
@@ -57,6 +60,8 @@ OPTIONS: list[tuple[str, StepOptions]] = [
     ("start", StartAfterReconnecting({"a1": ("http://a:2380",)})),
     ("backup", BackupOptions()),
     ("backup", BackupOptions(BackupDestination("/srv", "/etc/etcd", "etcd"))),
+    ("backup", BackupOptions(BackupDestination("/srv", "/etc/etcd", "etcd"), Origin("before", "3.7"))),
+    ("retention", RetentionOptions(BackupDestination("/srv", "/etc/etcd", "etcd"), OWNERS, ("a.db",), "3.7")),
     ("provide", ProvideOptions("data", "/var/lib/etcd", keep=True, allow_data_loss=True)),
     ("provide", ProvideOptions("moment", "/srv", wanted=WantedCluster(("c1",)), moment=900.5)),
     ("provide", ProvideOptions("moment", "/srv", wanted=WantedCluster(), complete=True)),
@@ -77,4 +82,5 @@ OPTIONS: list[tuple[str, StepOptions]] = [
     ("switchover", SwitchoverOptions(coming=("b1",), leaving=("a1",))),
     ("stop", StopOptions()),
     ("destroy", DestroyOptions(delete_data=True)),
+    ("destroy", DestroyOptions(delete_data=True, backup_dir="/srv", snapshot_owners=OWNERS)),
 ]

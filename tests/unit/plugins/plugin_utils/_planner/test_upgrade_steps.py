@@ -13,6 +13,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedBackup
+from ansible_collections.quorum.etcd.plugins.module_utils._core.unrequested_snapshots import BEFORE, Origin
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd_releases import (
     MINOR_VERSIONS,
@@ -96,15 +97,17 @@ def test_every_step_is_planned_and_begins_with_a_snapshot() -> None:
     made = planned(Scene(version="3.4.45"), *STEPS)
     assert len(made.later) == 2
     for part in (made, *made.later):
-        first, *others = actions(part)
+        first, *others = (turn for turn in actions(part) if "retention" not in turn.values())
         assert list(first.values()) == ["backup"]
         assert sorted(host for turn in others for host in turn) == ["etcd1", "etcd2", "etcd3"]
         assert {action for turn in others for action in turn.values()} == {"restart"}
     backup = made.turns[0].steps[0]
-    assert backup.options == BackupOptions(BackupDestination(f"/srv/{backup.host}", "/etc/etcd", "etcd"))
+    assert backup.options == BackupOptions(
+        BackupDestination(f"/srv/{backup.host}", "/etc/etcd", "etcd"), Origin(BEFORE, "3.5")
+    )
     lines = plan_text(made).splitlines()
     assert lines[0].endswith("3.5.35, 3.6.16, 3.7.3")
-    assert sum(line.startswith("  step 3, turn ") for line in lines) == 4
+    assert sum(line.startswith("  step 3, turn ") for line in lines) == 5
 
 
 def test_later_rounds_of_a_run_show_what_is_left() -> None:
@@ -113,7 +116,7 @@ def test_later_rounds_of_a_run_show_what_is_left() -> None:
     assert made.later == ()
     last = planned(Scene(version="3.6.16"), *STEPS[2:], again=True)
     assert re.findall(r"3[.\d]+", " ".join(last.notes)) == ["3.7.3"]
-    assert [list(turn.values()) for turn in actions(last)] == [["backup"], ["restart"], ["restart"], ["restart"]]
+    assert [list(turn.values()) for turn in actions(last)] == [["backup"], *[["restart"]] * 3, ["retention"]]
 
 
 @pytest.mark.parametrize(
@@ -174,8 +177,8 @@ def test_a_scheduled_backup_ends_the_last_step_only() -> None:
     for number in (1, 2, 3):
         scene.change(number, backup=taken)
     made = planned(scene, *STEPS[1:])
-    ends = [list(actions(part)[-1].values()) for part in (made, *made.later)]
-    assert ends == [["restart"], ["backup"]]
+    ends = [[set(turn.values()) for turn in actions(part)[-2:]] for part in (made, *made.later)]
+    assert ends == [[{"restart"}, {"restart"}], [{"backup"}, {"retention"}]]
 
 
 @pytest.mark.parametrize(
@@ -186,12 +189,12 @@ def test_the_first_snapshot_of_a_downgrade_is_followed_by_one_of_the_older_versi
     first, *later = actions(planned(Scene(version="3.7.3").change_all(backup=backup), "3.6.16", allow_downgrade=True))
     (writer,) = first
     assert first[writer] == "backup"
-    assert [turn[writer] for turn in later if writer in turn] == ["restart", "backup"]
+    assert [turn[writer] for turn in later if writer in turn] == ["restart", "backup", "retention"]
 
 
-def test_a_downgrade_without_a_schedule_ends_with_a_restart() -> None:
+def test_a_downgrade_without_a_schedule_takes_no_second_snapshot() -> None:
     turns = actions(planned(Scene(version="3.7.3"), "3.6.16", allow_downgrade=True))
-    assert list(turns[-1].values()) == ["restart"]
+    assert [list(turn.values()) for turn in turns[-2:]] == [["restart"], ["retention"]]
 
 
 @pytest.mark.parametrize(
@@ -316,7 +319,7 @@ def test_the_snapshot_is_recorded_for_the_instance_that_takes_it() -> None:
     desired = [make_desired(number, version="3.7.3", config_dir=f"/etc/etcd{number}") for number in (1, 2, 3)]
     made = plan_upgrade_steps([desired], scene.observed, (), dataclasses.replace(OPTIONS, again=True), with_name)
     step = made.turns[0].steps[0]
-    assert step.options == BackupOptions(BackupDestination("", f"/etc/{step.host}", "etcd"))
+    assert step.options == BackupOptions(BackupDestination("", f"/etc/{step.host}", "etcd"), Origin(BEFORE, "3.7"))
 
 
 def test_a_member_without_a_status_is_upgraded() -> None:

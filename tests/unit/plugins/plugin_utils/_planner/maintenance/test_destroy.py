@@ -11,14 +11,18 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import ObservedSchedule
+from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY, REPLACEMENT, UNKNOWN, Branch
+from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ObservedBackup,
     ObservedFirewall,
     ObservedProcess,
     ObservedZone,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.decommissioned import as_decommissioned
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import DestroyOptions
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY, RETENTION, Plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import DestroyOptions, RetentionOptions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
     actions,
@@ -26,6 +30,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     warned_hosts,
     warnings_with,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.snapshots.unrequested import add_snapshot
 
 
 @pytest.mark.parametrize(
@@ -104,3 +109,86 @@ def test_a_host_without_data_is_cleaned_up(part: str, changes: dict[str, t.Any])
 def test_a_url_without_a_port_has_no_firewall_rule() -> None:
     scene = Scene().set_desired(2, client_urls=("https://kv.example.com",)).change(2, firewall=ObservedFirewall("ufw"))
     assert warnings_with(scene.plan(operation=DESTROY, destroy=("etcd",)), "`ufw delete allow 2380/tcp`")
+
+
+# Snapshots
+
+
+def plan_destruction(scene: Scene, *, delete_data: bool = True) -> Plan:
+    directories = dict.fromkeys(scene.observed, "/srv/backups")
+    return scene.plan(operation=DESTROY, destroy=("etcd",), delete_data=delete_data, backup_dirs=directories)
+
+
+def list_snapshot_owners(made: Plan, host: str = "etcd1") -> set[tuple[str, str]]:
+    (options,) = [step.options for step in made.turns[-1].steps if step.host == host]
+    assert isinstance(options, DestroyOptions)
+    return {(owner.cluster_id, owner.cluster) for owner in options.snapshot_owners}
+
+
+@pytest.mark.parametrize("delete_data", [False, True])
+def test_snapshots_go_only_with_the_data_and_the_others_are_named(delete_data: bool) -> None:
+    scene = Scene()
+    daily, upgrade, requested = (add_snapshot(scene, 1, suffix) for suffix in ("-default", "-before-3.7", ""))
+    add_snapshot(scene, 2, "-default", cluster_id="c2")
+    made = plan_destruction(scene, delete_data=delete_data)
+    own = {(scene.observed["etcd1"].data.cluster_id, "etcd")}
+    # A host without snapshots may take one before the plan is carried out.
+    assert [list_snapshot_owners(made, host) for host in scene.observed] == [own if delete_data else set()] * 3
+    assert {"/srv/backups" in step.reason for step in made.turns[0].steps} == {delete_data}
+    assert warned_hosts(made) == [["etcd1"], ["etcd2"]]
+    assert [name in warned(made) for name in (daily, upgrade, requested)] == [not delete_data, not delete_data, True]
+
+
+@pytest.mark.parametrize(
+    ("kind", "last_backup", "is_own"),
+    [(REPLACEMENT, 900.0, True), (REPLACEMENT, 9000.0, False), (COPY, 900.0, False), (UNKNOWN, 900.0, False)],
+    ids=["replaced", "still in use", "original of a copy", "original of a possible drill"],
+)
+def test_only_the_snapshots_of_a_replaced_cluster_count_as_the_past(
+    kind: str, last_backup: float, is_own: bool
+) -> None:
+    scene = Scene()
+    cluster_id, earlier_id = scene.observed["etcd1"].data.cluster_id, "cdf818194e3a8c32"
+    branch = str(Branch(cluster_id, earlier_id, kind, 1000.0))
+    scene.change_all("data", former_ids=(earlier_id,), branches=(branch,), restored=1000)
+    scene.change(1, backup=ObservedBackup(time=last_backup, identity=Identity((earlier_id,))))
+    name = add_snapshot(scene, 1, "-default", cluster_id=earlier_id)
+    made = plan_destruction(scene)
+    assert ((earlier_id, "etcd") in list_snapshot_owners(made), name in warned(made)) == (is_own, not is_own)
+
+
+@pytest.mark.parametrize(("url", "is_own"), [("http://10.0.0.2:2380", True), ("http://10.9.0.2:2380", False)])
+def test_another_name_is_an_earlier_name_unless_it_has_other_addresses(url: str, is_own: bool) -> None:
+    scene = Scene()
+    add_snapshot(scene, 1, "-default", cluster="other", peer_urls=(url,))
+    assert any(name == "other" for _id, name in list_snapshot_owners(plan_destruction(scene))) == is_own
+
+
+def test_a_host_without_data_loses_its_snapshots_while_the_cluster_can_be_identified() -> None:
+    scene = Scene()
+    scene.observed["etcd1"] = as_decommissioned(scene.observed["etcd1"])
+    name = add_snapshot(scene, 1, "-default")
+    made = plan_destruction(scene)
+    assert (actions(made), made.warnings) == ([{"etcd1": RETENTION}, {"etcd2": DESTROY, "etcd3": DESTROY}], ())
+    options = made.turns[0].steps[0].options
+    assert isinstance(options, RetentionOptions)
+    assert options.delete == (name,)
+
+
+def test_the_snapshots_of_an_unidentified_cluster_stay_and_are_named() -> None:
+    scene = Scene(formed=False)
+    add_snapshot(scene, 1, "-default", cluster_id="c1")
+    assert (plan_destruction(scene).kind, warned_hosts(plan_destruction(scene))) == ("nothing", [["etcd1"]])
+    made = plan_destruction(scene.change(1, "files", environment={}))
+    assert (list_snapshot_owners(made), warned_hosts(made)) == (set(), [["etcd1"]])
+
+
+def test_an_unavailable_directory_is_named_and_left_alone() -> None:
+    made = plan_destruction(Scene().change(2, backup=ObservedBackup(problem="/srv is not mounted.")))
+    assert (list_snapshot_owners(made, "etcd2"), warned_hosts(made)) == (set(), [["etcd2"]])
+
+
+def test_the_repository_and_the_previous_directory_are_named() -> None:
+    schedule = ObservedSchedule(directory="/srv/previous", variables={"RESTIC_REPOSITORY": "s3:bucket"})
+    made = plan_destruction(Scene().change_all(schedule=schedule))
+    assert (len(warnings_with(made, "/srv/previous")), len(warnings_with(made, "s3:bucket"))) == (3, 1)

@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import ObservedSchedule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedBackup
+from ansible_collections.quorum.etcd.plugins.module_utils._core.unrequested_snapshots import AFTER, Origin
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupDestination, BackupOptions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, actions, mixed, order
@@ -30,7 +31,9 @@ def test_an_upgrade_ends_with_a_backup() -> None:
     assert "backup" not in str(actions(backed_up(scene, "3.6.16", scheduled=False).plan()))
     last = backed_up(scene, "3.6.14", "3.6.16").plan().turns[-1]
     assert [step.action for step in last.steps] == ["backup"]
-    assert last.steps[0].options == BackupOptions(BackupDestination("/var/backups/etcd", "/etc/etcd", "etcd"))
+    assert last.steps[0].options == BackupOptions(
+        BackupDestination("/var/backups/etcd", "/etc/etcd", "etcd"), Origin(AFTER, "3.7")
+    )
 
 
 def test_a_run_that_was_killed_before_its_backup_is_completed() -> None:

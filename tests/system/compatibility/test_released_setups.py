@@ -290,6 +290,4 @@ def test_no_server_of_the_last_release_restarts(start_hosts: StartHosts, bootstr
     for core in ("2.16", "2.22"):
         use_ansible(cluster, environment.CORES[core])
         cluster.site()
-        if bootstrap == "discovery" and core == "2.16":  # the proxy loads its longer certificate
-            before["etcd3"] = read_pids(cluster)["etcd3"]
         assert read_pids(cluster) == before

@@ -182,7 +182,9 @@ def _encode_summary(summary: Summary) -> dict[str, t.Any]:
     """Convert a summary to plain data, which has no sets."""
     data = encode(summary)
     if summary.state is not None:
-        data["state"]["standbys"] = sorted(summary.state.standbys)
+        data["state"] = {
+            name: sorted(value) if isinstance(value, frozenset) else value for name, value in data["state"].items()
+        }
     return data
 
 
@@ -190,5 +192,5 @@ def _decode_summary(data: t.Mapping[str, t.Any]) -> Summary:
     """Convert the result of ``_encode_summary`` back to a summary."""
     state = data["state"]
     if state is not None:
-        state = decode(ClusterState, state, members=dict(state["members"]), standbys=frozenset(state["standbys"]))
+        state = decode(ClusterState, state, members=dict(state["members"]))
     return decode(Summary, data, state=state)

@@ -223,6 +223,16 @@ address:
   type: str
   version_added: 1.3.0
   sample: 192.0.2.53
+resolver:
+  description:
+    - The resulting C(nameservers) of the host, including the nameservers of systemd-resolved, the
+      C(original_nameservers) that the host has without the collection's settings, and whether the module has
+      C(changed) these settings.
+    - V(null) with O(state=present) and without O(resolv_conf).
+  returned: success
+  type: dict
+  version_added: 2.1.0
+  sample: {nameservers: [192.0.2.53], original_nameservers: [192.0.2.1], changed: true}
 deferred:
   description: Whether the host keeps records or settings that are no longer desired, because members may need them.
   returned: success
@@ -339,6 +349,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         "services": list(outcome.services),
         "changes": describe_changes(outcome.changes, module.params["hosts_file"], outcome.services),
         "address": address,
+        "resolver": outcome.resolver and encode(outcome.resolver),
         "deferred": outcome.is_deferred,
         "retained_addresses": list(outcome.retained_addresses),
         "retained_names": list(map(encode, outcome.retained_names)),

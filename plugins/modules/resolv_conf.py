@@ -181,6 +181,15 @@ changes:
       description: How the subject changes.
       type: str
       sample: "nameservers: 192.0.2.1 → 192.0.2.53"
+resolver:
+  description:
+    - The resulting C(nameservers) of the host, including the nameservers of systemd-resolved, the
+      C(original_nameservers) that the host has without the collection's settings, and whether the module has
+      C(changed) these settings.
+  returned: success
+  type: dict
+  version_added: 2.1.0
+  sample: {nameservers: [192.0.2.53], original_nameservers: [192.0.2.1], changed: true}
 deferred:
   description: Whether the host keeps settings that are no longer desired, because etcd members may still need them.
   returned: success
@@ -198,7 +207,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.model import dataclass_from_mapping
+from ..module_utils._core.model import dataclass_from_mapping, encode
 from ..module_utils._dns.content_changes import RESOLVER, ContentChange, describe_changes
 from ..module_utils._dns.guards.resolver_guard import ResolverGuard, ResolverRequest
 from ..module_utils._dns.names.local_usage import read_usage
@@ -233,6 +242,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         **{name: getattr(observed, name) for name in ("managed", "owner", "kind", "target")},
         "nameservers": list(parse(outcomes[PATH].after).nameservers),
         "changes": describe_changes(changes),
+        "resolver": encode(guard.report(done)),
         "deferred": done.is_deferred,
         "diff": diffs[PATH] if changed_paths in ([], [PATH]) else [diffs[path] for path in changed_paths],
         "warnings": [warning for outcome in outcomes.values() for warning in outcome.warnings],

@@ -671,6 +671,21 @@ class ObservedProxy:
 
 
 @dataclasses.dataclass(frozen=True)
+class ContainerResolver:
+    """The copy of the host's resolv.conf that a running container has started with.
+
+    :ivar copied_at: the Unix time at which the engine has written the copy.
+    :ivar host_nameservers: the nameservers that the host has now, including the nameservers of systemd-resolved.
+    :ivar is_older_than_host: whether the host's resolver files have changed since ``copied_at``.
+    """
+
+    nameservers: t.Tuple[str, ...]
+    copied_at: int
+    host_nameservers: t.Tuple[str, ...]
+    is_older_than_host: bool
+
+
+@dataclasses.dataclass(frozen=True)
 class ObservedHistory:
     """The numbers of a member's current keys and of its revisions.
 
@@ -696,6 +711,7 @@ class InternalObservations:
     nameservers: t.Tuple[ObservedNameserver, ...] = ()
     # What the host has added to /etc/hosts since the start of a container in the host's network.
     missing_hosts_entries: t.Tuple[HostsEntry, ...] = ()
+    container_resolver: t.Optional[ContainerResolver] = None  # None without a container, or if its file is unreadable
     # The IP versions, 4 or 6, with which a server may listen at an address that the host does not have.
     nonlocal_bind_versions: t.Tuple[int, ...] = ()
     lacks_trust_store: bool = False  # the host has no CA certificates for HTTPS

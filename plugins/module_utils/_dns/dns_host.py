@@ -34,7 +34,7 @@ from .names.served_names import (
     render_retained,
     withdraw_peers,
 )
-from .names.usage import Membership, RetainedName
+from .names.usage import Membership, ResolverReport, RetainedName
 from .queries.resolver import HAS_DNSPYTHON, Resolver
 from .resolver.host_resolver import host_resolver
 from .resolver.resolv_conf import Changed
@@ -57,6 +57,7 @@ class HostOutcome(t.NamedTuple):
     :param retained_addresses: the addresses at which dnsmasq only listens because members may still ask it there.
     :param previous_addresses: the addresses that names had before a recovery pointed these names at other machines.
     :param has_outdated_srv: whether a recovery has kept SRV records that differ from its members.
+    :param resolver: the host's own resolver, or ``None`` if the request leaves the resolver alone.
     """
 
     changes: list[ContentChange]
@@ -66,6 +67,7 @@ class HostOutcome(t.NamedTuple):
     retained_names: tuple[RetainedName, ...] = ()
     previous_addresses: t.Mapping[str, t.Sequence[str]] | None = None
     has_outdated_srv: bool = False
+    resolver: ResolverReport | None = None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -184,16 +186,16 @@ class Host:
             changes.append(self._unit_change(done))
         if not hosts:  # nothing had to restart, or this is check mode
             hosts.append(self._write_hosts(request.hosts))
-        is_deferred = False
         own = request.resolv_conf
-        if own is not None:
-            with refusals_as_failures(lambda: self._has_written([*hosts, *changes])):
-                managed = self._resolver.manage(
-                    dataclasses.replace(own, domains=None, fallback=True) if added.units else own
-                )
-            changes += self._report_resolver(managed.files)
-            is_deferred = managed.is_deferred
-        return HostOutcome([*hosts, *changes], added.units, is_deferred)
+        if own is None:
+            return HostOutcome([*hosts, *changes], added.units)
+        with refusals_as_failures(lambda: self._has_written([*hosts, *changes])):
+            managed = self._resolver.manage(
+                dataclasses.replace(own, domains=None, fallback=True) if added.units else own
+            )
+        changes += self._report_resolver(managed.files)
+        resolver = self._resolver.report(managed)
+        return HostOutcome([*hosts, *changes], added.units, managed.is_deferred, resolver=resolver)
 
     def _has_written(self, changes: t.Iterable[ContentChange]) -> bool:
         """Return whether any of these files or services was changed on the host."""
@@ -214,12 +216,13 @@ class Host:
         can_switch = own is not None and self._usage.is_site
         restored = self._resolver.restore(own, successors=self._usage.other_nameservers if can_switch else ())
         changes = self._report_resolver(restored.files)
+        resolver = self._resolver.report(restored)
         served = self._read_served()
         has_service = bool(served.hosts or (served.config and (self._existing.is_own() or not served.is_dedicated)))
         # The service always goes last, after the other hosts have stopped using it.
         is_deferred = restored.is_deferred or (has_service and self._usage.can_defer)
         if is_deferred and not self._dry:
-            return HostOutcome(changes, is_deferred=True)
+            return HostOutcome(changes, is_deferred=True, resolver=resolver)
         if has_service and not is_deferred:
             with refusals_as_failures(lambda: self._has_written(changes)):
                 check_service_removal(served, self._usage, self._resolver, nameservers=restored.nameservers)
@@ -230,7 +233,7 @@ class Host:
             before, done = self._dedicated.remove()
             changes.append(ContentChange(self._request.config_path, before, ""))
             changes.append(self._unit_change(done))
-        return HostOutcome(changes, removed.units, is_deferred)
+        return HostOutcome(changes, removed.units, is_deferred, resolver=resolver)
 
     def find_own_address(self) -> str:
         """Return the IP address of this host at which other hosts should ask it, or an empty string if it has none."""

@@ -37,6 +37,7 @@ from .._core.image_name import ImageName
 from .._core.links import NO_ANSWER, UNRESOLVED, HostsEntry, ObservedLink, ObservedNameserver
 from .._core.model import (
     MOUNT_POINT,
+    ContainerResolver,
     DataMove,
     FenceRecord,
     InternalObservations,
@@ -65,7 +66,7 @@ from .._core.settings.exposure import list_open_client_urls
 from .._core.settings.flags import variable_for_flag
 from .._core.settings.named_files import list_needed_directories
 from .._core.settings.server_settings import ServerSettings
-from .._core.settings.unit import has_fencing, has_strict_fencing, is_managed_stateless_unit
+from .._core.settings.unit import has_fencing, has_strict_fencing, in_container, is_managed_stateless_unit
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
 from .._data_directory.disks import observe_disks
@@ -304,6 +305,7 @@ def observe(
         proxy=_observe_proxy(instance, run) if files.proxy else None,
         internal=InternalObservations(
             nameservers=nameservers,
+            container_resolver=_observe_container_resolver(process, files),
             firewall_rules=firewall_rules,
             access_marker=observe_marker(instance.config_dir, process),
             backup_disk=backups.disk,
@@ -893,6 +895,15 @@ def _observe_nameservers(
     from .peers.nameservers import observe_nameservers
 
     return observe_nameservers(Viewpoint(run, process.pid), names)
+
+
+def _observe_container_resolver(process: ObservedProcess | None, files: ObservedFiles) -> ContainerResolver | None:
+    """Read the nameservers of the container in which the collection's unit runs the server."""
+    if process is None or not in_container(files.unit or ""):
+        return None
+    from .peers.nameservers import observe_container_resolver
+
+    return observe_container_resolver(process.pid)
 
 
 def _find_missing_hosts_entries(process: ObservedProcess, run: RunCommand) -> tuple[HostsEntry, ...]:

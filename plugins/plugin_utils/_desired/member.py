@@ -13,7 +13,7 @@ import typing as t
 from ...module_utils._core.address import is_loopback, parse_ip, parse_url, url_host
 from ...module_utils._core.image_name import ImageName
 from ...module_utils._core.model import Desired, ObservedHost, dataclass_from_mapping
-from ...module_utils._core.settings.environment import HOSTS_ENTRIES, STANDS_BY
+from ...module_utils._core.settings.environment import DROPPED_NAMESERVERS, HOSTS_ENTRIES, STANDS_BY
 from ...module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
 from ...module_utils._core.settings.unit import DIGEST, digest, path_on_host
 from ...module_utils._core.version import Version
@@ -166,6 +166,8 @@ def desired_member(spec: MemberSpec) -> Desired:
     environment[DIGEST] = digest(unit)
     if spec.hosts_entries:
         environment[HOSTS_ENTRIES] = spec.hosts_entries
+    if spec.dropped_nameservers:
+        environment[DROPPED_NAMESERVERS] = spec.dropped_nameservers
     if spec.stands_by:
         environment[STANDS_BY] = spec.datacenter
     return dataclass_from_mapping(

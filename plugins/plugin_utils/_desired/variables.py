@@ -226,6 +226,7 @@ class MemberSpec:
     compaction: t.Annotated[t.Mapping[str, str] | None, Parsed.NEVER] = dataclasses.field(default_factory=dict)
     record_dir: t.Annotated[str, Parsed.NEVER] = ""  # has the cluster's record, unless that is next to its CAs
     hosts_entries: t.Annotated[str, Parsed.NEVER] = ""  # the value of QUORUM_HOSTS_ENTRIES
+    dropped_nameservers: t.Annotated[str, Parsed.NEVER] = ""  # the value of QUORUM_DROPPED_NAMESERVERS
     confines_crun: t.Annotated[bool, Parsed.NEVER] = False  # the host's AppArmor has a profile for Podman's runtime
 
     @property

@@ -71,6 +71,7 @@ from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
 from .discovery_firewall import find_discovery_sources, note_hosts_without_address
 from .dns.changes import DNS_PLAN, decode_changes, read_previous_addresses
+from .dns.containers import with_restarts_for_nameservers
 from .dns.notes import may_change_nameservers, note_kept_nameservers
 from .end_watches import note_unreached_watches, with_users_and_markers
 from .gather_clusters import (
@@ -208,6 +209,7 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
     variables_of = run.variables_of or run.variables["hostvars"].__getitem__
     sources = find_discovery_sources(cluster.specs, cluster.observed, run.variables, variables_of)
     cluster = cluster._replace(discovery_sources=sources)
+    cluster = with_restarts_for_nameservers(cluster, run.variables, variables_of, check_mode=run.check_mode)
     if cluster.operation in (BACKUP, DEFRAGMENT, USAGE, DESTROY):
         return _plan_operation(cluster, run)
     if rounds and run.operation in (RESTORE, FAILOVER):

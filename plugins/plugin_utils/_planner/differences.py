@@ -12,8 +12,16 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.model import Change, Desired, ObservedHost
 from ...module_utils._core.settings.certificate_names import is_ca_file
-from ...module_utils._core.settings.environment import BOOTSTRAP, FILE_DIGEST, HOSTS_ENTRIES, SECRETS, STANDS_BY
+from ...module_utils._core.settings.environment import (
+    BOOTSTRAP,
+    DROPPED_NAMESERVERS,
+    FILE_DIGEST,
+    HOSTS_ENTRIES,
+    SECRETS,
+    STANDS_BY,
+)
 from ...module_utils._core.settings.unit import DIGEST
+from .._desired.dropped_nameservers import parse_dropped_nameservers
 from .plan import Plan, Step, find_file_changes
 from .step_options import StartAfterReconnecting
 
@@ -95,6 +103,9 @@ def _make_readable(change: Change, ca_names: t.Mapping[str, str]) -> Change:
     """Replace the collection's own variables and hashed file names, and say that a secret changes."""
     if change.key == HOSTS_ENTRIES and change.after:
         return Change("/etc/hosts of the container", "outdated", f"with {change.after}")
+    if change.key == DROPPED_NAMESERVERS and change.after:
+        dropped = ", ".join(parse_dropped_nameservers(change.after))
+        return Change("nameservers of the container", f"with {dropped}", "as on the host")
     if change in _UNIT_COMMENTS:
         return Change("comments in the unit", "outdated", "written again")
     if change.key == STANDS_BY:

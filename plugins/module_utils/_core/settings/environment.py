@@ -26,6 +26,9 @@ FILE_DIGEST = "QUORUM_DIGEST_"
 # The entries of /etc/hosts for which a container was last restarted. A new value causes that restart.
 HOSTS_ENTRIES = "QUORUM_HOSTS_ENTRIES"
 
+# The nameservers for whose removal a container was last restarted. A new value causes that restart.
+DROPPED_NAMESERVERS = "QUORUM_DROPPED_NAMESERVERS"
+
 STANDS_BY = "QUORUM_STANDS_BY"
 """The environment variable that marks a standby member.
 

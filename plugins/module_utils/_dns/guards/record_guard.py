@@ -125,8 +125,13 @@ def check_service_removal(
     dependents = find_dependent_hosts(unanswered, usage, resolver.is_own_address) if unanswered else []
     own_names = [name for name in unanswered if name in usage.own_names or usage.may_need_other_names]
     in_hosts_file = [name for name in own_names if name in parse_served_names("", served.hosts)]
-    if own_names and any(address in _OWN_LOOPBACK or resolver.is_own_address(address) for address in nameservers):
+    in_container = [
+        address for host in usage.hosts if host.name == usage.host for address in host.container_nameservers
+    ]
+    if own_names and _includes_this_host(nameservers, resolver):
         dependents.append("this host (uses its own dnsmasq)")
+    elif own_names and _includes_this_host(in_container, resolver):
+        dependents.append("this host (its container uses this dnsmasq)")
     elif resolver.find_unresolved(in_hosts_file, nameservers):
         dependents.append("this host (uses its hosts file)")
     if dependents:
@@ -135,8 +140,13 @@ def check_service_removal(
             f"{', '.join(dependents)}.",
             code="nameserver-in-use",
             remedy="Run quorum.etcd.site when all members are reachable. If a host would still use this dnsmasq, first "
-            "give that host other nameservers, for example with dnsmasq_manage_resolv_conf.",
+            "give that host other nameservers, for example with dnsmasq_manage_resolv_conf. A container keeps its "
+            "nameservers until its member restarts.",
         )
+
+
+def _includes_this_host(nameservers: t.Iterable[str], resolver: ResolverGuard) -> bool:
+    return any(address in _OWN_LOOPBACK or resolver.is_own_address(address) for address in nameservers)
 
 
 def find_needed_names(served: Served, usage: Usage) -> list[str]:

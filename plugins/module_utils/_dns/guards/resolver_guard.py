@@ -16,12 +16,12 @@ from ..._machine.system import usable_addresses
 from ..._machine.waiting import map_in_parallel
 from ..names.hosts_file import read_unmanaged_lines
 from ..names.served_names import parse_served_names
-from ..names.usage import Usage, normalize_name
+from ..names.usage import ResolverReport, Usage, normalize_name
 from ..queries.resolver import DnsProblem
 from ..resolver.host_resolver import HostResolver
 from ..resolver.nameserver_addresses import keep_nameservers
 from ..resolver.resolv_conf import Changed, check_input
-from ..resolver.resolv_conf_text import PATH
+from ..resolver.resolv_conf_text import PATH, STUBS, parse
 
 _QUERY_TIMEOUT_SECONDS = 2.0
 KEEP_OR_LEAVE_DNS = (
@@ -154,6 +154,17 @@ class ResolverGuard:
                 remedy=KEEP_OR_LEAVE_DNS,
             )
         return ResolverOutcome(self._resolver.restore(check_mode=self._check_mode), previous)
+
+    def report(self, outcome: ResolverOutcome) -> ResolverReport:
+        """Describe the resolver after ``manage`` or ``restore``, with its fallback nameservers."""
+        original = self._resolver.previous_nameservers()
+        in_file = parse(outcome.files[PATH].after).nameservers
+        behind_stub = original if any(address in STUBS for address in in_file) else ()
+        return ResolverReport(
+            nameservers=tuple(dict.fromkeys((*outcome.nameservers, *in_file, *behind_stub))),
+            original_nameservers=original,
+            changed=any(file.changed for file in outcome.files.values()),
+        )
 
     def nameservers(self) -> tuple[str, ...]:
         """Return the nameservers that this host asks now."""

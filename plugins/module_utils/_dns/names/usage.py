@@ -23,6 +23,7 @@ class ClusterHost:
     :param advertised_names: the names in the URLs of the host's own server.
     :param query_sources: the IP addresses from which the host may ask the DNS hosts. Empty if it has no need to.
     :param container_network: the default subnet of the bridge that the member's container uses, if it uses a bridge.
+    :param container_nameservers: the nameservers that the member's container asks now, or gets from its unit.
     """
 
     name: str
@@ -33,6 +34,19 @@ class ClusterHost:
     advertised_names: t.Tuple[str, ...] = ()
     query_sources: t.Tuple[str, ...] = ()
     container_network: str = ""
+    container_nameservers: t.Tuple[str, ...] = ()
+
+
+@dataclasses.dataclass(frozen=True)
+class ResolverReport:
+    """The resolver of a host after a module has set or restored it, or would have done so without check mode.
+
+    :param original_nameservers: the nameservers that the host has without the collection's settings.
+    """
+
+    nameservers: t.Tuple[str, ...] = ()
+    original_nameservers: t.Tuple[str, ...] = ()
+    changed: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

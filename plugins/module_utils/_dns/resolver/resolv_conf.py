@@ -35,6 +35,7 @@ from .resolv_conf_text import (
     NO_PREVIOUS,
     PATH,
     STUBS,
+    UPLINKS,
     Content,
     State,
     desired_text,
@@ -147,8 +148,6 @@ FIRST_PREVIOUS = "/etc/resolv.conf.former"
 # The marker of an unfinished update. It contains the last verified managed file, or is empty if there was none.
 UNFINISHED = "/etc/resolv.conf.pending"
 
-# The nameservers of systemd-resolved.
-_UPLINKS = "/run/systemd/resolve/resolv.conf"
 # Matches an nsswitch.conf in which systemd-resolved comes before the nameservers of resolv.conf.
 _NSS_RESOLVE = re.compile(r"(?m)^hosts:(?:(?!\bdns\b)[^#\n])*\bresolve\b")
 
@@ -477,7 +476,7 @@ class ResolvConf:
 
     def stub_uplinks(self) -> tuple[str, ...]:
         """Return the nameservers that systemd-resolved asks."""
-        return parse(read_text(self._rooted_path(_UPLINKS))).nameservers
+        return parse(read_text(self._rooted_path(UPLINKS))).nameservers
 
     def locked(self, check_mode: bool) -> t.ContextManager[None]:
         """Return a lock for changes, which waits without a timeout, or a no-op in check mode.

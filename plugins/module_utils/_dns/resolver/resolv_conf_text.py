@@ -13,6 +13,8 @@ import typing as t
 from ..._core.address import is_loopback
 
 PATH = "/etc/resolv.conf"
+# The nameservers of systemd-resolved.
+UPLINKS = "/run/systemd/resolve/resolv.conf"
 MARK = "# Managed by Ansible (quorum.etcd). The previous file is resolv.conf.previous."
 # Saved instead of the previous file if the host had no resolv.conf.
 NO_PREVIOUS = "# Managed by Ansible (quorum.etcd). There was no resolv.conf before.\n"

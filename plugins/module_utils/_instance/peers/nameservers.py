@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the nameservers that a server asks for the names of its peers."""
+"""Read and test the nameservers that a server asks for the names of its peers."""
 
 from __future__ import annotations
 
 import contextlib
+import os
 import secrets
 import socket
 import struct
@@ -15,13 +16,15 @@ import typing as t
 from ..._client.peers.viewpoint import Viewpoint
 from ..._core.address import is_loopback, parse_ip
 from ..._core.links import ObservedNameserver
-from ..._dns.resolver.resolv_conf_text import STUBS, parse
+from ..._core.model import ContainerResolver
+from ..._dns.resolver.resolv_conf_text import PATH, STUBS, UPLINKS, parse
 from ..._dns.resolver.resolved import DROP_IN
 from ..._dns.resolver.resolved_text import parse_settings
 from ..._machine.files import read_text
 from ..._machine.waiting import map_in_parallel
 from .hosts_entries import parse_hosts_entries
 
+_CONTAINER_PATH = "/proc/{pid}/root/etc/resolv.conf"
 _PORT = 53
 _MAX_NAMESERVERS = 3  # resolvers ignore the rest of resolv.conf
 _ATTEMPTS = 3
@@ -43,6 +46,32 @@ def observe_nameservers(viewpoint: Viewpoint, names: t.Iterable[str]) -> tuple[O
         return ()
     answers = map_in_parallel(lambda address: _ask(viewpoint, address, unlisted[0]), _list_nameservers(resolv_conf))
     return tuple(filter(None, answers))
+
+
+def observe_container_resolver(pid: int) -> ContainerResolver | None:
+    """Compare a container's resolv.conf with the host's files, or return ``None`` if the container's is unreadable."""
+    try:
+        copy = Viewpoint(pid=pid).read_resolver_file("resolv.conf").decode(errors="replace")
+        copied_at = os.lstat(_CONTAINER_PATH.format(pid=pid)).st_mtime
+    except OSError:
+        return None
+    # An engine gives a container in a bridge network the nameservers of systemd-resolved instead of its stub.
+    uses_stub = any(address in STUBS for address in parse(read_text(PATH)).nameservers)
+    paths = (PATH, UPLINKS) if uses_stub else (PATH,)
+    return ContainerResolver(
+        nameservers=parse(copy).nameservers[:_MAX_NAMESERVERS],
+        copied_at=int(copied_at),
+        host_nameservers=tuple(address for path in paths for address in parse(read_text(path)).nameservers),
+        is_older_than_host=any(_has_changed_since(path, copied_at) for path in paths),
+    )
+
+
+def _has_changed_since(path: str, unix_time: float) -> bool:
+    """Return whether a file or the link to it has changed. A restored file keeps its mtime, so the ctime counts."""
+    try:
+        return max(os.lstat(path).st_ctime, os.stat(path).st_ctime) > unix_time
+    except OSError:
+        return False
 
 
 def _list_nameservers(resolv_conf: str) -> t.Sequence[str]:

@@ -14,7 +14,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._core.address import parse_ip
-from ....module_utils._dns.names.usage import Membership, RetainedName, RunIntent
+from ....module_utils._dns.names.usage import Membership, ResolverReport, RetainedName, RunIntent
 from .membership import DesiredNames, compare_membership, list_departed_hosts
 from .shared_names import choose_shared_names, list_desired_addresses
 from .usage import DnsClient, describe_clusters, find_leaving_names
@@ -35,6 +35,7 @@ class HostReport:
     retained_names: tuple[RetainedName, ...] = ()
     previous_addresses: dict[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
     outdated_srv: bool = False
+    resolver: ResolverReport | None = None
 
 
 @dataclasses.dataclass(frozen=True)

@@ -11,6 +11,7 @@ import typing as t
 
 from ....module_utils._cluster.quorum import listed_members
 from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.settings.unit import in_container
 from ....module_utils._dns.names.usage import ClusterHost, ClusterUsage, advertised_urls, names_in_urls
 from ..._desired.nameservers import read_container_nameservers
 from ..._desired.tls import server_environment
@@ -111,13 +112,17 @@ def _describe_host(host: DnsClient) -> ClusterHost:
     if host.observed is None:
         return described
     addresses = tuple(dict.fromkeys((*host.addresses, *host.observed.system.addresses)))
-    in_container = read_container_nameservers(host.observed)
-    nameservers = None if host.nameservers is None and not in_container else (*(host.nameservers or ()), *in_container)
+    in_unit = read_container_nameservers(host.observed)
+    copy = host.observed.internal.container_resolver
+    container_nameservers = tuple(dict.fromkeys((*in_unit, *(copy.nameservers if copy else ()))))
+    runs_container = host.observed.process is not None and in_container(host.observed.files.unit or "")
+    is_unknown = not in_unit and (host.nameservers is None or (runs_container and copy is None))
     names = () if host.observed.unused else names_in_urls(advertised_urls(server_environment(host.observed)))
     return dataclasses.replace(
         described,
         addresses=addresses,
-        nameservers=nameservers,
+        nameservers=None if is_unknown else (*(host.nameservers or ()), *container_nameservers),
+        container_nameservers=container_nameservers,
         observed_addresses=host.observed.system.addresses,
         advertised_names=tuple(sorted(names)),
     )

@@ -15,7 +15,7 @@ from ....module_utils._core.choices import FAIL_UNLESS_CONNECTED, NO_PEER_CHECK,
 from ....module_utils._core.links import CLOSED, NO_SUCH_HOST, TLS, UNREACHABLE, UNRESOLVED
 from ....module_utils._core.model import Desired, Member, ObservedHost
 from ....module_utils._core.settings.certificate_names import is_managed
-from ....module_utils._core.settings.environment import HOSTS_ENTRIES
+from ....module_utils._core.settings.environment import DROPPED_NAMESERVERS, HOSTS_ENTRIES
 from ....module_utils._core.settings.listen_addresses import listen_addresses, unassigned_addresses
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ....module_utils._core.settings.unit import in_container
@@ -161,7 +161,7 @@ def _may_repair(view: ClusterView, step: Step) -> bool:
         step.move
         or classify_host(observed) == "unmanaged"
         or bool(observed.process and observed.process.outdated)
-        or any("PEER" in change.key or change.key == HOSTS_ENTRIES for change in changes)
+        or any("PEER" in change.key or change.key in (HOSTS_ENTRIES, DROPPED_NAMESERVERS) for change in changes)
         or (renews_resolver(desired, observed) and any(link.problem == NO_SUCH_HOST for link in observed.links))
         or _NETWORK_OPTION.findall(desired.unit) != _NETWORK_OPTION.findall(observed.files.unit or "")
     )

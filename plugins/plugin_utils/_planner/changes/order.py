@@ -21,7 +21,12 @@ from .forecast import Forecast, JoinCheck
 from .member_changes import make_start_steps_for_unhealthy
 from .membership_checks import max_learners
 from .pending_changes import PendingChanges
-from .restarts import add_healthy_member_restarts, add_restarts_for_watches, add_unhealthy_member_restarts
+from .restarts import (
+    add_healthy_member_restarts,
+    add_restarts_for_watches,
+    add_unhealthy_member_restarts,
+    needs_nameserver_for_joins,
+)
 
 _STRICT_CHECK = "strict-reconfig-check"
 
@@ -193,6 +198,7 @@ def _must_restart_before_joins(view: ClusterView, desired: Desired, member: Memb
     moves = set(desired.peer_urls) != set(member.peer_urls)
     entries = desired.environment.get(HOSTS_ENTRIES)
     lacks_names = entries is not None and entries != view.observed[desired.host].running.get(HOSTS_ENTRIES)
+    lacks_names = lacks_names or needs_nameserver_for_joins(view, desired, joins)
     return lacks_names or (moves and _is_unreachable(member)) or (adds_standbys and is_limited)
 
 

@@ -11,6 +11,9 @@ import typing as t
 from ....module_utils._cluster.quorum import evaluate_quorum_gate, tolerates_restart
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedHost
+from ....module_utils._core.settings.environment import DROPPED_NAMESERVERS
+from ....module_utils._dns.names.usage import names_in_urls
+from ..._desired.dropped_nameservers import parse_dropped_nameservers
 from ..broken_links import find_broken_links, list_cut_off_peers
 from ..clients.open_watches import ENDS_WATCHES, has_old_watches
 from ..draft import make_step
@@ -88,6 +91,22 @@ def add_restarts_for_watches(view: ClusterView, forecast: Forecast, listed: t.Ma
     ]
     forecast = add_unhealthy_member_restarts(view, forecast, restarts)
     return add_healthy_member_restarts(view, forecast, restarts)
+
+
+def needs_nameserver_for_joins(view: ClusterView, desired: Desired, joins: t.Iterable[Step]) -> bool:
+    """Return whether a container cannot resolve the new members until its restart has dropped a nameserver.
+
+    A DNS host that leaves gets no new records, and its denial of a name is final.
+    """
+    observed = view.observed[desired.host]
+    copy, value = observed.internal.container_resolver, desired.environment.get(DROPPED_NAMESERVERS)
+    if copy is None or value is None or value == observed.running.get(DROPPED_NAMESERVERS):
+        return False
+    if not names_in_urls(url for step in joins for url in view.get_desired(step.host).peer_urls):
+        return False
+    silent = {nameserver.address for nameserver in observed.internal.nameservers if nameserver.problem}
+    answering = [address for address in copy.nameservers if address not in silent]
+    return not answering or answering[0] in parse_dropped_nameservers(value)
 
 
 def _can_be_spared(view: ClusterView, forecast: Forecast, member_id: str) -> bool:
@@ -173,8 +192,10 @@ def _explain_restart(desired: Desired, observed: ObservedHost) -> str:
 
 
 def _describe_purpose(desired: Desired, observed: ObservedHost) -> str:
-    is_only_for_watches = has_old_watches(observed) and not find_restart_changes(desired, observed)
-    return ENDS_WATCHES if is_only_for_watches else restart_reason(desired, observed)
+    changed = [change.key for change in find_restart_changes(desired, observed)]
+    if changed == [DROPPED_NAMESERVERS]:
+        return "to stop asking a removed nameserver"
+    return ENDS_WATCHES if has_old_watches(observed) and not changed else restart_reason(desired, observed)
 
 
 def _make_restart_step(

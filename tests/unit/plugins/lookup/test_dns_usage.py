@@ -15,11 +15,14 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    ContainerResolver,
+    InternalObservations,
     Member,
     ObservedData,
     ObservedEndpoint,
     ObservedFiles,
     ObservedHost,
+    ObservedProcess,
     Status,
     decode,
     encode,
@@ -136,6 +139,30 @@ def test_the_nameservers_of_a_container_count() -> None:
     container = dataclasses.replace(running("a1"), files=ObservedFiles(unit="podman run --dns=192.0.2.54 etcd"))
     hostvars = {"etcd1": {**observed(container), "__site_resolver": {"effective_nameservers": ["192.0.2.53"]}}}
     assert look_up(hostvars).clusters[0].hosts[0].nameservers == ("192.0.2.53", "192.0.2.54")
+
+
+@pytest.mark.parametrize(
+    ("on_host", "in_copy", "nameservers"),
+    [
+        (["192.0.2.53"], "192.0.2.54", ("192.0.2.53", "192.0.2.54")),
+        (["192.0.2.53"], None, None),
+        (None, "192.0.2.54", None),
+    ],
+    ids=["both are known", "unreadable copy", "unread host"],
+)
+def test_the_nameservers_that_a_container_has_copied_count(
+    on_host: list[str] | None, in_copy: str | None, nameservers: tuple[str, ...] | None
+) -> None:
+    container = dataclasses.replace(
+        running("a1"),
+        files=ObservedFiles(unit="docker run --env-file=etcd.env --network=host etcd"),
+        process=ObservedProcess(7, "etcd", {}, 0.0),
+        internal=InternalObservations(
+            container_resolver=ContainerResolver((in_copy,), 0, (), True) if in_copy else None
+        ),
+    )
+    hostvars = {"etcd1": {**observed(container), "__site_resolver": {"effective_nameservers": on_host}}}
+    assert look_up(hostvars).clusters[0].hosts[0].nameservers == nameservers
 
 
 def test_hosts_that_stop_serving_are_no_other_nameservers() -> None:

@@ -75,6 +75,13 @@ def test_the_file_is_managed_and_restored(path: Path, capfd: pytest.CaptureFixtu
     assert not run(resolv_conf, capfd, state="absent")["changed"]
 
 
+@pytest.mark.parametrize("check_mode", [True, False])
+def test_the_resulting_resolver_is_reported(path: Path, capfd: pytest.CaptureFixture[str], check_mode: bool) -> None:
+    result = run(resolv_conf, capfd, nameservers=["192.0.2.1"], _ansible_check_mode=check_mode)
+    expected = {"nameservers": ["192.0.2.1", "192.0.2.53"], "original_nameservers": ["192.0.2.53"], "changed": True}
+    assert result["resolver"] == expected
+
+
 @pytest.mark.parametrize(
     ("params", "reported"),
     [

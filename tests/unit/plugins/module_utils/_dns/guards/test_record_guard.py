@@ -255,6 +255,21 @@ def test_a_member_keeps_the_service_and_the_hosts_file_that_it_uses_itself(netwo
         remove(network, served, usage, OTHER)
 
 
+@pytest.mark.parametrize("nameserver", ["127.0.0.1", DNSMASQ])
+def test_a_member_keeps_the_service_that_its_own_container_asks(network: Network, nameserver: str) -> None:
+    network.names[OTHER].add(NAME)
+
+    def remove_while_container_asks(address: str) -> None:
+        cluster = ClusterUsage((ClusterHost("etcd1", container_nameservers=(address,)),), (NAME,), is_complete=True)
+        remove(network, Served(PATH, records(NAME, 2380)), Usage("etcd1", (cluster,), (OTHER,), is_site=True), OTHER)
+
+    tried(
+        lambda: remove_while_container_asks(nameserver),
+        lambda: remove_while_container_asks(OTHER),
+        mentions=["restart"],
+    )
+
+
 def test_an_existing_dnsmasq_can_lose_the_records_that_its_upstream_has(network: Network) -> None:
     network.names[UPSTREAM].add(NAME)
     usage = usage_of(2380, NAME, host="etcd1")

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import os
 import socket
 import typing as t
 from pathlib import Path
@@ -14,6 +15,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.peers.viewpoint import Viewpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ContainerResolver
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.peers import nameservers
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.waiting import start_in_thread
 
@@ -68,3 +70,21 @@ def test_the_dns_hosts_behind_systemd_resolved_are_asked(tmp_path: Path, monkeyp
     drop_in.write_text(f"[Resolve]\nDNS={LISTENING} {REFUSING}\n")
     monkeypatch.setattr(nameservers, "DROP_IN", str(drop_in))
     assert list(observe("127.0.0.53")) == [LISTENING, REFUSING]
+
+
+@pytest.mark.parametrize(("age_seconds", "is_older"), [(60, True), (-60, False)])
+def test_the_copy_in_a_container_is_compared_with_the_files_of_the_host(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, age_seconds: int, is_older: bool
+) -> None:
+    for name, address in (("PATH", "127.0.0.53"), ("UPLINKS", "192.0.2.54"), ("_CONTAINER_PATH", "192.0.2.53")):
+        (tmp_path / name).write_text(f"nameserver {address}\n")
+        monkeypatch.setattr(nameservers, name, str(tmp_path / name))
+    copy = tmp_path / "_CONTAINER_PATH"
+    monkeypatch.setattr(Viewpoint, "read_resolver_file", lambda _self, _name: copy.read_bytes())
+    copied_at = int(copy.stat().st_mtime) - age_seconds
+    os.utime(copy, (copied_at, copied_at))
+    os.utime(tmp_path / "PATH", (0, 0))  # as after the previous file was restored
+    expected = ContainerResolver(("192.0.2.53",), copied_at, ("127.0.0.53", "192.0.2.54"), is_older)
+    assert nameservers.observe_container_resolver(7) == expected
+    copy.unlink()
+    assert nameservers.observe_container_resolver(7) is None

@@ -44,7 +44,7 @@ GROUPS = {
         "The cluster": "",
         "For one run, with -e": (
             "allow_|destroy|history_|inventory_file|reboot|remove_|replace_members|restore|status_|stop|"
-            "skip_start_|tls_new_|usage_|switchover_|failover_"
+            "skip_start_|start_empty|tls_new_|usage_|switchover_|failover_"
         ),
         "Addresses and ports": "address|client_port|firewall|listen_|peer_port|verify_ports",
         "TLS": "tls",
@@ -52,7 +52,7 @@ GROUPS = {
         "Backups": "backup_",
         "Installation and containers": "container_|deployment|image|install|procfile_|python_|release_",
         "Services, system users and directories": "config_dir|data_dir|former_|group|service|user",
-        "Timeouts": "gate_|shutdown_|start_",
+        "Timeouts": "gate_timeout|shutdown_|start_timeout",
         "Bootstrap and discovery": "bootstrap|discovery_|dns_|proxy_",
     }
 }

@@ -29,6 +29,7 @@ argument_specs:
           - The data center of the host, for a cluster with a standby data center. The members in the primary data
             center are voters. The standby members are learners until C(quorum.etcd.switchover) swaps the roles.
           - In a new cluster, the data center of the first host is the primary. Requires etcd 3.6 or newer.
+          - Two data centers need O(etcd_bootstrap=static).
         type: str
         default: ""
       etcd_fencing:
@@ -188,7 +189,7 @@ argument_specs:
         default: ""
       etcd_upgrade_through:
         description:
-          - The intermediate releases of an upgrade across several minor versions. An example is V([3.5.33, 3.6.14]).
+          - The intermediate releases of an upgrade across several minor versions. An example is V([3.5.37, 3.6.18]).
             Use it if your mirror does not have all releases.
           - For a minor version that is not in the list, the newest release that this collection knows is used.
         type: list
@@ -663,7 +664,8 @@ argument_specs:
           - By default, the cluster takes one snapshot a day, without a WAL archive. This default schedule never uploads
             to O(etcd_backup_restic), and expires only its own snapshots and those of version changes. It does not apply
             to a Procfile, or to a host with another tool's backups.
-          - If it is V(off) or an empty string, no snapshots are scheduled.
+          - The interval must be minutes that divide an hour, hours that divide a day, or V(1d).
+          - V(off) or an empty string schedules no snapshots.
         type: str
       etcd_backup_log_every:
         description:
@@ -1031,7 +1033,7 @@ argument_specs:
     short_description: Stop etcd servers
     description:
       - Stops the servers on the hosts of the play, and stops the leader of each cluster last. Data and files are kept.
-      - Does not check whether the clusters keep their quorum. Without C(--limit), it asks for confirmation.
+      - Checks whether the clusters keep their quorum. O(etcd_stop) says when the run asks for a confirmation.
     author:
       - the quorum.etcd authors
     options:

@@ -933,6 +933,11 @@ server:
           elements: str
           version_added: 1.2.0
           sample: []
+        has_peer_tls:
+          description: Whether the description of the snapshot has a peer URL with C(https).
+          type: bool
+          version_added: 3.0.0
+          sample: true
     backup_parts:
       description:
         - RV(server.backup) for each ID that the cluster has had, the newest first. Empty if all backups have one ID.

@@ -559,6 +559,7 @@ class ObservedBackup:
     problem: str = ""
     identity: Identity = dataclasses.field(default_factory=Identity)
     branches: t.Tuple[str, ...] = ()
+    has_peer_tls: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

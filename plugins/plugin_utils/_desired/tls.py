@@ -14,12 +14,12 @@ from ...module_utils._core.address import certificate_name, is_host, is_loopback
 from ...module_utils._core.duration import parse_duration
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.settings import certificate_names as _certificate_names
-from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
+from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings, url_schemes
 from .errors import make_validation_error
 from .parse import is_off
 from .serial_numbers import parse_serial_number
 from .spec_fields import cluster_values
-from .tls_settings import check_agreement_with_managed_tls, turns_managed_tls_off
+from .tls_settings import check_agreement_with_managed_tls, has_https_urls, turns_managed_tls_off
 from .variables import (
     Connections,
     MemberLocation,
@@ -108,7 +108,7 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
     running = {host: environment for host, environment in environments.items() if environment}
     any_source = _needs_any_source(specs, observed, running)
     managed = [spec.host for spec in specs if _presents_managed_certificates(spec, observed[spec.host])]
-    mode = _choose_mode(specs, observed, running, managed)
+    mode = _choose_mode(specs, running, managed)
     if mode == NONE:
         secure = [host for host in managed if ServerSettings(running[host]).listens_with_https(PEER_SIDE)]
         cut_off = [
@@ -194,17 +194,29 @@ def _allows_anonymous_clients(environment: t.Mapping[str, str]) -> bool:
     return server.listens_with_https(CLIENT_SIDE) and not server.requires_certificates(CLIENT_SIDE)
 
 
-def had_no_tls_by_default(specs: Specs) -> bool:
-    """Return whether earlier versions of the collection created a cluster with these settings without managed TLS.
+def is_mode_of_restore_undecided(specs: Specs, observed: ObservedHosts) -> bool:
+    """Return whether neither the variables nor the hosts' configuration give a restored cluster its TLS mode."""
+    has_configuration = any(server_environment(observed[spec.host]) for spec in specs)
+    has_own_tls = any(turns_managed_tls_off(spec.settings) for spec in specs)
+    return not (cluster_values(specs).tls or has_configuration or has_own_tls)
 
-    They did so for any setting in ``USER_TLS_SETTINGS``, even for ``client-cert-auth: true``.
-    """
-    return any(
-        value is not None and not (name in _AUTO_TLS_SETTINGS and is_off(value))
+
+def shows_tls(specs: Specs, observed: ObservedHosts) -> bool:
+    """Return whether ``etcd_settings`` or the data on the hosts has ``https`` URLs."""
+    with_data = [observed[spec.host].data for spec in specs if not observed[spec.host].unused]
+    peer_urls = [url for data in with_data for urls in data.peer_urls.values() for url in urls]
+    return "https" in url_schemes(peer_urls) or any(has_https_urls(spec.settings) for spec in specs)
+
+
+def list_ambiguous_settings(specs: Specs) -> list[str]:
+    """Return the names of the TLS settings in ``etcd_settings``, which a cluster without TLS can have, too."""
+    names = {
+        name
         for spec in specs
         for name, value in spec.settings.items()
-        if name in USER_TLS_SETTINGS
-    )
+        if value is not None and not (name in _AUTO_TLS_SETTINGS and is_off(value))
+    }
+    return [name for name in USER_TLS_SETTINGS if name in names]
 
 
 def parse_member_lifetime(text: str) -> dt.timedelta | None:
@@ -260,9 +272,7 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
         yield make_validation_error("etcd_connect/managed", ", ".join(files))
 
 
-def _choose_mode(
-    specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]
-) -> str:
+def _choose_mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]) -> str:
     """Return the cluster's TLS mode: ``etcd_tls``, or a default if that is unset.
 
     :param running: the environment of each existing server, by host.
@@ -277,17 +287,9 @@ def _choose_mode(
         if not advertised or any("https" not in schemes for schemes in advertised):
             return NONE
         return OPTIONAL if any("http" in schemes for schemes in advertised) else TLS
-    if had_no_tls_by_default(specs) and any(_has_data_without_tls(observed[spec.host]) for spec in specs):
-        return NONE
     is_turned_off = any(turns_managed_tls_off(spec.settings) for spec in specs)
     local = all(is_loopback(spec.address) or is_loopback(spec.listen_address or spec.address) for spec in specs)
     return NONE if is_turned_off or local else TLS
-
-
-def _has_data_without_tls(observed: ObservedHost) -> bool:
-    """Return whether a host has the data of a cluster whose members connect to each other without TLS."""
-    urls = [url for listed in observed.data.peer_urls.values() for url in listed]
-    return not observed.unused and bool(urls) and not any(url.startswith("https:") for url in urls)
 
 
 def _healthy_hosts(hosts: t.Iterable[str], observed: ObservedHosts) -> tuple[str, ...]:

@@ -83,6 +83,11 @@ def turns_managed_tls_off(settings: Settings) -> bool:
     return bool(_list_enabled(settings, _CERTIFICATES) or _list_plain_urls(settings))
 
 
+def has_https_urls(settings: Settings) -> bool:
+    """Return whether the user's settings have a client or peer URL with https."""
+    return any(_is_https(url) for name in _URLS for url in str_list(settings.get(name)))
+
+
 def check_agreement_with_managed_tls(settings: Settings, *, is_optional: bool) -> t.Iterator[ValidationError]:
     """Yield an error if the user's certificates or URLs contradict ``etcd_tls``.
 

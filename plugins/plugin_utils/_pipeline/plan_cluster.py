@@ -95,10 +95,11 @@ from .prepare_tls import (
     OpenDirectory,
     advise_on_cas,
     prepare_tls,
+    refuse_losing_tls,
     update_operator_files,
     warn_of_ineffective_tls_settings,
     with_own_ca_directory,
-    with_tls_mode_of_original,
+    with_tls_mode_of_restore,
 )
 from .recorded_ids import list_recorded_ids, remember_ids
 from .site_hosts import DISCOVERY_GROUP
@@ -311,7 +312,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     :raises QuorumError: the variables are invalid, or the plan is refused.
     """
     now = dt.datetime.now(dt.timezone.utc)
-    cluster = with_tls_mode_of_original(cluster, open_directory)
+    cluster = with_tls_mode_of_restore(cluster, open_directory)
     cluster, authorities_note = with_own_ca_directory(cluster, open_directory, check_mode=run.check_mode)
     cluster = with_record(_with_absent_datacenters(cluster, run), run.hosts, run.variables, open_directory)
     secured, desired, cluster_plan, directory = plan_with_tls(
@@ -445,6 +446,7 @@ def plan_with_tls(
     secured, desired, cluster_plan = plan_with_present_cas()
     if cluster_plan.kind == "bootstrap":
         raise_if_invalid(tls.cluster, describe_faults(tls.faults))
+    refuse_losing_tls(tls.cluster, cluster_plan, desired)
     refuse_open_access(tls.cluster, cluster_plan, desired)
     if not check_mode:
         update_record(cluster)

@@ -15,6 +15,7 @@ import datetime as dt
 import os
 import typing as t
 
+from ...module_utils._core.address import is_loopback
 from ...module_utils._core.branches import COPY
 from ...module_utils._core.errors import Refused
 from ...module_utils._core.model import Desired
@@ -39,12 +40,22 @@ from .._controller_state.tls.shared import find_ca_directory
 from .._desired.member import desired_member
 from .._desired.plain_clients import list_closed_plain_urls
 from .._desired.spec_fields import cluster_values
-from .._desired.tls import NONE, TlsChange, had_no_tls_by_default, next_change, server_environment
+from .._desired.tls import (
+    NONE,
+    TLS,
+    TlsChange,
+    is_mode_of_restore_undecided,
+    list_ambiguous_settings,
+    next_change,
+    shows_tls,
+)
 from .._desired.tls_settings import TlsSettingFault, describe_faults, list_tls_setting_faults
 from .._desired.validation.validate_cluster import check_upgrade_steps
+from .._desired.variables import listen_address
 from .._planner.hosts.removal_targets import is_forgotten
 from .._planner.left_behind_members import find_left_behind_members, list_desired_addresses
 from .._planner.plan import CONVERGE, RESTORE, Plan
+from .._planner.protection import find_tls_losses
 from .._planner.refusals import Refusals
 from .client_access import list_unrecorded_revocations, plan_client_access, record_requested_revocations
 from .gather_clusters import is_fully_observed, list_unreached_members, raise_if_invalid
@@ -136,21 +147,39 @@ def warn_of_ineffective_tls_settings(cluster: Cluster) -> list[str]:
     return [f"cluster {cluster.name}: {error}" for error in errors]
 
 
-def with_tls_mode_of_original(cluster: Cluster, open_directory: OpenDirectory) -> Cluster:
-    """Return the cluster with TLS turned off if it restores, on empty hosts, what an earlier version created that way.
+def with_tls_mode_of_restore(cluster: Cluster, open_directory: OpenDirectory) -> Cluster:
+    """Return the cluster with ``etcd_tls`` turned on if it restores, on unconfigured hosts, a cluster that had TLS.
 
-    A backup does not say whether its cluster used TLS, but a cluster with managed TLS has left its CAs.
+    A backup never turns TLS off, because a drill or a copy may be in a less protected network than its original.
+
+    :raises PlanRefused: nothing shows that the cluster had TLS, and the default of a new cluster may be wrong.
     """
-    common = cluster_values(cluster.specs)
-    if cluster.operation != RESTORE or common.tls or not had_no_tls_by_default(cluster.specs):
+    if cluster.operation != RESTORE or not cluster.source.kind:
         return cluster
-    hosts = [host for host in cluster.observed.values() if not host.unused]
-    if any(server_environment(host) or host.data.peer_urls for host in hosts):
+    if not is_mode_of_restore_undecided(cluster.specs, cluster.observed):
         return cluster
-    directory = open_directory(common.tls_dir)
-    if directory.is_named and directory.trusts() is not None:
-        return cluster
-    return cluster._replace(specs=tuple(dataclasses.replace(member, tls=NONE) for member in cluster.specs))
+    directory = open_directory(cluster_values(cluster.specs).tls_dir)
+    had_tls = cluster.source.has_peer_tls or shows_tls(cluster.specs, cluster.observed)
+    if had_tls or (directory.is_named and directory.trusts() is not None):
+        return cluster._replace(specs=tuple(dataclasses.replace(spec, tls=TLS) for spec in cluster.specs))
+    refusals = Refusals(cluster.name)
+    settings = list_ambiguous_settings(cluster.specs)
+    if settings:
+        refusals.refuse("tls-mode-unknown/settings", cluster.name, settings=", ".join(settings))
+    exposed = [spec.host for spec in cluster.specs if not is_loopback(listen_address(spec))]
+    if exposed and next_change(cluster.specs, cluster.observed).mode == NONE:
+        refusals.refuse("tls-mode-unknown/listener", ", ".join(exposed))
+    return cluster
+
+
+def refuse_losing_tls(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence[Desired]) -> None:
+    """Raise ``PlanRefused`` if the plan turns TLS off or makes it optional, although ``etcd_tls`` is unset."""
+    if cluster_values(cluster.specs).tls:
+        return
+    refusals = Refusals(cluster.name, again=cluster.round > 0)
+    for side, hosts in find_tls_losses(cluster_plan, desired, cluster.observed).items():
+        refusals.add("tls-would-go-off", ", ".join(hosts), side=side.name)
+    refusals.raise_if_any()
 
 
 def refuse_cutting_off_clients(cluster: Cluster, change: TlsChange) -> None:

@@ -112,6 +112,7 @@ class Source:
     :ivar is_backup_newer: whether ``other_backup`` certainly has a later state.
     :ivar wal_place: for surviving data, the observed WAL directory on ``host``; otherwise empty.
     :ivar earlier_ip_addresses: the previous IP addresses of the names that the plays for DNS have redirected.
+    :ivar has_peer_tls: whether the snapshot's description has been read, and has a peer URL with https.
     """
 
     kind: str = ""
@@ -134,6 +135,7 @@ class Source:
     is_backup_newer: bool = False
     wal_place: str = ""
     earlier_ip_addresses: dict[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
+    has_peer_tls: bool = False
 
     def __str__(self) -> str:
         return self.text

@@ -12,6 +12,7 @@ from ...module_utils._core.address import is_loopback, url_host
 from ...module_utils._core.model import Desired, ObservedHost
 from ...module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, SIDES, ServerSettings, Side
 from ...module_utils._core.settings.unit import has_fencing, has_strict_fencing
+from .plan import Plan
 from .planned_changes import PlannedChange
 
 # The consequence if connections need no certificate.
@@ -46,7 +47,7 @@ def _compare_tls(side: Side, before: ServerSettings, desired: Desired) -> t.Iter
     subject, hosts = f"TLS for {side.name}", (desired.host,)
     after = ServerSettings(desired.environment)
     old, new = _find_schemes(side, before), _find_schemes(side, after)
-    if "https" in old and ("https" not in new or "http" in new - old):
+    if _loses_tls(old, new):
         state = "becomes optional" if "https" in new else "goes off"
         warning = f"TLS for {side.name} {state}: data crosses the network unencrypted, and {_EXPOSURES[side]}."
         yield PlannedChange("tls-off", subject, hosts, state, warning=warning)
@@ -55,6 +56,33 @@ def _compare_tls(side: Side, before: ServerSettings, desired: Desired) -> t.Iter
     if "https" in old & new and before.requires_certificates(side) and not after.requires_certificates(side):
         warning = f"The certificates of {side.name} are no longer checked: {_EXPOSURES[side]}."
         yield PlannedChange("protection-off", subject, hosts, "no longer requires a certificate", warning=warning)
+
+
+def find_tls_losses(
+    plan: Plan, desired: t.Iterable[Desired], observed: t.Mapping[str, ObservedHost]
+) -> dict[Side, list[str]]:
+    """Return the hosts on which the plan turns TLS off or makes it optional, for clients and for peers.
+
+    A host without a server is compared with the cluster's other servers, because it will serve the same keys.
+    """
+    starting_hosts = {step.host for turn in plan.turns for step in turn.steps if step.starts}
+    servers = {
+        host: ServerSettings(observation.environment)
+        for host, observation in observed.items()
+        if observation.environment and not observation.unused
+    }
+    losses: dict[Side, list[str]] = {}
+    for member in (member for member in desired if member.host in starting_hosts):
+        previous = [servers[member.host]] if member.host in servers else list(servers.values())
+        for side in SIDES:
+            new = _find_schemes(side, ServerSettings(member.environment))
+            if previous and all(_loses_tls(_find_schemes(side, server), new) for server in previous):
+                losses.setdefault(side, []).append(member.host)
+    return losses
+
+
+def _loses_tls(old_schemes: set[str], new_schemes: set[str]) -> bool:
+    return "https" in old_schemes and ("https" not in new_schemes or "http" in new_schemes - old_schemes)
 
 
 def _find_schemes(side: Side, settings: ServerSettings) -> set[str]:

@@ -1328,6 +1328,30 @@ TLS:
         bridge, and change these containers to that address. Then run quorum.etcd.adopt again. If they no longer need
         etcd, stop them.
 
+  tls-would-go-off:
+    page: |
+      A member would accept connections without TLS where it has required TLS so far, or where all other members require
+      TLS, although `etcd_tls` is unset. Usually, `etcd_settings` has lost
+      [your own certificates](../guides/own-certificates.md#use-your-own-certificates), because Ansible replaces a
+      dictionary as a whole.
+    reason: "{subject} would accept {side} without TLS, although the cluster uses TLS for {side}"
+    remedy: >-
+      If you use your own certificates, put them and their https URLs back into etcd_settings: a value in -e, host_vars
+      or a play replaces the whole dictionary. With the collection's certificates, set etcd_tls to true or optional. To
+      turn TLS off, add -e etcd_tls=false.
+
+  tls-mode-unknown:
+    page: |
+      A restore on hosts without a configuration [cannot tell](../guides/restore.md#tls-of-the-restored-cluster) whether
+      the cluster must have TLS. A wrong choice would either expose the keys or cut the clients off.
+    settings:
+      reason: >-
+        etcd_settings has {settings}, but neither the backup nor a CA directory shows that the cluster had TLS
+      remedy: To restore the cluster with TLS, set etcd_tls to true. To restore it without TLS, set etcd_tls to false.
+    listener:
+      reason: "{subject} would serve the restored keys to the network without TLS"
+      remedy: To restore the cluster with TLS, set etcd_tls to true. To restore it without TLS, set etcd_tls to false.
+
   peer-port-open:
     page: |
       The members of a new cluster would accept peers from the network without TLS, although `etcd_tls` is not `false`.

@@ -288,6 +288,7 @@ argument_specs:
           - If it is empty, a running cluster keeps its current mode. A new cluster uses TLS, unless its members only
             listen on loopback addresses, or O(etcd_settings) contains C(http) URLs, your own certificates or
             C(auto-tls=true). A new cluster whose peers would then listen on the network without TLS needs V(false).
+            So does a run that turns off TLS with your own certificates.
         type: raw
         default: ""
       etcd_tls_dir:

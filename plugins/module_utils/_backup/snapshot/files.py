@@ -94,6 +94,11 @@ class Snapshot:
         """All IDs that the cluster had up to this snapshot, the most recent ID first."""
         return tuple(filter(None, (self.cluster_id, *self.former_ids)))
 
+    @property
+    def has_peer_tls(self) -> bool:
+        """Whether the description has a peer URL with https."""
+        return any(url.startswith("https:") for urls in self.members.values() for url in urls)
+
     @functools.cached_property
     def trace(self) -> Trace:
         """What the snapshot shows about its cluster. Early releases recorded only the member that took the snapshot."""

@@ -14,15 +14,13 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedData, ObservedFence
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedFence
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import plan_cluster_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import environment
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import NONE, TLS, next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import SecuredPlan, plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import with_tls_mode_of_original
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, PlanOptions, RemovalTargets
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
@@ -53,10 +51,6 @@ def empty_cluster(**variables: t.Any) -> Cluster:
 
 def plan(cluster: Cluster) -> SecuredPlan:
     return plan_with_tls(cluster, lambda _path: Directory("/pki", texts=ca_texts()), NOW, (), check_mode=True)
-
-
-def mode_of(cluster: Cluster) -> str:
-    return next_change(cluster.specs, cluster.observed).mode
 
 
 @pytest.mark.parametrize("tls", ["", "true"])
@@ -141,29 +135,6 @@ def test_an_existing_cluster_stays_without_tls_and_gets_a_warning(members: int, 
 def test_a_cluster_with_such_settings_can_enable_tls() -> None:
     planned = plan(empty_cluster(tls="optional", settings=HARDENING))
     assert planned.secured.specs[0].connections.clients == ("http", "https")
-
-
-@pytest.mark.parametrize(("scheme", "mode"), [("http", NONE), ("https", TLS)])
-def test_data_without_a_configuration_keeps_its_scheme(scheme: str, mode: str) -> None:
-    data = ObservedData("/var/lib/etcd", "", "initialised", peer_urls={"1": (f"{scheme}://10.0.0.1:2380",)})
-    observed = {"etcd1": dataclasses.replace(blank_host(), data=data)}
-    cluster = empty_cluster(settings=HARDENING)._replace(observed=observed, operation=RESTORE)
-    assert mode_of(with_tls_mode_of_original(cluster, Directory)) == mode
-
-
-@pytest.mark.parametrize(
-    ("variables", "has_cas", "mode"),
-    [
-        ({"settings": HARDENING}, False, NONE),
-        ({"settings": HARDENING}, True, TLS),
-        ({"settings": HARDENING, "tls": "true"}, False, TLS),
-        ({"settings": {"auto-tls": False}}, False, TLS),
-    ],
-)
-def test_a_restore_on_empty_hosts_has_the_tls_mode_of_its_original(variables: Values, has_cas: bool, mode: str) -> None:
-    cluster = empty_cluster(**variables)._replace(operation=RESTORE)
-    directory = Directory("/missing/pki", texts=ca_texts() if has_cas else None)
-    assert mode_of(with_tls_mode_of_original(cluster, lambda _path: directory)) == mode
 
 
 @pytest.mark.parametrize(

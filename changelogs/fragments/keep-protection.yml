@@ -5,6 +5,9 @@ security_fixes:
     directory. If you have restored such a cluster with an earlier release, check its URLs with ``quorum.etcd.status``.
   - etcd - a run whose ``etcd_settings`` has lost your own certificates no longer turns TLS off, and no longer adds a
     member without TLS to a cluster with TLS.
+bugfixes:
+  - restore, failover - the plan lists each setting that the run changes on a member, as the plan of ``site`` does.
+  - etcd - the plan lists the settings in which a replaced member differs from its predecessor, also without ``--diff``.
 breaking_changes:
   - restore - a restore on empty hosts is refused with ``tls-mode-unknown`` if ``etcd_tls`` is unset, nothing shows that
     the cluster had TLS, and either ``etcd_settings`` has TLS settings without certificates or URLs, or members with a

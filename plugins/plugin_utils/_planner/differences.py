@@ -45,6 +45,8 @@ def with_readable_differences(
 ) -> Plan:
     """Return the plan for display, in which each step lists all of its differences, and no digests.
 
+    Whatever has drafted a step, this function ensures that the step changes no configuration without saying so.
+
     :param ca_names: the names of the CAs in each CA file, by path.
     """
     members = {member.host: member for member in desired}
@@ -52,6 +54,10 @@ def with_readable_differences(
 
     def rewrite_step(step: Step, *, is_forecast: bool) -> Step:
         member, host = members[step.host], observed[step.host]
+        if host.environment and not host.unused and step.writes_configuration:
+            # A new member's step may be drafted for the host as it is after its decommissioning.
+            drafted = () if step.starts_new_member and host.files.environment else step.changes
+            step = dataclasses.replace(step, changes=drafted, replaces_configuration=True)
         changes = list(step.changes)
         if not is_forecast:  # an earlier step of the upgrade has made these changes
             changes += _list_unlisted_file_changes(step, member, host)
@@ -75,8 +81,8 @@ def with_readable_differences(
 
 
 def _list_unlisted_file_changes(step: Step, desired: Desired, observed: ObservedHost) -> t.Iterator[Change]:
-    """Yield what a restart also changes in the server's files, such as the unit or the start at boot."""
-    if step.action not in ("start", "restart") or observed.process is None or observed.files.environment is None:
+    """Yield what a step changes in the server's existing files, but does not list yet."""
+    if not step.writes_configuration or observed.files.environment is None:
         return
     listed = {change.key for change in step.changes}
     # These variables only repeat the server's name, its URLs and its certificates.

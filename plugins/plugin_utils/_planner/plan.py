@@ -287,6 +287,7 @@ class Step:
     :ivar excused_peers: the IDs of the members whose connections with this member a later step repairs.
     :ivar repairs_connections: whether the step may repair connections that fail now.
     :ivar former_peer_urls: the peer URLs that the member list gets again if the step fails.
+    :ivar replaces_configuration: whether the step writes over a server's configuration. Only set for display.
     :ivar options: what only this action needs. ``_OPTION_TYPES`` has the dataclass for each action.
     """
 
@@ -319,6 +320,7 @@ class Step:
     repairs_connections: bool = False
     former_peer_urls: tuple[str, ...] = ()
     options: StepOptions = None
+    replaces_configuration: bool = False
 
     def __post_init__(self) -> None:
         # The type of the options selects the modules, so a mismatch would run something else than the plan shows.
@@ -334,6 +336,16 @@ class Step:
     def starts_new_member(self) -> bool:
         """Whether the step is a bootstrap or a join, which starts a server for the first time."""
         return self.action in ("bootstrap", "join")
+
+    @property
+    def writes_configuration(self) -> bool:
+        """Whether the step writes the desired settings and unit."""
+        return self.starts or self.action == "sync_files"
+
+    @property
+    def writes_first_configuration(self) -> bool:
+        """Whether the step sets up a server on a host without one, so that all of its changes are additions."""
+        return (self.starts_new_member or self.action == RESTORE) and not self.replaces_configuration
 
     @property
     def bootstrap_method(self) -> str:

@@ -50,7 +50,7 @@ def list_step_changes(
     names = {member.id: member.label for member in listed_members(observed.values())}
     for step in (step for part in (plan, *plan.later) for turn in part.turns for step in turn.steps):
         member, hosts = members[step.host], (step.host,)
-        description = "; ".join([step.reason, *map(str, () if step.starts_new_member else step.changes)])
+        description = "; ".join([step.reason, *map(str, () if step.writes_first_configuration else step.changes)])
         if step.remove:
             yield PlannedChange("member-remove", f"member {names.get(step.remove, step.remove)}", hosts, step.reason)
         if step.decommission:

@@ -47,7 +47,8 @@ def plan_text(
 
 def _format_turns(turns: t.Sequence[Turn], prefix: str, *, diff: bool) -> t.Iterator[str]:
     """Yield the changes that several steps have in common, and then each turn with its steps and their own changes."""
-    changing = [step for turn in turns for step in turn.steps if step.changes and (diff or not step.starts_new_member)]
+    steps = [step for turn in turns for step in turn.steps]
+    changing = [step for step in steps if step.changes and (diff or not step.writes_first_configuration)]
     candidates = changing[0].changes if len(changing) > 1 else ()
     common = [change for change in candidates if all(change in step.changes for step in changing)]
     if common:

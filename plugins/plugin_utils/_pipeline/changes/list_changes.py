@@ -86,7 +86,7 @@ def _list_effects_of_starts(planned: PlannedCluster) -> t.Iterator[PlannedChange
 def _list_effects_of_units(planned: PlannedCluster) -> t.Iterator[PlannedChange]:
     """Yield the changes in fencing, which take effect when a step writes the unit."""
     for host in planned.hosts:
-        if any(own is not None and (own.step.starts or own.step.action == "sync_files") for own in host.steps):
+        if any(own is not None and own.step.writes_configuration for own in host.steps):
             yield from list_fencing_changes(host.desired, planned.cluster.observed[host.desired.host])
 
 

@@ -19,7 +19,7 @@ from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_extra_vars_option
 from ....module_utils._core.version import Version
 from ..checks.start_checks import require_consent_to_skip
-from ..draft import Draft
+from ..draft import Draft, make_step
 from ..hosts.damaged_data import has_recoverable_data, refuse_possible_loss
 from ..hosts.data_directory import make_space
 from ..hosts.decommissioned import as_decommissioned
@@ -258,8 +258,9 @@ def _make_restart_turn(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
     leader = next(iter(leaders), "")
     follower_urls = tuple(url for desired in view.desired if desired.host != leader for url in desired.peer_urls)
     steps = tuple(
-        Step(
-            host,
+        make_step(
+            view,
+            view.get_desired(host),
             RESTORE,
             "starts with the new data",
             bootstrap={},

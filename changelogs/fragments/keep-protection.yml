@@ -8,6 +8,8 @@ security_fixes:
 bugfixes:
   - restore, failover - the plan lists each setting that the run changes on a member, as the plan of ``site`` does.
   - etcd - the plan lists the settings in which a replaced member differs from its predecessor, also without ``--diff``.
+  - etcd - a changed ``etcd_service`` is refused in the plan with ``service-renamed``. The run planned a second unit for
+    the member, and reported an outage of a running member.
 breaking_changes:
   - restore - a restore on empty hosts is refused with ``tls-mode-unknown`` if ``etcd_tls`` is unset, nothing shows that
     the cluster had TLS, and either ``etcd_settings`` has TLS settings without certificates or URLs, or members with a

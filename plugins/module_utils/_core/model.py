@@ -608,6 +608,19 @@ class FenceRecord:
 
 
 @dataclasses.dataclass(frozen=True)
+class OtherInstance:
+    """An instance of the collection under another service name. Unreadable settings give empty values."""
+
+    service: str
+    config_dir: str
+    data_dir: str = ""
+    member_name: str = ""
+    peer_urls: t.Tuple[str, ...] = ()
+    is_enabled: bool = False
+    is_running: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
 class StoredMember:
     """A member that a database lists. ``ip_addresses`` is empty unless ``url`` has a host name that resolves."""
 
@@ -724,6 +737,7 @@ class InternalObservations:
     host_tool_fault: str = ""  # why the host tool cannot run; only observed with fencing
     record_without_fencing: t.Optional[FenceRecord] = None
     servers_at_left_behind_addresses: t.Tuple[ServerAtLeftBehindAddress, ...] = ()
+    other_instances: t.Tuple[OtherInstance, ...] = ()  # only observed while the service runs no server
     stored_members: t.Tuple[StoredMember, ...] = ()  # only observed for a restore
     revocation_list: t.Optional[ObservedRevocationList] = None
     revocations_in_proxy: t.Optional[t.Tuple[str, ...]] = None  # the serial numbers that the proxy has started with

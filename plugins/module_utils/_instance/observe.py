@@ -55,6 +55,7 @@ from .._core.model import (
     ObservedProcess,
     ObservedProxy,
     ObservedRelease,
+    OtherInstance,
     RunCommand,
     ServerAtLeftBehindAddress,
     StoredMember,
@@ -314,6 +315,7 @@ def observe(
             host_tool_fault=_find_host_tool_fault(instance, files, run) if observes_fence else "",
             record_without_fencing=None if fence else record,
             servers_at_left_behind_addresses=servers_at_left_behind_addresses,
+            other_instances=_observe_other_instances(instance, run) if process is None else (),
             stored_members=stored,
             revocation_list=observe_revocation_list(instance.config_dir),
             revocations_in_proxy=observe_loaded_revocations(f"{instance.service}-proxy") if files.proxy else None,
@@ -330,6 +332,13 @@ def observe(
             else (),
         ),
     )
+
+
+def _observe_other_instances(instance: Instance, run: RunCommand) -> tuple[OtherInstance, ...]:
+    """Observe the collection's other systemd units for servers, which may belong to the same member."""
+    from .other_instances import list_other_instances
+
+    return () if instance.deployment == "procfile" else tuple(list_other_instances(instance.service, run))
 
 
 def _observe_proxy(instance: Instance, run: RunCommand) -> ObservedProxy | None:

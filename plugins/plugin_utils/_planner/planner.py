@@ -32,6 +32,7 @@ from .checks.preflight import (
     check_named_members,
     check_paths,
     check_servers_are_observable,
+    check_service_names,
 )
 from .datacenters.failover import (
     describe_unreached_hosts,
@@ -120,6 +121,7 @@ def plan(
     :raises PlanRefused: the desired state cannot be reached safely. The exception has the reasons and their remedies.
     """
     view = ClusterView(tuple(desired), observed, tuple(absent), options, targets=options.targets)
+    raise_if_refused(view, check_service_names(view))
     messages: list[Message] = []
     if options.operation == CONVERGE:
         view, found = resolve_split_clusters(view)

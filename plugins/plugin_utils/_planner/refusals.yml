@@ -277,6 +277,19 @@ Variables:
       reason: "{subject} has a command podman, but no {missing}, which the member's unit needs"
       remedy: Install Podman from a package, or create {missing} as a symbolic link to the installed podman.
 
+  service-renamed:
+    page: |
+      `etcd_service` differs from the service under which the member was set up. The member may be healthy. To give it
+      another service name, [remove the member](../guides/membership.md), and add it again with the new name.
+    unit:
+      reason: the member on {subject} is set up as the service {previous}, not as {service}
+      remedy: >-
+        Set etcd_service to {previous}, because a service cannot be renamed. For a second member on this host, choose
+        other directories and ports.
+    process:
+      reason: "{subject} has no service {service}, but a running server uses its data in {path}"
+      remedy: Set etcd_service to the service of that server, because a service cannot be renamed.
+
   port-taken:
     page: |
       Another process on the host uses a port that etcd or dnsmasq needs.

@@ -494,7 +494,7 @@ argument_specs:
       etcd_service:
         description:
           - The name of the systemd unit and its container, or of the entry in the Procfile. It must be unique on a
-            machine.
+            machine, and cannot be changed for an existing member.
           - By default, V(etcd). For a Procfile, the default is O(etcd_name).
         type: str
       etcd_config_dir:

@@ -35,6 +35,7 @@ NOT_FOR_OBSERVATION = (
     "_instance.backups",
     "_instance.diagnosis",
     "_instance.fencing",
+    "_instance.other_instances",
     "_instance.peers.hosts_entries",
     "_instance.peers.nameservers",
     "_instance.performance",

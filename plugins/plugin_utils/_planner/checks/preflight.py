@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run the checks that come before any step is planned: named members, host names, paths, data and server access."""
+"""Run the checks that come before any step is planned: names, services, paths, data and server access."""
 
 from __future__ import annotations
 
@@ -18,8 +18,9 @@ from ..hosts.damaged_data import is_damaged, refuse_damaged_member
 from ..hosts.data_directory import move_aside_hint
 from ..hosts.majority import are_needed_for_quorum, find_member_ids
 from ..hosts.matching import replace_option
+from ..hosts.other_servers import find_previous_service, runs_outside_service
 from ..messages import Message, PlanWarning
-from ..plan import classify_host
+from ..plan import BACKUP, DEFRAGMENT, USAGE, classify_host
 from ..refusals import make_refusal
 from ..restore_state import find_unused_ids
 from ..view import ClusterView
@@ -39,6 +40,25 @@ def check_named_members(view: ClusterView) -> t.Iterator[Message]:
             yield make_refusal("named-twice", name)
         elif name not in names and name not in view.options.elsewhere:
             yield make_refusal("unknown-member", name, names=", ".join(sorted(names)))
+
+
+def check_service_names(view: ClusterView) -> t.Iterator[Problem]:
+    """Refuse each member that exists under another service name, and would otherwise count as down or as lost.
+
+    An operation that changes no server continues if another member can carry it out.
+    """
+    changes_no_server = view.options.operation in (BACKUP, DEFRAGMENT, USAGE) or view.options.keys
+    if changes_no_server and view.healthy_voters():
+        return
+    for desired in view.desired:
+        observed = view.observed[desired.host]
+        previous = find_previous_service(desired, observed)
+        if previous:
+            yield make_refusal("service-renamed/unit", desired.host, previous=previous, service=desired.service)
+        elif runs_outside_service(observed) and not observed.service.exists and classify_host(observed) != "unmanaged":
+            yield make_refusal(
+                "service-renamed/process", desired.host, path=observed.data.path, service=desired.service
+            )
 
 
 def check_loopback_names(view: ClusterView) -> t.Iterator[Problem]:

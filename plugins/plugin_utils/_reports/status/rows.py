@@ -24,6 +24,7 @@ from ....module_utils._machine.systemd.jobs import describe_awaited_units
 from ..._controller_state.tls.own import first_expiry
 from ..._desired.variables import observed_cluster_id
 from ..._planner.hosts.data_directory import describe_missing_mounts
+from ..._planner.hosts.other_servers import runs_outside_service
 from ..._planner.hosts.roster import Relation, Roster, RosterEntry
 from ..drained import describe_drain
 
@@ -115,6 +116,8 @@ def why_unobservable(observed: ObservedHost) -> str:
         if observed.system.uid and (observed.data.problem or not process.executable):
             return HIDDEN
         return "its client URL is unknown"
+    if runs_outside_service(observed):
+        return f"its server runs outside the service {service.name}: set etcd_service to the server's service"
     if not observed.system.uid:
         return ""
     if service.main_pid:

@@ -12,7 +12,7 @@ from ....module_utils._core.model import ObservedHost, decode
 from ....module_utils._core.settings.data_directories import is_staging_path
 from ..._ansible.hosts import OBSERVED, KnownHost, PlayHost, describe_failed_observation
 from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN
-from ..._planner.hosts.other_servers import list_other_etcd_listeners
+from ..._planner.hosts.other_servers import list_other_etcd_listeners, runs_outside_service
 from ..._planner.hosts.roster import IS_EXCLUDED, InventoryHost, Relation, Roster, RosterEntry
 from ..play_roster import read_roster_variables
 from ..status.rows import runs_without_data
@@ -79,7 +79,7 @@ def _classify_member(entry: RosterEntry) -> str:
         return UNKNOWN
     local, is_running = entry.observed.local, entry.observed.process is not None
     if local is None:
-        return UNKNOWN if is_running else STOPPED
+        return UNKNOWN if is_running or runs_outside_service(entry.observed) else STOPPED
     if local.healthy and entry.relation is Relation.SAME:
         return HEALTHY
     if local.denied:

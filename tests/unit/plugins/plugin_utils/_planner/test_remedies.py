@@ -60,6 +60,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.datacenters.failed_over import (
     after_failover,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts import renamed_service
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.host_states import (
     GONE,
     RECOVERABLE,
@@ -731,6 +732,8 @@ CASES: dict[str, Case] = {
             )
         },
     ),
+    "service-renamed/unit": Case(renamed_service.with_previous_unit, {"set `etcd_service`": renamed_service.undo}),
+    "service-renamed/process": Case(renamed_service.without_service, {"set `etcd_service`": renamed_service.undo}),
     "port-taken/etcd": Case(
         lambda: (
             Scene(formed=False)

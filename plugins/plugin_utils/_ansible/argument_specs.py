@@ -29,6 +29,12 @@ def list_role_variables(role: str) -> frozenset[str]:
 
 
 @functools.lru_cache(maxsize=None)
+def read_role_defaults(role: str) -> t.Mapping[str, t.Any]:
+    """Return the defaults of a role before templating. All callers share the result, and must not change it."""
+    return dict(yaml_load((_ROLES / role / "defaults" / "main.yml").read_text(encoding="utf-8")))
+
+
+@functools.lru_cache(maxsize=None)
 def _read_entry_points(role_path: str) -> t.Mapping[str, Options]:
     """Return the options of a role by entry point. All callers share the result, and must not change it."""
     with open(os.path.join(role_path, "meta", "argument_specs.yml"), encoding="utf-8") as file:

@@ -18,7 +18,7 @@ import shlex
 import typing as t
 
 from ansible import constants, context, errors
-from ansible.inventory.helpers import get_group_vars
+from ansible.inventory.helpers import get_group_vars, sort_groups
 from ansible.inventory.manager import IGNORED, InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, is_encrypted
@@ -86,7 +86,7 @@ def copy_templar(templar: t.Any, variables: t.Mapping[str, t.Any]) -> t.Any:
 
 
 def load_trusted_file(loader: t.Any, path: str) -> t.Any:
-    """Load a YAML file of the collection, whose templates Ansible may evaluate. Since 2.19, that needs an argument."""
+    """Load a trusted YAML file, whose templates Ansible may evaluate. Since 2.19, that needs an argument."""
     return loader.load_from_file(path, **({"trusted_as_template": True} if _HAS_DATA_TAGGING else {}))
 
 
@@ -145,6 +145,11 @@ def inventory_variables(hostvars: t.Any, host: str) -> dict[str, t.Any]:
     """
     inventory_host = hostvars._inventory.get_host(host)
     return {**get_group_vars(inventory_host.get_groups()), **inventory_host.vars}
+
+
+def list_groups_by_precedence(hostvars: t.Any, host: str) -> list[str]:
+    """Return a host's groups in the order in which Ansible merges their variables, unlike ``group_names``."""
+    return [str(group.name) for group in sort_groups(hostvars._inventory.get_host(host).get_groups())]
 
 
 def is_extra_variable(loader: DataLoader, name: str) -> bool:

@@ -10,18 +10,14 @@ import dataclasses
 import functools
 import hashlib
 import json
-import os
-import re
 import typing as t
 
 from ansible.errors import AnsibleError
-from ansible.parsing.dataloader import DataLoader
 
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.finding import ObservedPerformance
 from ...module_utils._core.model import ObservedHost, ValidationError, decode
 from ...module_utils._core.text import shortened
-from ...module_utils._machine.files import read_text
 from .._desired.errors import make_fatal_error
 from .._desired.machines import name_machines
 from .._desired.parse import parse_member_spec
@@ -41,8 +37,6 @@ OBSERVED = "__etcd_observed"  # the role's registered result: the observation, w
 VariablesOf = t.Callable[[str], t.Mapping[str, t.Any]]  # returns the variables of a host
 
 _MAX_CAUSE_CHARACTERS = 200
-# Matches a file that has variables of this collection, or that is encrypted and may have such variables.
-_VARIABLES = re.compile(r"\b(etcd|dnsmasq)_\w|\A\$ANSIBLE_VAULT")
 
 
 class KnownHost(t.NamedTuple):
@@ -263,35 +257,6 @@ def rescued_failure_digest(host_variables: t.Mapping[str, t.Any]) -> str:
     """
     result = host_variables.get("ansible_failed_result")
     return hashlib.sha256(json.dumps(result, default=str).encode()).hexdigest() if result else ""
-
-
-def find_ignored_variable_files(
-    hosts: t.Collection[str], variables: t.Mapping[str, t.Any], started: t.Any, loader: DataLoader
-) -> t.Iterator[str]:
-    """Yield the paths of ``group_vars`` and ``host_vars`` entries for ``hosts`` and their groups that Ansible ignores.
-
-    Ansible reads these directories next to the inventory and next to the playbook that contains the play, but not next
-    to a playbook that imports that playbook. So the directories of the ``started`` playbooks are searched, unless
-    Ansible reads them anyway. An entry whose name does not start with ``etcd`` may be meant for other plays, so it only
-    counts if it has variables of this collection.
-
-    :param started: the paths of the playbooks on the command line. Anything but a list or a tuple counts as no
-        playbook.
-    """
-    sources = [source for source in variables.get("ansible_inventory_sources") or () if os.path.exists(source)]
-    beside_sources = [path if os.path.isdir(path) else os.path.dirname(path) for path in sources]
-    searched = [variables["playbook_dir"], *beside_sources]
-    playbooks = started if isinstance(started, (list, tuple)) else ()
-    # A playbook of a collection is named without a path, so it counts as being in the working directory.
-    places = {os.path.realpath(os.path.dirname(os.path.abspath(playbook))) for playbook in playbooks}
-    groups = [name for name, members in variables["groups"].items() if set(members) & set(hosts)]
-    for directory_beside in sorted(places - {os.path.realpath(directory) for directory in searched}):
-        for folder, names in (("group_vars", groups), ("host_vars", hosts)):
-            for name in names:
-                files = loader.find_vars_files(os.path.join(directory_beside, folder), name)
-                if any(name.startswith("etcd") or _VARIABLES.search(read_text(file)) for file in files):
-                    entry = os.path.relpath(files[0], os.path.join(directory_beside, folder)).partition(os.sep)[0]
-                    yield os.path.join(directory_beside, folder, entry)
 
 
 def member_name(host: str, host_variables: t.Any) -> str:

@@ -23,7 +23,7 @@ def refuse_open_access(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence
 
     A plan that recovers a cluster or a member is never refused.
     """
-    if _is_recovery(cluster, cluster_plan):
+    if is_recovery(cluster, cluster_plan):
         return
     refusals = Refusals(cluster.name)
     if _has_unenforced_permissions(cluster, cluster_plan):
@@ -44,7 +44,7 @@ def note_unenforced_permissions(cluster: Cluster, cluster_plan: Plan) -> t.Itera
         yield "the permissions in etcd_users have no effect, because authentication is off: set etcd_auth"
 
 
-def _is_recovery(cluster: Cluster, cluster_plan: Plan) -> bool:
+def is_recovery(cluster: Cluster, cluster_plan: Plan) -> bool:
     """Return whether the plan brings a cluster or a stopped member back, or continues an earlier plan of the run."""
     if cluster.round or cluster.operation != CONVERGE:
         return True

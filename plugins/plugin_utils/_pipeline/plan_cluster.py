@@ -21,12 +21,14 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.branches import COPY
 from ...module_utils._core.duration import time_text
+from ...module_utils._core.errors import Problem
 from ...module_utils._core.model import Desired, ObservedHost, ValidationError
 from ...module_utils._core.settings.exposure import list_open_client_urls
 from ...module_utils._core.settings.server_settings import ServerSettings
 from .._ansible.compat import command_line_option, evaluated_variables
 from .._ansible.host_consents import HostConsents
-from .._ansible.hosts import PlayHost, VariablesOf, find_ignored_variable_files, read_member_name
+from .._ansible.hosts import PlayHost, VariablesOf, read_member_name
+from .._ansible.unread_variables import UnreadEntry, find_unread_entries
 from .._controller_state.ownership import claim_snapshot_directory
 from .._controller_state.tls.directory import Directory
 from .._controller_state.tls.secure import Secured, with_connections
@@ -82,6 +84,7 @@ from .gather_clusters import (
     raise_if_invalid,
     read_spec,
 )
+from .incomplete_variables import check_unread_variables, note_unread_entries, refuse_unread_variables
 from .inputs.backup_directory import note_remaining_copies, with_own_backup_directory
 from .inputs.consents import refuse_disputed_consents, without_objected_permissions
 from .inputs.plan_options import plan_options
@@ -316,7 +319,12 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     cluster, authorities_note = with_own_ca_directory(cluster, open_directory, check_mode=run.check_mode)
     cluster = with_record(_with_absent_datacenters(cluster, run), run.hosts, run.variables, open_directory)
     secured, desired, cluster_plan, directory = plan_with_tls(
-        cluster, open_directory, now, list_other_member_names(cluster, run), check_mode=run.check_mode
+        cluster,
+        open_directory,
+        now,
+        list_other_member_names(cluster, run),
+        check_mode=run.check_mode,
+        unread=check_unread_variables(cluster, _find_unread(cluster, run), run.hosts, run.variables_of, run.loader),
     )
     specs, desired = _with_kept_names(secured.specs, desired, cluster_plan.names)
     cluster = cluster._replace(specs=specs, targets=cluster_plan.targets)
@@ -325,7 +333,7 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     voters = count_voters_after_run(cluster, cluster_plan.proxies)
     changes_resolvers = may_change_nameservers(decode_changes(run.variables.get(DNS_PLAN)), cluster.observed)
     notes: list[str | FindingNote] = [
-        *note_unread_variable_files(cluster, run),
+        *note_unread_entries(_find_unread(cluster, run)),
         *_warn_of_variables(cluster, voters, is_new=cluster_plan.kind == "bootstrap"),
         *note_single_dns_host(common, voters, cluster.observed.values(), changes_resolvers=changes_resolvers),
         *note_unknown_compaction(
@@ -426,13 +434,20 @@ def _warn_of_variables(cluster: Cluster, voters: int, *, is_new: bool) -> t.Iter
 
 
 def plan_with_tls(
-    cluster: Cluster, open_directory: OpenDirectory, now: dt.datetime, others: tuple[str, ...], *, check_mode: bool
+    cluster: Cluster,
+    open_directory: OpenDirectory,
+    now: dt.datetime,
+    others: tuple[str, ...],
+    *,
+    check_mode: bool,
+    unread: t.Sequence[Problem] = (),
 ) -> SecuredPlan:
     """Plan a cluster with its TLS settings, and write new CAs on the controller if the plan needs them.
 
     The first plan only treats the directory as if it had the new CAs, so that a refusal leaves nothing behind.
 
     :param others: the names of other clusters' members.
+    :param unread: the result of ``check_unread_variables``.
     :raises InvalidInput: the variables or the user's certificates are invalid.
     :raises PlanRefused: the TLS change or the plan is refused.
     """
@@ -444,6 +459,7 @@ def plan_with_tls(
         return secured, desired, _call_planner(tls.cluster, secured, desired, others, check_mode=check_mode)
 
     secured, desired, cluster_plan = plan_with_present_cas()
+    refuse_unread_variables(tls.cluster, cluster_plan, unread)
     if cluster_plan.kind == "bootstrap":
         raise_if_invalid(tls.cluster, describe_faults(tls.faults))
     refuse_losing_tls(tls.cluster, cluster_plan, desired)
@@ -561,18 +577,9 @@ def _describe_source(source: Source) -> str:
     return f"{source.text}, taken at {time_text(source.time)}" if is_dated else source.text
 
 
-def note_unread_variable_files(cluster: Cluster, run: Run) -> list[str]:
-    """Return a note for each variables file that Ansible does not read because the play is in another playbook.
-
-    These are ``group_vars`` and ``host_vars`` next to a playbook that only imports the play.
-    """
-    return [
-        f"Ansible does not read {path}, since this play is in another playbook: move it next to the inventory, "
-        "or use the role quorum.etcd.etcd in a play of your own"
-        for path in find_ignored_variable_files(
-            list(cluster.observed), run.variables, command_line_option("args"), run.loader
-        )
-    ]
+def _find_unread(cluster: Cluster, run: Run) -> list[UnreadEntry]:
+    """Return the cluster's entries in ``group_vars`` and ``host_vars`` that Ansible does not read."""
+    return list(find_unread_entries(cluster.observed, run.variables, command_line_option("args"), run.loader))
 
 
 def with_observed_settings(desired: Desired, observed: ObservedHost) -> Desired:

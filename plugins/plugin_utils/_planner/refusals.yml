@@ -374,6 +374,20 @@ Variables:
       reason: "{count} members have the name {subject} (etcd_remove_members): {details}"
       remedy: Run once without etcd_remove_members, which gives each member its own etcd_name.
 
+  variables-unread:
+    page: |
+      A file in `group_vars` or `host_vars` would change a variable of the role, but Ansible does not read the file. It
+      is next to a playbook that [imports `quorum.etcd.site`](../../roles/etcd/README.md#use-the-role-in-your-own-playbook),
+      or in the working directory, and the inventory is elsewhere. A value that cannot be evaluated only counts if
+      nothing else sets the variable.
+
+      Only `quorum.etcd.site` is refused, and not if it starts stopped members. Other runs print a note. So do runs
+      that cannot decrypt the file, or whose working directory is world-writable.
+    reason: "Ansible does not read {subject} for this play, so the run would ignore its values of {names}"
+    remedy: >-
+      Move the directories group_vars and host_vars next to the inventory, or use the role quorum.etcd.etcd in a play of
+      your own. If these values are not meant for this cluster, delete them from the file, or override them with -e.
+
 Hosts:
   hosts-missing:
     page: |

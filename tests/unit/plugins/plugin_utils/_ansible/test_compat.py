@@ -47,6 +47,7 @@ EXPECTED = {
     "list_hosts_without_limit": ["one", "two"],
     "evaluated_variables": "two",
     "inventory_variables": [True, True, False],
+    "list_groups_by_precedence": ["all", "etcd"],
     "is_extra_variable": [True, False],
     "is_set_by_task": [True, False],
     "connection_variable_names": [True, False],

@@ -6,7 +6,6 @@ from __future__ import annotations
 
 import types
 import typing as t
-from pathlib import Path
 
 import pytest
 from ansible.inventory.manager import InventoryManager
@@ -20,7 +19,6 @@ from ansible.vars.manager import VariableManager
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import (
     KnownHost,
-    find_ignored_variable_files,
     known_hosts,
     play_hosts,
     read_member_name,
@@ -34,71 +32,6 @@ from ansible_collections.quorum.etcd.tests.unit.support.compat import trust_as_t
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 HOSTS = ["etcd1", "etcd2"]
-GROUPS = {"all": [*HOSTS, "web1"], "etcd": HOSTS, "etcd_others": ["web1"], "production": ["etcd1"], "web": ["web1"]}
-
-
-def unread(place: Path, *, inventory: str = "inventory/hosts", plays: str = "x") -> list[str]:
-    """Return the variable files, relative to ``place``, that Ansible ignores for a playbook in ``plays``."""
-    (place / "inventory").mkdir(exist_ok=True)
-    (place / "inventory" / "hosts").touch()
-    command_line = {"args": (str(place / "site.yml"),), "inventory": [str(place / inventory), "web1,"]}
-    variables = {
-        "playbook_dir": str(place / plays),
-        "groups": GROUPS,
-        "ansible_inventory_sources": command_line["inventory"],
-    }
-    found = find_ignored_variable_files(HOSTS, variables, command_line["args"], DataLoader())
-    return [str(Path(path).relative_to(place)) for path in found]
-
-
-def write(place: Path, name: str, text: str = "etcd_version: 3.6.16") -> None:
-    path = place / name
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(text)
-
-
-@pytest.mark.parametrize(
-    ("name", "text", "entry"),
-    [
-        ("group_vars/etcd.yml", "etcd_version: 3.6.16", "group_vars/etcd.yml"),
-        ("group_vars/etcd.json", '{"ansible_user": "admin"}', "group_vars/etcd.json"),
-        ("group_vars/etcd", "etcd_version: 3.6.16", "group_vars/etcd"),
-        ("group_vars/etcd/versions/all.yaml", "etcd_version: 3.6.16", "group_vars/etcd"),
-        ("group_vars/production.yml", "etcd_version: 3.6.16", "group_vars/production.yml"),
-        ("group_vars/all.yml", '{"dnsmasq_manage_resolv_conf": true}', "group_vars/all.yml"),
-        ("group_vars/all.yml", "$ANSIBLE_VAULT;1.1;AES256\n3031", "group_vars/all.yml"),
-        ("host_vars/etcd2.yml", "etcd_address: 192.0.2.1", "host_vars/etcd2.yml"),
-        ("group_vars/all.yml", "ntp_servers: []", ""),
-        ("group_vars/web.yml", "etcd_endpoints: []", ""),
-        ("group_vars/etcd_others.yml", "etcd_version: 3.6.16", ""),
-        ("group_vars/etcd.txt", "etcd_version: 3.6.16", ""),
-    ],
-)
-def test_variables_next_to_an_importing_playbook_are_reported(tmp_path: Path, name: str, text: str, entry: str) -> None:
-    write(tmp_path, name, text)
-    assert unread(tmp_path) == ([entry] if entry else [])
-
-
-def test_variables_next_to_the_play_or_inventory_are_read(tmp_path: Path) -> None:
-    write(tmp_path, "group_vars/etcd.yml")
-    assert unread(tmp_path, plays=".") == []
-    assert unread(tmp_path, inventory=".") == []
-    assert unread(tmp_path / "inventory") == []
-    (tmp_path / "hosts").touch()
-    assert unread(tmp_path, inventory="hosts") == []
-
-
-def test_a_playbook_of_a_collection_has_the_working_directory(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    write(tmp_path, "group_vars/etcd.yml")
-    monkeypatch.chdir(tmp_path)
-    known = {"playbook_dir": "/collections/quorum/etcd/playbooks", "groups": GROUPS}
-    assert list(find_ignored_variable_files(HOSTS, known, ("quorum.etcd.site",), DataLoader())) == [
-        str(tmp_path / "group_vars" / "etcd.yml")
-    ]
-
-
-def test_no_playbook_means_no_unread_variables() -> None:
-    assert list(find_ignored_variable_files(HOSTS, {"playbook_dir": "/x", "groups": GROUPS}, None, DataLoader())) == []
 
 
 def test_a_host_that_was_not_observed_has_the_variables_of_the_play() -> None:

@@ -7,13 +7,11 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 import typing as t
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Trace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData, ObservedHost
@@ -33,6 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller
     blank_host,
     ca_texts,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.described_snapshot import write_snapshot
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
@@ -43,16 +42,6 @@ LOOPBACK = {"address": "127.0.0.1"}
 REFUSED = "tls-mode-unknown"
 SECURE_CLIENTS = {"listen-client-urls": "https://0.0.0.0:2379"}
 OWN_TLS = {**SECURE_CLIENTS, "cert-file": "/own.crt", "key-file": "/own.key"}
-
-
-def write_snapshot(directory: Path, scheme: str) -> str:
-    """Write a snapshot whose description has peer URLs with this scheme, or has no members, and return its path."""
-    path = directory / "etcd-20270101T000000Z-etcd1.db"
-    path.write_bytes(b"data")
-    members = {"etcd1": [f"{scheme}://10.0.0.1:2380"]} if scheme else {}
-    snapshot = Snapshot(str(path), "etcd", "abc", "etcd1", "3.6.16", 7, 1.0, 4, members=members)
-    Path(f"{path}.json").write_text(json.dumps(dataclasses.asdict(snapshot)))
-    return str(path)
 
 
 # --- restores ---

@@ -61,6 +61,7 @@ def peer_urls(cluster: Cluster) -> list[str]:
 
 @pytest.mark.soak
 def test_peers_go_to_http_and_back_to_https(cluster: Cluster, writer: Writer) -> None:
+    assert "[tls-would-go-off]" in cluster.site(fails=True, etcd_tls="", etcd_settings=CERTIFICATES).messages
     for settings, scheme in ((CERTIFICATES, "http"), (PEERS, "https")):
         cluster.site(etcd_settings=settings)
         assert {url.partition(":")[0] for url in peer_urls(cluster)} == {scheme}

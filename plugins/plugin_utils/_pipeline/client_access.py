@@ -37,11 +37,12 @@ def plan_client_access(secured: Secured, cluster: Cluster, directory: Directory,
     refusals = Refusals(cluster.name, again=cluster.round > 0)
     if listed:
         refusals.extend(revocation.check_list_takes_effect(secured.specs))
-    if secured.trusts and listed - recorded - on_hosts:
+    added = listed - recorded - on_hosts
+    if secured.trusts and added:
         cross_signed = directory.read(f"{CLIENTS}-cross.crt") or ""
-        refusals.extend(
-            revocation.check_serial_numbers(listed - recorded - on_hosts, secured, cluster.observed, cross_signed)
-        )
+        refusals.extend(revocation.check_serial_numbers(added, secured, cluster.observed, cross_signed))
+        if cluster.operation == CONVERGE:  # to a restore on empty hosts, earlier revocations can look new
+            refusals.extend(revocation.check_peer_port(added, secured))
     refusals.extend(_check_consents(secured, cluster, directory, now))
     refusals.raise_if_any()
     if secured.needed.revocation_lists and secured.update is None:

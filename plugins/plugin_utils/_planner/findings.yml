@@ -98,6 +98,20 @@ watches-open:
     proxy: Run quorum.etcd.site, which restarts the proxy with the current revocation list.
   member_changes: [server-restart, proxy-restart, member-remove, server-remove]
 
+revocation-incomplete:
+  page: |
+    The cluster has [revoked](../guides/revocation.md) certificates, but a port of its members does not check the list.
+    Either the peers trust a CA that also signs the certificates of clients, or the etcd release ignores the list for
+    gRPC because of `listen-client-http-urls`.
+  problem: revoked certificates still have access
+  remedy: >-
+    Rotate the CA, which gives the peers their own CA: run quorum.etcd.site with all members and -e
+    etcd_tls_new_authority=true.
+  cases:
+    ignored: >-
+      Delete that setting, or upgrade to the newest release of etcd 3.5 or of a later minor version. Then run
+      quorum.etcd.site.
+
 host-unreachable:
   page: |
     Ansible cannot connect to a host of the cluster, or to a DNS host that still answers the members. For a member, the

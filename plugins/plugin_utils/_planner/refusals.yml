@@ -1536,7 +1536,13 @@ TLS:
         etcd_revoked_certificates.
     ignored:
       reason: with listen-client-http-urls, the etcd release on {subject} accepts revoked certificates for gRPC
-      remedy: Set etcd_version to the newest release of its minor version, or delete that setting.
+      remedy: Delete that setting, or upgrade to the newest release of etcd 3.5 or of a later minor version.
+    peers:
+      reason: the members trust the client CA {ca} for their peers too, so the peer port would still accept {subject}
+      remedy: >-
+        Rotate the CA, which gives the peers their own CA: run quorum.etcd.site with all members and -e
+        etcd_tls_new_authority=true. If the previous CA for peers must stay trusted, because a member is down or left
+        behind, remove the new serial numbers from etcd_revoked_certificates until that member is back or removed.
 
   certificate-not-revocable:
     page: |

@@ -830,6 +830,7 @@ argument_specs:
           - repository-unreadable
           - restore-pending
           - restore-replaced
+          - revocation-incomplete
           - settings-differ
           - start-blocked
           - tls-setting-ineffective

@@ -29,8 +29,12 @@ from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_
 from ..._planner.refusals import make_refusal
 from . import certificates
 from .cluster import LEAVES, NeededCertificates
+from .directory import CLIENTS, PEERS
 from .record import Record
 from .secure import Secured
+
+if t.TYPE_CHECKING:
+    from cryptography import x509
 
 _MAX_NAMED_SERIAL_NUMBERS = 3
 
@@ -90,11 +94,40 @@ def _check_member(spec: MemberSpec) -> Problem | None:
     environment = desired_member(spec).environment
     if list_open_client_urls(environment):
         return make_refusal("revocation-ineffective/plain", spec.host)
-    version = Version.parse_or_none(spec.version)
-    has_bug = version is not None and SERIOUS_BUGS["revocation-list-ignored"].affects(version)
-    if has_bug and ServerSettings(environment).urls("listen-client-http-urls"):
+    if ignores_list_for_grpc(Version.parse_or_none(spec.version), environment):
         return make_refusal("revocation-ineffective/ignored", spec.host)
     return None
+
+
+def ignores_list_for_grpc(version: Version | None, environment: t.Mapping[str, str]) -> bool:
+    """Return whether a server of this release, with these settings, serves gRPC to revoked certificates."""
+    has_bug = version is not None and SERIOUS_BUGS["revocation-list-ignored"].affects(version)
+    return has_bug and bool(ServerSettings(environment).urls("listen-client-http-urls"))
+
+
+def name_shared_cas(client_cas: t.Sequence[x509.Certificate], peer_cas: t.Iterable[x509.Certificate]) -> str:
+    """Return the names of the peer CAs that let clients in at the peer port, or an empty string.
+
+    The peer port gets no list, because a missing ``peer-crl-file`` would make a member reject all its peers.
+    """
+    texts = list(map(certificates.to_pem, client_cas))
+    names = {
+        ascii(authority.subject.rfc4514_string())
+        for authority in peer_cas
+        if certificates.is_among(authority, client_cas)
+        or any(certificates.has_issued(authority, text) for text in texts)
+    }
+    return " and ".join(sorted(names))
+
+
+def check_peer_port(serial_numbers: t.Iterable[str], secured: Secured) -> t.Iterator[Problem]:
+    """Yield a refusal if the peer ports would still accept these certificates at the end of the run."""
+    peers = secured.trusts[PEERS]
+    retired = peers.previous if secured.may_drop_peer_ca else ()
+    peer_cas = [authority for authority in certificates.read_certificates(peers.text) if authority not in retired]
+    names = name_shared_cas(certificates.read_certificates(secured.trusts[CLIENTS].text), peer_cas)
+    if names:
+        yield make_refusal("revocation-ineffective/peers", ", ".join(sorted(serial_numbers)), ca=names)
 
 
 def check_serial_numbers(

@@ -55,6 +55,7 @@ class Secured:
     :ivar trusts: the CAs that the members will trust, by kind.
     :ivar writes_cas: the plan changes the CA directory, or would change it outside check mode.
     :ivar revoked: the serial numbers in the cluster's revocation list.
+    :ivar may_drop_peer_ca: the run retires any previous peer CA, because no member that it misses needs that CA.
     """
 
     specs: tuple[MemberSpec, ...]
@@ -67,6 +68,7 @@ class Secured:
     trusts: Trusts = dataclasses.field(default_factory=dict)
     writes_cas: bool = False
     revoked: frozenset[str] = frozenset()
+    may_drop_peer_ca: bool = False
 
 
 def plan_cluster_tls(
@@ -206,6 +208,7 @@ def _plan_tls(
         update_notes,
         client_ca,
         trusts,
+        may_drop_peer_ca=may_drop_peer_ca,
     )
 
 

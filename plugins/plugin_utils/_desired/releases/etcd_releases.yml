@@ -73,6 +73,20 @@ serious_bugs:
     fixed_in: [3.4.42, 3.5.28, 3.6.9]
     sources:
       - https://etcd.io/blog/2026/mar20-patch-release/
+  authorization-during-alarm:
+    summary: during a NOSPACE or CORRUPT alarm, any user can bypass authorization
+    fixed_in: [3.5.36]
+    unfixed_in: ["3.4"]
+    sources:
+      - https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.5.md
+  empty-range-end:
+    summary: a user with access to one key can read the keys after that key
+    fixed_in: [3.5.37, 3.6.18, 3.7.5]
+    unfixed_in: ["3.4"]
+    sources:
+      - https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.5.md
+      - https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.6.md
+      - https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.7.md
   watch-permissions:
     summary: a user can watch keys without permission (GHSA-xg4h-6gfc-h4m8)
     fixed_in: [3.5.33, 3.6.14, 3.7.1]
@@ -87,6 +101,7 @@ serious_bugs:
   revocation-list-ignored:
     summary: with listen-client-http-urls, gRPC accepts revoked certificates (GHSA-3wh4-j44w-pg92)
     fixed_in: [3.5.32, 3.6.13, 3.7.0]
+    unfixed_in: ["3.4"]  # 3.4.45 has the code that 3.5.32 corrected in serve.go
     sources:
       - https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.5.md
       - https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.6.md

@@ -51,6 +51,7 @@ from ..findings.links import FailedConnection, Peer, diagnose_links, explain_iso
 from ..findings.machines import Machines, diagnose_machines
 from ..findings.previous_cluster import diagnose_previous_cluster, diagnose_unused_restores, note_left_behind_members
 from ..findings.releases import diagnose_releases
+from ..findings.revocations import diagnose_unchecked_ports
 from ..findings.services import diagnose_services
 from ..play_roster import RosterVariables
 from .clients import summarize_clients
@@ -508,6 +509,7 @@ def _diagnose_members(
     yield from diagnose_links(failures, {found.subject for found in on_hosts if found.code == "peer-address-missing"})
     yield from diagnose_access(cluster, hosts, is_discovery_service=controller.is_discovery_service)
     yield from diagnose_proxy_revocations(observed)
+    yield from diagnose_unchecked_ports(cluster, hosts)
     yield from diagnose_releases(cluster, (host for _name, host in hosts))
     yield from diagnose_expiry(hosts)
     member_names = {row.name for row in rows if row.is_member}

@@ -193,6 +193,7 @@ def test_the_operators_revoked_certificate_is_replaced(cluster: Cluster) -> None
         ({"settings": {"listen-client-http-urls": "http://0.0.0.0:2381"}}, True),
         ({"settings": {"listen-client-http-urls": "https://0.0.0.0:2381"}, "version": "3.6.12"}, True),
         ({"settings": {"listen-client-http-urls": "https://0.0.0.0:2381"}, "version": "3.6.13"}, False),
+        ({"settings": {"listen-client-http-urls": "https://0.0.0.0:2381"}, "version": "3.4.45"}, True),
         ({"settings": {"listen-client-http-urls": "http://127.0.0.1:2381"}}, False),
         ({"settings": {"listen-metrics-urls": "http://0.0.0.0:2381"}}, False),
         ({"version": "3.6.12"}, False),

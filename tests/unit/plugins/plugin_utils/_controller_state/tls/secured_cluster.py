@@ -41,7 +41,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.client_acces
     record_requested_revocations,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import CONVERGE, AbsentHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import Refusals
 
 NOW = dt.datetime.now(dt.timezone.utc)
@@ -56,6 +56,7 @@ class Cluster:
         self.behind = 0.0  # seconds by which the hosts' clocks are
         self.temporary: tuple[str, ...] = ()  # addresses of each host
         self.stopped_hosts: tuple[str, ...] = ()
+        self.operation = CONVERGE
         self.members: tuple[Member, ...] | None = None
         self.directory = Directory(str(path))
         self.specs = [
@@ -124,7 +125,7 @@ class Cluster:
 
         hosts = HostsOfCluster(
             "etcd", tuple(specs), observed, tuple(AbsentHost(host, host, "is down") for host in absent), ()
-        )
+        )._replace(operation=self.operation)
 
         def secured() -> Secured:
             planned = plan_cluster_tls(

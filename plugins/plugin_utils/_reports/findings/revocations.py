@@ -1,0 +1,31 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Diagnose where revoked certificates still have access, although the members have the list. This module does no I/O."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ....module_utils._core.errors import Problem
+from ....module_utils._core.model import ObservedHost
+from ..._controller_state.tls.directory import CLIENTS, PEERS
+from ..._controller_state.tls.inspection import read_trusted_cas
+from ..._controller_state.tls.revocation import ignores_list_for_grpc, list_hosts_revocations, name_shared_cas
+from ..._planner.finding_kinds import finding
+
+
+def diagnose_unchecked_ports(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
+    """Yield a finding for each kind of port at which members do not check the revocation list."""
+    if not list_hosts_revocations(dict(hosts)):
+        return
+    sharing = [
+        name for name, host in hosts if name_shared_cas(read_trusted_cas(host, CLIENTS), read_trusted_cas(host, PEERS))
+    ]
+    if sharing:
+        yield finding("revocation-incomplete", cluster, f"the peer port of {', '.join(sharing)} trusts a client CA")
+    ignoring = [name for name, host in hosts if ignores_list_for_grpc(host.version, host.running)]
+    if ignoring:
+        evidence = f"with listen-client-http-urls, the etcd release of {', '.join(ignoring)} accepts them for gRPC"
+        yield finding("revocation-incomplete", cluster, evidence, case="ignored")

@@ -5,7 +5,16 @@ breaking_changes:
     ``quorum.etcd.site`` once with ``-e etcd_tls_new_authority=true``, which gives the peers their own CA.
   - etcd role - ``etcd_revoked_certificates`` is refused with ``revocation-ineffective`` on etcd 3.4 with
     ``listen-client-http-urls``, where gRPC ignores the list. Delete that setting, or upgrade to etcd 3.5.32 or newer.
+  - client_certificate - if several clusters of one name have CA directories next to an inventory, an address alone no
+    longer selects a cluster. If the task fails with "can mean several clusters", run ``quorum.etcd.site`` with the same
+    inventory, which updates ``cluster.json``. If the inventory lacks the members, add the cluster's inventory file with
+    ``-i``.
 security_fixes:
+  - client_certificate - an application got a certificate from another cluster's CA if a host in its inventory had an
+    address that this cluster's record still listed. If only the recorded addresses are outdated, the inventory file now
+    decides.
+  - etcd role - a reused address no longer leads to another cluster's CAs or snapshot copies, gives a copy the CAs of its
+    original, or lets ``-e etcd_tls_dir`` delete another cluster's ``cluster.json``.
   - etcd role - a revoked certificate still passed the peer port if one CA signed the certificates of clients and peers.
     The new finding ``revocation-incomplete`` reports earlier revocations that a port does not check.
 minor_changes:

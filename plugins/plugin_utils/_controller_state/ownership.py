@@ -23,6 +23,8 @@ import shlex
 import shutil
 import typing as t
 
+from ansible.errors import AnsibleError
+
 from ...module_utils._backup.snapshot.files import list_local_snapshots
 from ...module_utils._core.address import url_host
 from ...module_utils._core.errors import InvalidInput, Refused
@@ -39,11 +41,14 @@ from .ownership_evidence import (
     Directory,
     NamedCluster,
     Ownership,
+    PlayInventory,
+    belongs_to_other_inventory,
     choose_directory,
     compare_with_owner,
     count_ties,
     is_from_version_1_0,
     is_unsupported_claim,
+    match_play,
     merge_record,
 )
 
@@ -84,6 +89,7 @@ def find_cluster_directory(
     is_used: t.Callable[[str], bool] = lambda _directory: False,
     asks: bool = True,
     signs: bool = False,
+    related: t.Sequence[Directory] = (),
 ) -> tuple[str, str]:
     """Return the directory of a cluster whose default directory is ``path``, and a directory whose CA it shares.
 
@@ -95,12 +101,15 @@ def find_cluster_directory(
     :param asks: whether to raise an error if the owner is uncertain. Otherwise, the directory counts as the cluster's.
     :param signs: whether the directory's keys will sign certificates for the hosts. What the hosts report is then not
         enough evidence.
+    :param related: further directories whose records may have the cluster's inventory file.
     :raises InvalidInput: the owner of a directory is uncertain, or a ``cluster.json`` is damaged.
     """
     if not is_default_directory(path, cluster):
         return path, ""
     directories = [read_directory(sibling) for sibling in list_siblings(path)]
-    choice = choose_directory(cluster, directories, accepts=accepts, is_used=is_used, restored=restored, signs=signs)
+    choice = choose_directory(
+        cluster, directories, accepts=accepts, is_used=is_used, restored=restored, signs=signs, related=related
+    )
     if choice is None:
         restores_old_snapshot = not cluster.ids and restored is not None and is_from_version_1_0(restored)
         shares_ca = accepts(path) or (restores_old_snapshot and is_used(path))
@@ -112,16 +121,22 @@ def find_cluster_directory(
     return choice.directory.path, ""
 
 
-def directory_of_copy(path: str, cluster: NamedCluster, is_used: t.Callable[[str], bool]) -> str:
+def directory_of_copy(
+    path: str, cluster: NamedCluster, is_used: t.Callable[[str], bool], original: Identity | None = None
+) -> str:
     """Return the CA directory for a copy on empty hosts: the directory of an earlier copy there, or an unused one.
 
     The name of the inventory file proves nothing here, because a copy's inventory is made from its original's.
+
+    :param original: the cluster whose snapshot is restored. Its record may have addresses that the copy now uses.
     """
     if not is_default_directory(path, cluster):
         return path
     owners = {sibling: read_owner(sibling) for sibling in list_siblings(path)}
     for sibling, owner in owners.items():
-        is_there = owner is not None and set(cluster.inventory_addresses) <= set(owner.addresses)
+        if owner is None or (original is not None and not set(original.ids).isdisjoint(owner.ids)):
+            continue
+        is_there = set(cluster.inventory_addresses) <= set(owner.addresses)
         if is_there and compare_with_owner(cluster, read_directory(sibling)).verdict is Ownership.OWN:
             return sibling
     return unused_sibling_directory(path) if owners[path] or is_used(path) else path
@@ -157,7 +172,7 @@ def _etcdctl_variables(directory: str) -> dict[str, str]:
 
 
 def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
-    """Resolve a default CA directory to itself or to the sibling whose recorded owner has hosts in ``hostvars``.
+    """Resolve a default CA directory to itself or to the sibling whose recorded owner the inventory means.
 
     :raises InvalidInput: the path can mean several clusters, and the inventory does not decide.
     """
@@ -165,15 +180,36 @@ def directory_of_play(path: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]
     owners = {directory: owner for directory, owner in recorded.items() if owner and is_default_directory(path, owner)}
     if not owners.keys() - {path} or (path in owners and os.path.basename(path) != owners[path].cluster):
         return path
-    reached = {connection_address(host, variables) for host, variables in hostvars.items()}
-    files = {os.path.basename(str(variables.get("inventory_file") or "")) for variables in hostvars.values()}
-    found = [each for each in owners if not reached.isdisjoint(map(url_host, owners[each].addresses))]
-    listed_there = [each for each in found if not files.isdisjoint(owners[each].inventories)]
-    if listed_there or len(found) == 1:
-        return (listed_there or found)[0]
+    match = match_play(_read_play_inventory(path.rpartition(f"/{HIDDEN}/")[0], hostvars), owners)
+    if len(match.meant) == 1 or (match.by_file and path in match.meant):
+        return match.meant[0]
     listed = "; ".join(f"{directory} is for {owner}" for directory, owner in owners.items())
-    remedy = "Add the inventory of the cluster that you mean (-i)."
-    raise InvalidInput(f"{path} can mean several clusters: {listed}.", remedy=remedy)
+    if not match.by_file or match.meant:
+        remedy = "Run with the inventory file of exactly the cluster that you mean (-i), and with no other cluster's."
+        raise InvalidInput(f"{path} can mean several clusters: {listed}.", remedy=remedy)
+    raise InvalidInput(
+        f"{path} can mean several clusters, because the inventory's file is recorded in {', '.join(match.by_file)}, "
+        f"but its addresses are recorded in {', '.join(match.by_address) or 'no directory'}: {listed}.",
+        remedy=f"Run quorum.etcd.site with this inventory and all its members, which updates {OWNER_FILE}. If the "
+        "project is in git, commit that file.",
+    )
+
+
+def _read_play_inventory(project: str, hostvars: t.Mapping[str, t.Mapping[str, t.Any]]) -> PlayInventory:
+    """Read the inventory of a play. A file outside ``project`` only shares its name with a recorded file."""
+    hosts = list(hostvars.items())
+    paths = {os.path.split(str(variables.get("inventory_file") or "")) for _host, variables in hosts}
+    return PlayInventory(
+        files=frozenset(name for parent, name in paths if os.path.realpath(parent) == os.path.realpath(project)),
+        addresses=frozenset(connection_address(host, variables).lower() for host, variables in hosts),
+        names=frozenset(_read_member_name(host, variables) for host, variables in hosts),
+    )
+
+
+def _read_member_name(host: str, variables: t.Mapping[str, t.Any]) -> str:
+    with contextlib.suppress(AnsibleError):  # etcd_name may use facts that this run has not gathered
+        return str(variables.get("etcd_name") or host)
+    return host
 
 
 def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, *, reads: bool = False) -> str:
@@ -189,7 +225,8 @@ def snapshot_copy_directory(path: str, cluster: NamedCluster, authorities: str, 
     own = path
     if is_default_directory(path, cluster) and is_default_directory(authorities, cluster):
         own = os.path.join(os.path.dirname(path), os.path.basename(authorities))
-    own = find_cluster_directory(own, cluster, asks=not reads)[0]
+    related = [read_directory(authorities)] if is_default_directory(authorities, cluster) else []
+    own = find_cluster_directory(own, cluster, asks=not reads, related=related)[0]
     if _is_only_reported(cluster, own):
         own = unused_sibling_directory(path)
     is_shared = reads and not os.path.exists(existing_path(own)) and (cluster.ids or read_owner(path) is None)
@@ -306,8 +343,7 @@ def assign_directory(path: str, cluster: NamedCluster) -> None:
         return
     former = None
     for sibling in [read_directory(each) for each in list_siblings(path)]:
-        is_claimed = sibling.owner is not None and cluster.claims_to_be(sibling.owner)
-        if sibling.path != path and is_claimed and count_ties(cluster, sibling):
+        if sibling.path != path and _is_previous_record(cluster, sibling):
             former = sibling.owner
             with contextlib.suppress(OSError), _locked_for_change(sibling.path) as own:
                 os.unlink(os.path.join(own, OWNER_FILE))
@@ -317,6 +353,16 @@ def assign_directory(path: str, cluster: NamedCluster) -> None:
             # Empty hosts cannot report that the cluster has had data, so the previous record must say it.
             record = merge_record(cluster, (former or present) if cluster.is_empty else None)
             write_atomically(os.path.join(directory, OWNER_FILE), render_owner(record), 0o644)
+
+
+def _is_previous_record(cluster: NamedCluster, directory: Directory) -> bool:
+    """Return whether a record is the cluster's. The record of another inventory may only have a reused address."""
+    owner = directory.owner
+    if owner is None or not count_ties(cluster, directory):
+        return False
+    return cluster.shares_id(owner) or (
+        cluster.shares_address(owner) and not belongs_to_other_inventory(cluster, directory)
+    )
 
 
 @contextlib.contextmanager

@@ -96,12 +96,15 @@ class Evidence(enum.Enum):
     CONTRADICTED_CLAIM = Ownership.FOREIGN, "hosts claim to be the owner, but the inventory points to another directory"
     UNCONFIRMED_CLAIM = Ownership.UNKNOWN, "hosts claim to be the owner, and nothing confirms that"
 
+    # The records of other directories.
+    REUSED_ADDRESS = Ownership.FOREIGN, "the inventory file is recorded for another cluster than the owner"
+
     # The cluster, compared with the recorded owner. See ``compare_with_owner``.
     SAME_ID = Ownership.OWN, "a member has a recorded cluster ID"
     RESTORED_IN_PLACE = Ownership.OWN, "the ID differs at a recorded address, as after a restore"
-    OTHER_ID = Ownership.FOREIGN, "the ID and the addresses differ"
-    SAME_ADDRESS = Ownership.OWN, "a host has a recorded address, and either has data or competes with no inventory"
     LOOKALIKE = Ownership.UNKNOWN, "the owner is in another inventory, but shares an address and a member name"
+    OTHER_ID = Ownership.FOREIGN, "the ID differs, and so do the addresses or the inventory"
+    SAME_ADDRESS = Ownership.OWN, "a host has a recorded address, and competes with no inventory"
     OTHER_INVENTORY = Ownership.FOREIGN, "the owner is in another inventory, which still exists"
     SAME_INVENTORY = (
         Ownership.OWN,
@@ -144,6 +147,7 @@ def choose_directory(
     is_used: t.Callable[[str], bool],
     restored: Identity | None,
     signs: bool,
+    related: t.Sequence[Directory] = (),
 ) -> Choice | None:
     """Return the directory that is or may be the cluster's, or ``None`` if the cluster needs a new directory.
 
@@ -154,6 +158,7 @@ def choose_directory(
     :param is_used: tells whether a run has created CAs at a path.
     :param restored: the cluster whose snapshot is being restored, or ``None`` if the run restores nothing.
     :param signs: the directory's keys will sign certificates for the hosts.
+    :param related: further directories whose records may have the cluster's inventory file.
     """
     most_ties = max(count_ties(cluster, directory) for directory in directories)
 
@@ -169,6 +174,7 @@ def choose_directory(
         if is_credible(choice.directory):
             return choice
 
+    own_inventories = _list_recorded_inventories(cluster, (*directories, *related))
     choices = []
     for directory in directories:
         if directory.owner is None or directory.owner.cluster != cluster.cluster:
@@ -176,7 +182,7 @@ def choose_directory(
         if cluster.claims_to_be(directory.owner) and not is_credible(directory):
             evidence = Evidence.CONTRADICTED_CLAIM if most_ties else Evidence.UNCONFIRMED_CLAIM
         else:
-            evidence = _weigh_recorded(cluster, directory, directory.owner, restored)
+            evidence = _weigh_recorded(cluster, directory, directory.owner, restored, own_inventories)
         choices.append(Choice(directory, evidence))
     choices.sort(key=lambda choice: _rank(cluster, choice))
 
@@ -187,14 +193,30 @@ def choose_directory(
     return next((choice for choice in choices if choice.evidence.verdict is not Ownership.FOREIGN), None)
 
 
+def _list_recorded_inventories(cluster: NamedCluster, directories: t.Iterable[Directory]) -> set[str]:
+    """Return all inventory files of the records that have an inventory file of the cluster."""
+    return {
+        name
+        for directory in directories
+        if directory.owner is not None and _has_inventory_file(cluster, directory)
+        for name in directory.owner.inventories
+    }
+
+
+def _has_inventory_file(cluster: NamedCluster, directory: Directory) -> bool:
+    """Return whether a directory's record has the cluster's name and inventory file, and is not a known copy."""
+    owner = directory.owner
+    if owner is None or directory.is_original is False:
+        return False
+    return cluster.cluster == owner.cluster and _overlap(cluster.inventories, owner.inventories)
+
+
 def count_ties(cluster: NamedCluster, directory: Directory) -> int:
     """Count what the inventory has in common with a directory's owner: an address, and the inventory file."""
     owner = directory.owner
     if owner is None:
         return 0
-    has_address = _overlap(cluster.inventory_addresses, owner.addresses)
-    has_file = cluster.cluster == owner.cluster and _overlap(cluster.inventories, owner.inventories)
-    return has_address + (has_file and directory.is_original is not False)
+    return _overlap(cluster.inventory_addresses, owner.addresses) + _has_inventory_file(cluster, directory)
 
 
 def belongs_to_other_inventory(cluster: NamedCluster, directory: Directory) -> bool:
@@ -218,10 +240,10 @@ def compare_with_owner(cluster: NamedCluster, directory: Directory) -> Evidence:
     have_ids = bool(cluster.ids and owner.ids)
     rules = (
         (Evidence.SAME_ID, cluster.shares_id(owner)),
-        (Evidence.RESTORED_IN_PLACE, have_ids and has_address),
+        (Evidence.RESTORED_IN_PLACE, have_ids and has_address and not has_other_inventory),
+        (Evidence.LOOKALIKE, has_address and has_other_inventory and _overlap(cluster.members, owner.members)),
         (Evidence.OTHER_ID, have_ids),
-        (Evidence.SAME_ADDRESS, has_address and (bool(cluster.ids) or not has_other_inventory)),
-        (Evidence.LOOKALIKE, has_address and _overlap(cluster.members, owner.members)),
+        (Evidence.SAME_ADDRESS, has_address and not has_other_inventory),
         (Evidence.OTHER_INVENTORY, has_other_inventory),
         (Evidence.SAME_INVENTORY, _overlap(cluster.inventories, owner.inventories) and directory.is_original is True),
         (Evidence.NOTHING_IN_COMMON, cluster.is_same(owner) is False),
@@ -250,6 +272,47 @@ def is_record_of(
     is_other_group = bool(owner.members) and set(owner.members) <= other_hosts
     has_file = _overlap(cluster.inventories, owner.inventories) and directory.is_original is not False
     return trusts_file and has_file and not is_other_group and not (cluster.ids and owner.ids)
+
+
+@dataclasses.dataclass(frozen=True)
+class PlayInventory:
+    """What the inventory of a play says about its cluster, without any observation of the members.
+
+    :ivar files: the names of the inventory files that are next to the clusters' directories.
+    :ivar addresses: the addresses of all hosts, without ports.
+    :ivar names: the member name that each host has or would have.
+    """
+
+    files: frozenset[str]
+    addresses: frozenset[str]
+    names: frozenset[str]
+
+
+class PlayMatch(t.NamedTuple):
+    """The directories whose owners have a file or an address of an inventory, and those that the inventory means."""
+
+    by_file: list[str]
+    by_address: list[str]
+    meant: list[str]
+
+
+def match_play(inventory: PlayInventory, owners: t.Mapping[str, NamedCluster]) -> PlayMatch:
+    """Compare the inventory of a play with the recorded owners, which are given by directory.
+
+    A record can be outdated, and any machine can get an address that a member once had. An address therefore never
+    overrules the file, and without a recorded file, the inventory must also have all of the owner's members.
+    """
+    by_file = [path for path, owner in owners.items() if _overlap(inventory.files, owner.inventories)]
+    by_address = [
+        path for path, owner in owners.items() if _overlap(inventory.addresses, map(url_host, owner.addresses))
+    ]
+    if not by_address:
+        meant = by_file if len(by_file) == 1 else []
+    elif by_file:
+        meant = [path for path in by_file if path in by_address]
+    else:
+        meant = [path for path in by_address if inventory.names.issuperset(owners[path].members)]
+    return PlayMatch(by_file, by_address, meant)
 
 
 def merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCluster:
@@ -294,14 +357,23 @@ def _reported_directories(
 
 
 def _weigh_recorded(
-    cluster: NamedCluster, directory: Directory, owner: NamedCluster, restored: Identity | None
+    cluster: NamedCluster,
+    directory: Directory,
+    owner: NamedCluster,
+    restored: Identity | None,
+    own_inventories: t.AbstractSet[str],
 ) -> Evidence:
     """Return the evidence about whether a directory with a recorded owner belongs to the cluster.
 
     Unless the ownership is already confirmed, the ``restored`` snapshot decides, because a restored cluster replaces
     the cluster that the snapshot came from.
+
+    :param own_inventories: the result of ``_list_recorded_inventories``.
     """
     evidence = compare_with_owner(cluster, directory)
+    is_other_cluster = bool(own_inventories and owner.inventories) and not _overlap(own_inventories, owner.inventories)
+    if is_other_cluster and cluster.shares_address(owner) and not cluster.shares_id(owner):
+        evidence = Evidence.REUSED_ADDRESS
     if restored is None or evidence.verdict is Ownership.OWN:
         return evidence
     is_owners_snapshot = restored.is_same(owner)

@@ -119,7 +119,7 @@ def find_ca_directory(
         return True
 
     if is_copy and not directory.is_chosen and not cluster.ids:
-        return ClusterCADirectory(directory_of_copy(path, cluster, is_used))
+        return ClusterCADirectory(directory_of_copy(path, cluster, is_used, restored))
     target, shared = find_cluster_directory(path, cluster, accepts, restored=restored, is_used=is_used, signs=True)
     if target == path:
         return ClusterCADirectory(path, note=note_on(path))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Diagnose where revoked certificates still have access, although the members have the list. This module does no I/O."""
+"""Diagnose where revoked certificates still have access. This module does no I/O."""
 
 from __future__ import annotations
 

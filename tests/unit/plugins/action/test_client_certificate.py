@@ -280,7 +280,7 @@ def test_the_inventory_selects_the_ca_among_clusters_of_one_name(application: Ap
         application.variables["hostvars"] = {"app1": {}, "etcd1": {"ansible_host": address}}
         assert application.run()["changed"]
         assert application.files()["ca.crt"] == authority
-    application.variables["hostvars"] = {"app1": {}}
+    application.variables["hostvars"] = {"app1": {"ansible_host": "10.0.0.1"}}
     result = application.run()
     assert result["failed"]
     for part in ("10.0.0.1:2380", "10.0.1.1:2380", f"{default}-2"):

@@ -338,6 +338,11 @@ def test_a_cluster_that_has_lost_all_data_has_only_its_own_ids(controller: Contr
         ("etcd", ["events.yml"], ["10.0.0.1"], "etcd-3"),
         ("etcd", ["events.yml", "prod.yml"], ["10.0.0.1"], "etcd"),
         ("etcd", ["renamed.yml"], ["10.0.0.1"], ""),
+        ("etcd", ["staging.yml"], ["10.9.0.1"], "etcd-2"),
+        ("etcd", ["prod.yml"], ["10.9.0.1"], "etcd"),
+        ("etcd", ["staging.yml"], ["10.0.0.1", "10.0.1.2"], "etcd-2"),
+        ("etcd", ["other/staging.yml"], ["10.9.0.1"], ""),
+        ("etcd", ["events.yml", "staging.yml"], ["10.0.0.1", "10.0.1.1"], ""),
         ("etcd", ["apps.yml"], ["10.5.0.1"], ""),
         ("etcd-2", ["apps.yml"], ["10.5.0.1"], "etcd-2"),
     ],
@@ -350,9 +355,14 @@ def test_the_hosts_of_a_play_select_the_directory(
     for number, cluster in enumerate((PRODUCTION, STAGING, events)):
         controller.run(formed(cluster, f"c{number}"))
     hostvars = {
-        f"{host} in {name}": {"ansible_host": host, "inventory_file": f"/srv/{name}"}
+        f"{member} at {host} in {name}": {
+            "ansible_host": host,
+            "etcd_name": member,
+            "inventory_file": f"{controller.top}/{name}",
+        }
         for name in inventories
         for host in hosts
+        for member in PRODUCTION.members
     }
     path = f"{controller.top}/.etcd/pki"
     if found:
@@ -360,7 +370,7 @@ def test_the_hosts_of_a_play_select_the_directory(
     else:
         with pytest.raises(InvalidInput, match=r"can mean several clusters: .*events\.yml"):
             directory_of_play(f"{path}/{named}", hostvars)
-        both = {**hostvars, "etcd1": {"ansible_host": "10.0.0.1", "inventory_file": "/srv/prod.yml"}}
+        both = {"etcd1": {"ansible_host": "10.0.0.1", "inventory_file": f"{controller.top}/prod.yml"}}
         tried(
             lambda: directory_of_play(f"{path}/{named}", hostvars),
             lambda: directory_of_play(f"{path}/{named}", both),
@@ -485,7 +495,7 @@ def test_a_copy_never_gets_the_directory_of_its_original(controller: Controller,
 
 
 def test_a_play_only_chooses_among_recorded_clusters_of_the_same_name(pki: str) -> None:
-    hostvars = {"etcd1": {"ansible_host": "10.0.1.1"}}
+    hostvars = {"etcd1": {"ansible_host": "10.0.1.1"}, "etcd2": {}}
     claim(str(Path(pki).with_name("main")), dataclasses.replace(STAGING, cluster="main"))
     assert directory_of_play(pki, hostvars) == pki
     claim(f"{pki}-2", STAGING)
@@ -580,3 +590,61 @@ def test_assigning_a_clusters_own_directory_keeps_its_previous_ids(pki: str) -> 
     claim(pki, formed(PRODUCTION, "c2", "c1"))
     assign_directory(pki, formed(PRODUCTION, "c2"))
     assert read_owner(pki) == formed(PRODUCTION, "c2", "c1")
+
+
+REUSING = dataclasses.replace(STAGING, addresses=("10.0.0.1:2380", "10.9.0.2:2380"))
+"""Staging with new machines, of which the first has an address that the record of production still has."""
+
+
+@pytest.fixture
+def recorded(controller: Controller) -> Controller:
+    controller.run(formed(PRODUCTION, "c1"))
+    controller.run(formed(STAGING, "c2"))
+    return controller
+
+
+def test_a_play_whose_file_and_addresses_disagree_is_refused_until_site_has_run(recorded: Controller, pki: str) -> None:
+    hostvars = {"etcd1": {"ansible_host": "10.0.0.1", "inventory_file": f"{recorded.top}/staging.yml"}, "etcd2": {}}
+
+    def run_site() -> None:
+        recorded.run(formed(REUSING, "c2"))
+        assert directory_of_play(pki, hostvars) == f"{pki}-2"
+
+    tried(lambda: directory_of_play(pki, hostvars), run_site, mentions=["quorum.etcd.site"])
+
+
+@pytest.mark.usefixtures("recorded")
+def test_the_address_of_an_application_selects_no_cluster(pki: str) -> None:
+    with pytest.raises(InvalidInput):
+        directory_of_play(pki, {"app1": {"ansible_host": "10.0.0.1", "inventory_file": "/srv/apps.yml"}})
+
+
+@pytest.mark.parametrize("ids", [(), ("c2",), ("c9",)], ids=["empty hosts", "recorded ID", "unrecorded ID"])
+@pytest.mark.parametrize("is_inventory_there", [True, False])
+def test_a_reused_address_leads_to_no_directory_of_production(
+    recorded: Controller, pki: str, backups: str, ids: tuple[str, ...], is_inventory_there: bool
+) -> None:
+    claim(backups, formed(PRODUCTION, "c1"))
+    if not is_inventory_there:
+        (recorded.top / "prod.yml").unlink()
+    staging = formed(REUSING, *ids)
+    assert find_cluster_directory(pki, staging, asks=False)[0] != pki
+    assert snapshot_copy_directory(backups, staging, f"{pki}-2") == f"{backups}-2"
+
+
+def test_an_unrecorded_cluster_at_a_reused_address_must_accept_the_ca(recorded: Controller) -> None:
+    cluster = formed(REUSING, "c9", inventories=("test.yml",))
+    assert recorded.find(cluster) == ""
+    assert recorded.find(cluster, accepts=["etcd"]) == "etcd", "production, restored by hand"
+    assert recorded.find(dataclasses.replace(cluster, members=("kv1",))) == "etcd-3"
+
+
+@pytest.mark.usefixtures("recorded")
+def test_assigning_a_directory_keeps_the_record_of_a_reused_address(pki: str) -> None:
+    assign_directory(f"{pki}-2", formed(REUSING, "c2"))
+    assert read_owner(pki) == formed(PRODUCTION, "c1")
+
+
+def test_a_copy_at_previous_addresses_of_its_original_gets_other_cas(controller: Controller, pki: str) -> None:
+    controller.run(formed(PRODUCTION, "c2", "c1"))
+    assert directory_of_copy(pki, PRODUCTION, lambda _path: True, SNAPSHOT) == f"{pki}-2"

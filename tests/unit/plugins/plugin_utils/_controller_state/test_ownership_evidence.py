@@ -32,6 +32,8 @@ PATH = "/site/.etcd/pki/etcd"
         ({"addresses": ELSEWHERE}, True, Evidence.SAME_ID),
         ({"ids": ("b2",)}, True, Evidence.RESTORED_IN_PLACE),
         ({"ids": ("b2",), "addresses": ELSEWHERE}, True, Evidence.OTHER_ID),
+        ({"ids": ("b2",), "inventories": STAGING}, True, Evidence.LOOKALIKE),
+        ({"ids": ("b2",), "inventories": STAGING, "members": ("kv1",)}, True, Evidence.OTHER_ID),
         ({"ids": ()}, True, Evidence.SAME_ADDRESS),
         ({"ids": (), "inventories": STAGING}, True, Evidence.LOOKALIKE),
         ({"ids": (), "inventories": STAGING, "members": ("kv1",)}, True, Evidence.OTHER_INVENTORY),
@@ -54,9 +56,10 @@ def choose(cluster: NamedCluster, *directories: Directory, restored: Identity | 
     )
 
 
-def test_a_running_cluster_owns_a_directory_that_was_recorded_before_its_first_start() -> None:
+def test_a_record_from_before_the_first_start_is_only_certain_with_the_same_inventory() -> None:
     directory = Directory(PATH, dataclasses.replace(OWNER, ids=()), owner_inventory_exists=True)
-    assert compare_with_owner(dataclasses.replace(OWNER, inventories=STAGING), directory) is Evidence.SAME_ADDRESS
+    assert compare_with_owner(dataclasses.replace(OWNER, inventories=STAGING), directory) is Evidence.LOOKALIKE
+    assert compare_with_owner(OWNER, directory) is Evidence.SAME_ADDRESS
 
 
 def test_new_machines_in_a_new_inventory_file_are_inconclusive() -> None:

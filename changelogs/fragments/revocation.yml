@@ -9,7 +9,17 @@ breaking_changes:
     longer selects a cluster. If the task fails with "can mean several clusters", run ``quorum.etcd.site`` with the same
     inventory, which updates ``cluster.json``. If the inventory lacks the members, add the cluster's inventory file with
     ``-i``.
+  - proxy role - a gRPC proxy whose own ``client-crl-file`` in ``proxy_settings`` lacks a revoked certificate is refused
+    with ``revocation-ineffective``. Delete that setting, because the role now installs the list.
+  - etcd role - the new finding ``ca-key-missing`` reports a CA directory without its keys, and fails a check with
+    ``etcd_status_fail``. On a controller that only monitors the cluster, add it to ``etcd_accepted_findings``.
+bugfixes:
+  - client_certificate - the first dry run of a project no longer fails because an earlier play has not created the CA.
 security_fixes:
+  - proxy role - a gRPC proxy in your own play accepted revoked certificates. The role now installs the revocation list,
+    and records the proxy, so that the new finding ``proxy-lacks-revocations`` names it after a revocation. Run the play
+    of each gRPC proxy once. If that play has neither the cluster's inventory nor a task ``client_certificate``, set
+    ``etcd_tls_dir`` for the proxy's host.
   - client_certificate - an application got a certificate from another cluster's CA if a host in its inventory had an
     address that this cluster's record still listed. If only the recorded addresses are outdated, the inventory file now
     decides.

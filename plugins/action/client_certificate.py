@@ -21,6 +21,7 @@ from ..module_utils._core.errors import InvalidInput, QuorumError
 from ..module_utils._module_support.argspec import diff_entry
 from ..modules.client_certificate import DOCUMENTATION
 from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._ansible.compat import raw_variables
 from ..plugin_utils._controller_state.ownership import directory_of_play
 from ..plugin_utils._controller_state.tls import certificates
 from ..plugin_utils._controller_state.tls.advice import advise_after_issuing
@@ -33,6 +34,11 @@ from ..plugin_utils._controller_state.tls.application import (
     refuse_replaced_ca,
 )
 from ..plugin_utils._controller_state.tls.directory import CLIENTS, Directory, open_ca_directory
+from ..plugin_utils._controller_state.tls.known_directories import (
+    REVOKED_CERTIFICATES,
+    note_used_directory,
+    parse_revoked_certificates,
+)
 from ..plugin_utils._controller_state.tls.record import (
     IssuedCertificate,
     describe_certificate,
@@ -41,8 +47,8 @@ from ..plugin_utils._controller_state.tls.record import (
     record_certificate,
     record_removal,
 )
-from ..plugin_utils._desired.parse import to_strings
-from ..plugin_utils._desired.serial_numbers import format_serial_number, parse_serial_numbers
+from ..plugin_utils._desired.serial_numbers import format_serial_number
+from ..plugin_utils._pipeline.turn.reports import PLANS
 
 _FILE_OPTIONS = ("path", "owner", "group")
 _INTERNAL_RESULT_KEYS = ("texts", "public_keys")  # keys of the module's result that the user does not see
@@ -82,8 +88,15 @@ class ActionModule(Action):
         key, file, ca_file = arguments["file"], f"{arguments['file']}.crt", arguments["ca_file"]
         names = arguments["names"] or default_names(variables["inventory_hostname"])
         wanted = ClientCertificate.validated(arguments["user"] or "", names, file, ca_file)
-        directory, place = self._open_directory(arguments, variables), self._locate(arguments, variables)
-        trusted = directory.for_clients()
+        try:
+            directory = self._open_directory(arguments, variables)
+            trusted = directory.for_clients()
+        except InvalidInput as error:
+            if not self._task.check_mode or not _has_planned_cluster(variables):
+                raise
+            return _predict_first_certificate(wanted, error)
+        note_used_directory(directory.path)
+        place = self._locate(arguments, variables)
         revoked = read_revocations(directory) | self._read_listed_revocations(variables)
 
         result = self.call("certificate_files", {**options, "keys": [key], "read": [file, ca_file]}, variables)
@@ -141,11 +154,26 @@ class ActionModule(Action):
 
     def _read_listed_revocations(self, variables: Result) -> frozenset[str]:
         """Return the host's ``etcd_revoked_certificates``, the only source where the CA directory keeps no record."""
-        name = "etcd_revoked_certificates"
-        try:
-            return parse_serial_numbers(to_strings(self._templar.template({name: variables.get(name)})[name]))
-        except ValueError as error:
-            raise InvalidInput(f"{name}: {error}.", remedy="List quoted serial numbers.") from None
+        name = REVOKED_CERTIFICATES
+        return parse_revoked_certificates(self._templar.template({name: variables.get(name)})[name])
+
+
+def _has_planned_cluster(variables: Result) -> bool:
+    """Return whether the role ``etcd`` has planned a cluster earlier in this run."""
+    hostvars = variables.get("hostvars", {})
+    return any(PLANS in raw_variables(hostvars, host) for host in hostvars)
+
+
+def _predict_first_certificate(wanted: ClientCertificate, error: InvalidInput) -> Result:
+    """Return the result of a dry run whose earlier play has neither created the CA nor recorded its cluster."""
+    return {
+        "changed": True,
+        "actions": [f"write {wanted.ca_file}", f"write {wanted.file}"],
+        "reason": f"{wanted.file} needs a CA that a dry run does not create",
+        "warnings": [
+            f"The certificate was not checked, because a dry run does not write the CA directory: {error.message}"
+        ],
+    }
 
 
 def _record(directory: Directory, entries: t.Iterable[IssuedCertificate | None]) -> str:

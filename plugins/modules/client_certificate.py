@@ -30,6 +30,7 @@ extends_documentation_fragment:
 attributes:
   check_mode:
     support: full
+    details: If an earlier play of the same run would create the CA, the task reports a change and a warning.
   diff_mode:
     support: full
     details: Shows the names and the expiry dates of the certificates.
@@ -123,7 +124,7 @@ reason:
   sample: client.crt expires on 2028-06-01
 expires:
   description: The time at which the certificate expires, in UTC.
-  returned: success, for O(state=present)
+  returned: success, for O(state=present), unless check mode lacks the CA
   type: str
   sample: "2029-12-16T12:00:00Z"
 serial_number:

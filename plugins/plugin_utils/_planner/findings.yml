@@ -112,6 +112,16 @@ revocation-incomplete:
       Delete that setting, or upgrade to the newest release of etcd 3.5 or of a later minor version. Then run
       quorum.etcd.site.
 
+proxy-lacks-revocations:
+  page: |
+    A gRPC proxy that you run with the role `proxy` has missed a [revocation](../guides/revocation.md#grpc-proxies). The
+    members only see the proxy's own certificate, so the revoked certificates have full access through the proxy. If the
+    proxy's play has run elsewhere, update this copy of the CA directory.
+  problem: a gRPC proxy accepts revoked certificates
+  remedy: >-
+    After quorum.etcd.site, run the play of that proxy, with these serial numbers in etcd_revoked_certificates. If the
+    proxy is gone, run `{command}`.
+
 host-unreachable:
   page: |
     Ansible cannot connect to a host of the cluster, or to a DNS host that still answers the members. For a member, the
@@ -427,6 +437,18 @@ backup-metrics-missing:
     or the member's certificates.
   problem: its backups and certificates have no metrics
   remedy: Install node_exporter on its host, as on the other members' hosts.
+
+ca-key-missing:
+  page: |
+    The [CA directory](../guides/tls.md#the-ca-directory) has the CA certificates, but lacks a key. Git ignores keys that
+    are not [encrypted](../guides/tls.md#encrypt-the-ca-keys-with-ansible-vault), so another clone may have their only
+    copy. Without the keys, a run can neither add a member nor revoke a certificate, and a restore on empty machines
+    needs [new CAs](../guides/tls.md#if-the-ca-directory-is-lost). Accept the finding on a controller that only monitors
+    the cluster. CAs in `etcd_tls_authorities` cause no finding.
+  problem: no certificate can be issued or renewed
+  remedy: >-
+    Copy the keys from a backup, or from the controller that has created them. If they are lost, rotate the CA with
+    quorum.etcd.site -e etcd_tls_new_authority=true.
 
 ca-key-locked:
   page: |

@@ -1518,7 +1518,7 @@ TLS:
   revocation-ineffective:
     page: |
       `etcd_revoked_certificates` is set, but the collection's [revocation list](../guides/revocation.md) would not keep
-      these clients out.
+      these clients out. The role `proxy` also refuses a gRPC proxy whose own `client-crl-file` lacks a revocation.
     own-list:
       reason: etcd_settings has its own client-crl-file on {subject}, and etcd reads only one revocation list
       remedy: >-

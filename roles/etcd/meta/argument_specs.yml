@@ -792,6 +792,7 @@ argument_specs:
           - backup-stopped
           - backup-unverified
           - ca-key-locked
+          - ca-key-missing
           - ca-rotation-unfinished
           - certificate-expired
           - certificate-expiring
@@ -824,6 +825,7 @@ argument_specs:
           - previous-cluster-running
           - processors-busy
           - proxy-down
+          - proxy-lacks-revocations
           - release-has-bugs
           - repository-no-snapshot
           - repository-overdue

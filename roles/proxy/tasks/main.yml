@@ -32,6 +32,24 @@
     - proxy_state == 'started'
     - proxy_install == 'release'
 
+- name: Read the proxy's CA files and revocation list
+  ansible.builtin.slurp:
+    src: "{{ item }}"
+  loop: "{{ __proxy_trust_files }}"
+  register: __proxy_trust
+  failed_when: false
+  no_log: true  # a CA file may also contain a private key
+  when: __proxy_checks_clients | bool
+
+- name: Install the cluster's revocation list
+  quorum.etcd.proxy_revocations:
+    step: install
+    directory: "{{ __proxy_revocations_dir }}"
+    own_list: "{{ __proxy_own_list }}"
+    files: "{{ __proxy_trust.results }}"
+  register: __proxy_revocations
+  when: __proxy_checks_clients | bool
+
 - name: Run the proxy
   quorum.etcd.proxy:
     service: "{{ proxy_service }}"
@@ -43,3 +61,19 @@
     allow_shared_cache: "{{ proxy_allow_shared_cache }}"
     timeout: "{{ proxy_start_timeout }}"
   register: __proxy_task
+
+- name: Record which certificates the proxy rejects
+  quorum.etcd.proxy_revocations:
+    step: record
+    service: "{{ proxy_service }}"
+    authorities: "{{ __proxy_revocations.authorities | default([]) }}"
+    serial_numbers: "{{ __proxy_revocations.serial_numbers | default([]) }}"
+  when:
+    - __proxy_is_own_play | bool
+    - __proxy_checks_clients | bool or __proxy_task is changed
+
+- name: Remove the revocation list
+  ansible.builtin.file:
+    path: "{{ __proxy_revocations_dir }}"
+    state: absent
+  when: proxy_state == 'absent'

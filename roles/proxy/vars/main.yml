@@ -26,6 +26,18 @@ __proxy_certificates: {}
 __proxy_client_side: "{{ {} if proxy_server_cert or proxy_server_ca_path else __proxy_certificates }}"
 __proxy_member_side: "{{ {} if proxy_ca_path or proxy_client_cert else __proxy_certificates }}"
 
+# The role etcd gives its own proxies the revocation list.
+__proxy_is_own_play: "{{ 'quorum.etcd.etcd' not in ansible_parent_role_names | default([]) }}"
+__proxy_client_cas: "{{ proxy_server_ca_path or __proxy_settings.get('trusted-ca-file') or '' }}"
+__proxy_checks_clients: >-
+  {{ __proxy_is_own_play | bool and proxy_state == 'started' and proxy_kind == 'grpc-proxy'
+  and __proxy_client_cas | length > 0 }}
+__proxy_revocations_dir: /etc/{{ proxy_service }}-revocations
+__proxy_own_list: "{{ __proxy_settings.get('client-crl-file') or '' }}"
+__proxy_trust_files: >-
+  {{ [__proxy_client_cas, proxy_ca_path, __proxy_own_list or __proxy_revocations_dir ~ '/quorum-revoked.crl']
+  | select | unique | list }}
+
 # systemd copies these files as credentials, so the proxy's user needs no permission to read them. Keys are the flags.
 __proxy_files:
   gateway:
@@ -37,7 +49,8 @@ __proxy_files:
     cert-file: "{{ __proxy_client_side.client_cert | default(proxy_server_cert) }}"
     key-file: "{{ __proxy_client_side.client_key | default(proxy_server_key) }}"
     trusted-ca-file: "{{ __proxy_client_side.ca_path | default(proxy_server_ca_path) }}"
-    client-crl-file: "{{ __proxy_certificates.revocation_list | default('') }}"
+    client-crl-file: >-
+      {{ __proxy_certificates.revocation_list | default(__proxy_revocations.revocation_list | default('')) }}
 __proxy_loaded: "{{ __proxy_files[proxy_kind] | dict2items | selectattr('value') | items2dict }}"
 
 # With SRV records the endpoints must be empty, not omitted: etcd would use its default.

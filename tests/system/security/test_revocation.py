@@ -24,8 +24,9 @@ _NUMBERS = itertools.count()
 class Application:
     """A certificate on the first member's host, and the clients that use it."""
 
-    def __init__(self, cluster: Cluster, name: str) -> None:
+    def __init__(self, cluster: Cluster, name: str, port: int = 2379) -> None:
         self.cluster, self.name, self.host = cluster, name, cluster.hosts["etcd1"]
+        self.port = port
         self.serial_number = ""
 
     def issue(self, *, fails: bool = False, **options: t.Any) -> Application:
@@ -38,7 +39,7 @@ class Application:
 
     def _etcdctl(self, server: Host) -> str:
         files = f"--cacert=/etc/{self.name}/ca.crt --cert=/etc/{self.name}/client.crt --key=/etc/{self.name}/client.key"
-        return f"/etc/etcd/release/etcdctl --endpoints=https://{server.address}:2379 {files}"
+        return f"/etc/etcd/release/etcdctl --endpoints=https://{server.address}:{self.port} {files}"
 
     def can_write(self, server: Host) -> bool:
         return self.host.run(f"{self._etcdctl(server)} --command-timeout=3s put /own x", check=False) == "OK\n"
@@ -168,3 +169,44 @@ def test_the_last_step_of_a_rotation_is_refused_and_then_names_the_rejected_clie
         summary = cluster.site(etcd_allow_lockout=True).output.partition("summary of cluster")[2]
     assert f"clients at {host.address}" in " ".join(summary.split())
     assert not cluster.site().changes
+
+
+def test_a_proxy_in_the_users_own_play_is_named_until_it_has_the_list(make_cluster: MakeCluster) -> None:
+    cluster = make_cluster(members=1, etcd_tls=True, etcd_allow_downtime=True)
+    host = cluster.hosts["etcd1"]
+    first, second, stays = (Application(cluster, name, port=23790).issue() for name in ("first", "second", "stays"))
+    settings = {
+        "proxy_kind": "grpc-proxy",
+        "proxy_endpoints": [f"https://{host.address}:2379"],
+        "proxy_listen_address": host.address,
+        "proxy_port": 23790,
+        "proxy_install": "existing",
+        "proxy_release_path": "/etc/etcd/release",
+        "proxy_ca_path": "/etc/stays/ca.crt",
+        "proxy_client_cert": "/etc/stays/client.crt",
+        "proxy_client_key": "/etc/stays/client.key",
+        "proxy_server_cert": "/etc/etcd/tls/server.crt",
+        "proxy_server_key": "/etc/etcd/tls/server.key",
+        "proxy_server_ca_path": "/etc/stays/ca.crt",
+    }
+
+    def run_proxy(**variables: str) -> Run:
+        task = {"ansible.builtin.import_role": {"name": "quorum.etcd.proxy"}, "vars": {**settings, **variables}}
+        return cluster.play([{"hosts": "etcd1", "gather_facts": False, "tasks": [task]}])
+
+    def is_named() -> bool:
+        return "[proxy-lacks-revocations]" in cluster.play("quorum.etcd.status", fails=None).output
+
+    run_proxy()
+    for leaves in (first, second):  # only the first list changes the unit
+        assert "[proxy-lacks-revocations]" in cluster.site(etcd_revoked_certificates=[leaves.serial_number]).output
+        assert is_named()
+        with leaves.watching([host]), stays.watching([host]):
+            run_proxy()
+            assert not any(map(leaves.count_receivers, stays.wait_until_receiving([host])))
+        assert (leaves.can_write(host), stays.can_write(host)) == (False, True)
+    assert not is_named()
+    assert not run_proxy().changes
+    run_proxy(proxy_state="absent")
+    assert not host.run("ls -d /etc/etcd-proxy*", check=False)
+    assert "[proxy-lacks-revocations]" not in cluster.site(etcd_revoked_certificates=[stays.serial_number]).output

@@ -84,3 +84,24 @@ def test_a_grpc_proxy_has_the_certificates_of_its_host_unless_others_are_set() -
         "cert-file": "/own.crt",
         "key-file": "/own.key",
     }
+
+
+@pytest.mark.parametrize(
+    ("given", "checks_clients"),
+    [
+        ({}, True),
+        ({"proxy_server_ca_path": "", "proxy_settings": {"trusted-ca-file": "/ca.crt"}}, True),
+        ({"proxy_server_ca_path": ""}, False),
+        ({"proxy_kind": "gateway"}, False),
+        ({"proxy_state": "absent"}, False),
+        ({"ansible_parent_role_names": ["quorum.etcd.etcd"]}, False),
+    ],
+)
+def test_only_a_proxy_that_checks_clients_looks_for_revocations(given: dict[str, t.Any], checks_clients: bool) -> None:
+    given = {"proxy_kind": "grpc-proxy", "proxy_server_ca_path": "/ca.crt", **given}
+    assert value_of("proxy", "__proxy_checks_clients", **given) is checks_clients
+
+
+def test_a_grpc_proxy_loads_the_installed_revocation_list() -> None:
+    given = {"proxy_kind": "grpc-proxy", "__proxy_revocations": {"revocation_list": "/revoked.crl"}}
+    assert value_of("proxy", "__proxy_loaded", **given) == {"client-crl-file": "/revoked.crl"}

@@ -516,6 +516,11 @@ def is_among(certificate: x509.Certificate, others: t.Iterable[x509.Certificate]
     return any(has_same_subject_and_key(certificate, other) for other in others)
 
 
+def accepts_certificates_of(trusted: x509.Certificate, authorities: t.Sequence[x509.Certificate]) -> bool:
+    """Return whether a trusted CA is one of these CAs, or has issued one of these CAs."""
+    return is_among(trusted, authorities) or any(has_issued(trusted, to_pem(authority)) for authority in authorities)
+
+
 def has_same_subject_and_key(certificate: x509.Certificate, other: x509.Certificate) -> bool:
     """Return whether two certificates have the same subject and public key, as a CA and its renewal do.
 

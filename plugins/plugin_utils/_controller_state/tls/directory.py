@@ -10,6 +10,7 @@
     previous-ca.crt, …          the CA before a rotation, until it is no longer needed
     cluster.json                the cluster that owns the directory
     issued/, revoked/           the record of certificates, see record.py
+    proxies/                    the record of gRPC proxies in the user's plays, see proxies.py
 
 Keys are encrypted with the run's vault password. Without a password, ``.gitignore`` keeps them out of git.
 
@@ -48,7 +49,7 @@ if t.TYPE_CHECKING:
 
 CLIENTS, PEERS = "ca", "peer-ca"
 KINDS = (CLIENTS, PEERS)
-ISSUED, REVOKED = "issued", "revoked"
+ISSUED, REVOKED, PROXIES = "issued", "revoked", "proxies"
 
 _STAGING_NAME = ".new"
 STAGING_PATTERN = f"{_STAGING_NAME}*"
@@ -361,8 +362,8 @@ class Directory:
                 return
             temporary = os.path.join(os.path.dirname(path), f".{os.path.basename(path)}{_STAGING_NAME}")
             shutil.rmtree(temporary, ignore_errors=True)
-            # The recorded applications may be those of the cluster that keeps this directory.
-            ignored = shutil.ignore_patterns("operator.*", "etcdctl.env", ISSUED, LOCK_FILE)
+            # The recorded applications and proxies may be those of the cluster that keeps this directory.
+            ignored = shutil.ignore_patterns("operator.*", "etcdctl.env", ISSUED, PROXIES, LOCK_FILE)
             shutil.copytree(self.path, temporary, ignore=ignored)
             write_atomically(os.path.join(temporary, OWNER_FILE), owner, 0o644)
             os.sync()
@@ -629,6 +630,13 @@ class Directory:
             return formats.to_text(self._vault.decrypt(data) if is_vault_data(data) else data)
         except AnsibleError as error:
             raise make_fatal_error("etcd_tls_dir/encrypted", file=self._display_name(name)) from error
+
+    def has_file(self, name: str) -> bool:
+        """Return whether a file exists and is not empty, without decrypting it.
+
+        :raises InvalidInput: the file cannot be read.
+        """
+        return bool(self._read_bytes(name))
 
     def is_locked(self, name: str) -> bool:
         """Return whether a file is encrypted, and none of the run's vault passwords decrypts it.

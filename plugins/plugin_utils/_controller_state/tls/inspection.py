@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import os
 import typing as t
@@ -13,13 +14,16 @@ import typing as t
 from ....module_utils._core.errors import QuorumError
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
+from ..._desired.parse import to_strings
+from ..._desired.serial_numbers import parse_serial_numbers
 from ..._desired.tls import server_environment
 from ..ownership import find_cluster_directory
 from ..ownership_evidence import NamedCluster
 from . import certificates
 from .directory import CLIENTS, KINDS, PEERS, Directory, Trust, Trusts
 from .evidence import TRUST_SETTINGS
-from .record import Record, read_record
+from .proxies import RecordedProxy, read_proxies
+from .record import Record, read_record, read_revocations
 from .retired import is_from_before_rotation
 
 if t.TYPE_CHECKING:
@@ -33,14 +37,19 @@ class CaState:
     :ivar problem: why the state is unknown. All other fields are empty then.
     :ivar lasting_cas: the CAs that members are to trust once any rotation is finished, by kind.
     :ivar locked_keys: the paths of the encrypted keys that this run cannot decrypt.
+    :ivar missing_keys: the paths of the keys that the directory lacks.
+    :ivar revoked: the serial numbers that the directory has recorded, or that this run revokes.
     """
 
     problem: str = ""
     path: str = ""
     lasting_cas: t.Mapping[str, tuple[x509.Certificate, ...]] = dataclasses.field(default_factory=dict)
     locked_keys: tuple[str, ...] = ()
+    missing_keys: tuple[str, ...] = ()
     has_vault_password: bool = False
     record: Record = dataclasses.field(default_factory=Record)
+    revoked: frozenset[str] = frozenset()
+    proxies: tuple[RecordedProxy, ...] = ()
 
 
 def has_managed_certificates(host: ObservedHost) -> bool:
@@ -80,6 +89,15 @@ def inspect_cas(
         return CaState(error.message.rstrip("."))
 
 
+def with_requested_revocations(state: CaState, specs: t.Iterable[t.Mapping[str, t.Any]]) -> CaState:
+    """Return the state with the serial numbers in evaluated specs, which a run only records after its findings."""
+    revoked = state.revoked
+    for spec in specs:
+        with contextlib.suppress(ValueError):  # the plan reports an invalid value
+            revoked |= parse_serial_numbers(to_strings(spec.get("revoked_certificates")))
+    return dataclasses.replace(state, revoked=revoked)
+
+
 def _is_outdated(trusts: Trusts, hosts: t.Collection[ObservedHost]) -> bool:
     """Return whether the members have newer CAs than a directory.
 
@@ -95,12 +113,17 @@ def _is_outdated(trusts: Trusts, hosts: t.Collection[ObservedHost]) -> bool:
 
 def _read_state(directory: Directory) -> CaState:
     keys = [f"{kind}.key" for kind in KINDS]
+    # A job that only checks a cluster need not get the keys in etcd_tls_authorities.
+    missing = [] if directory.is_given else [name for name in keys if not directory.has_file(name)]
     return CaState(
         path="etcd_tls_authorities" if directory.is_given else directory.path,
         lasting_cas={kind: _list_lasting_cas(trust) for kind, trust in (directory.trusts() or {}).items()},
         locked_keys=tuple(os.path.join(directory.path, name) for name in keys if directory.is_locked(name)),
+        missing_keys=tuple(os.path.join(directory.path, name) for name in missing),
         has_vault_password=directory.encrypts,
         record=read_record(directory),
+        revoked=read_revocations(directory),
+        proxies=read_proxies(directory),
     )
 
 

@@ -113,11 +113,15 @@ def describe_certificate(
     )
 
 
+def name_directory(*parts: str) -> str:
+    """Return a directory name that a user recognizes, and that no other parts have."""
+    readable = "-".join(re.findall(r"[A-Za-z0-9_]+", " ".join(parts)))[:_MAX_READABLE_NAME_CHARACTERS]
+    digest = hashlib.sha256(json.dumps(parts).encode()).hexdigest()[:12]
+    return f"{readable}-{digest}"
+
+
 def _application_directory(host: str, path: str) -> str:
-    """Return a directory name that a user recognizes, and that no other application has."""
-    readable = "-".join(re.findall(r"[A-Za-z0-9_]+", f"{host} {path}"))[:_MAX_READABLE_NAME_CHARACTERS]
-    digest = hashlib.sha256(json.dumps([host, path]).encode()).hexdigest()[:12]
-    return f"{ISSUED}/{readable}-{digest}"
+    return f"{ISSUED}/{name_directory(host, path)}"
 
 
 def read_record(directory: Directory) -> Record:
@@ -184,8 +188,16 @@ def read_revocations(directory: Directory) -> frozenset[str]:
 
     :raises InvalidInput: the record cannot be read.
     """
+    return read_serial_numbers(directory, REVOKED)
+
+
+def read_serial_numbers(directory: Directory, subdirectory: str) -> frozenset[str]:
+    """Return the serial numbers that are names of files in a subdirectory.
+
+    :raises InvalidInput: the subdirectory cannot be read.
+    """
     serial_numbers = set()
-    for name in directory.list_names(REVOKED):
+    for name in directory.list_names(subdirectory):
         with contextlib.suppress(ValueError):  # another file, such as a README
             serial_numbers.add(parse_serial_number(name))
     return frozenset(serial_numbers)

@@ -42,11 +42,15 @@ _MAX_NAMED_SERIAL_NUMBERS = 3
 def read_host_revocations(host: ObservedHost) -> frozenset[str]:
     """Return the serial numbers in the collection's list on a host."""
     observed = host.internal.revocation_list
-    return _format_serial_numbers(observed.serial_numbers if observed else ())
+    return _convert_serial_numbers(observed.serial_numbers if observed else ())
 
 
-def _format_serial_numbers(hexadecimal: t.Iterable[str]) -> frozenset[str]:
-    numbers = (int(text, 16) for text in hexadecimal)
+def _convert_serial_numbers(hexadecimal: t.Iterable[str]) -> frozenset[str]:
+    return format_serial_numbers(int(text, 16) for text in hexadecimal)
+
+
+def format_serial_numbers(numbers: t.Iterable[int]) -> frozenset[str]:
+    """Format the serial numbers in a host's list, without the numbers that no new list can have."""
     return frozenset(format_serial_number(number) for number in numbers if 0 < number < SERIAL_NUMBER_LIMIT)
 
 
@@ -72,7 +76,7 @@ def _read_enforced_revocations(host: ObservedHost) -> frozenset[str]:
     """Return the serial numbers that a host rejects. Unlike a member, a proxy only sees a new list after a restart."""
     if runs_proxy_with_tls(host):
         loaded = host.internal.revocations_in_proxy
-        return read_host_revocations(host) if loaded is None else _format_serial_numbers(loaded)
+        return read_host_revocations(host) if loaded is None else _convert_serial_numbers(loaded)
     return read_host_revocations(host) if _names_list(server_environment(host)) else frozenset()
 
 
@@ -110,12 +114,10 @@ def name_shared_cas(client_cas: t.Sequence[x509.Certificate], peer_cas: t.Iterab
 
     The peer port gets no list, because a missing ``peer-crl-file`` would make a member reject all its peers.
     """
-    texts = list(map(certificates.to_pem, client_cas))
     names = {
         ascii(authority.subject.rfc4514_string())
         for authority in peer_cas
-        if certificates.is_among(authority, client_cas)
-        or any(certificates.has_issued(authority, text) for text in texts)
+        if certificates.accepts_certificates_of(authority, client_cas)
     }
     return " and ".join(sorted(names))
 

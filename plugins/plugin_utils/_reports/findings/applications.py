@@ -24,7 +24,7 @@ from .diagnosis import NotChecked, Results
 
 @dataclasses.dataclass(frozen=True)
 class ValidCertificate:
-    """A certificate that an observed member accepts. ``expires`` is in seconds since the epoch."""
+    """A certificate that a member or a proxy accepts. ``expires`` is in seconds since the epoch."""
 
     serial_number: str
     user: str
@@ -51,6 +51,7 @@ def list_applications(state: CaState | None, hosts: t.Collection[ObservedHost]) 
         return ()
     now = min(member.clock for member in members)
     revoked = list_enforced_revocations([*members, *filter(runs_proxy_with_tls, hosts)])
+    revoked = revoked.intersection(*(proxy.rejected for proxy in state.proxies))
     trusted = {certificates.key_digest(ca) for member in members for ca in read_trusted_cas(member, CLIENTS)}
     applications = []
     for application in state.record.applications:

@@ -47,6 +47,8 @@ def diagnose_cas(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], stat
     if state.problem:
         yield NotChecked("the CAs", state.problem)
         return
+    if state.missing_keys:
+        yield finding("ca-key-missing", cluster, f"this controller lacks {', '.join(state.missing_keys)}")
     if state.locked_keys and state.has_vault_password:
         yield finding("ca-key-locked", cluster, f"the vault password cannot decrypt {', '.join(state.locked_keys)}")
     elif state.locked_keys:

@@ -6,12 +6,14 @@
 
 from __future__ import annotations
 
+import shlex
 import typing as t
 
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost
+from ....module_utils._core.text import escape_unprintable
 from ..._controller_state.tls.directory import CLIENTS, PEERS
-from ..._controller_state.tls.inspection import read_trusted_cas
+from ..._controller_state.tls.inspection import CaState, read_trusted_cas
 from ..._controller_state.tls.revocation import ignores_list_for_grpc, list_hosts_revocations, name_shared_cas
 from ..._planner.finding_kinds import finding
 
@@ -29,3 +31,16 @@ def diagnose_unchecked_ports(cluster: str, hosts: t.Sequence[tuple[str, Observed
     if ignoring:
         evidence = f"with listen-client-http-urls, the etcd release of {', '.join(ignoring)} accepts them for gRPC"
         yield finding("revocation-incomplete", cluster, evidence, case="ignored")
+
+
+def diagnose_recorded_proxies(
+    cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], state: CaState
+) -> t.Iterator[Problem]:
+    """Yield a finding for each gRPC proxy in the user's own plays that has missed a revocation."""
+    revoked = state.revoked | list_hosts_revocations(dict(hosts))
+    for proxy in state.proxies:
+        accepted = ", ".join(sorted(revoked - proxy.rejected))
+        if accepted:
+            evidence = escape_unprintable(f"according to the record, {proxy.name} lacks {accepted}")
+            command = f"rm -r {shlex.quote(f'{state.path}/{proxy.directory}')}"
+            yield finding("proxy-lacks-revocations", cluster, evidence, command=command)

@@ -16,7 +16,12 @@ from ..._ansible.inventory_addresses import find_hosts_by_address
 from ..._controller_state.identification import identify_cluster
 from ..._controller_state.ownership_evidence import NamedCluster
 from ..._controller_state.tls.directory import Directory
-from ..._controller_state.tls.inspection import CaState, has_managed_certificates, inspect_cas
+from ..._controller_state.tls.inspection import (
+    CaState,
+    has_managed_certificates,
+    inspect_cas,
+    with_requested_revocations,
+)
 from ..._desired.variables import MemberLocation, MemberSpec
 from ..._pipeline.site_hosts import DISCOVERY_GROUP
 from ..play_roster import read_roster_variables
@@ -122,5 +127,5 @@ def _inspect_cluster_cas(name: str, members: t.Sequence[PlayHost], cas: CaAccess
         except AnsibleError:  # the message could quote etcd_tls_authorities
             state = CaState("etcd_tls_dir or etcd_tls_authorities cannot be evaluated")
         if state is not None and not state.problem:
-            break
+            return with_requested_revocations(state, (member.spec for member in members if member.spec))
     return state

@@ -285,3 +285,13 @@ def test_the_inventory_selects_the_ca_among_clusters_of_one_name(application: Ap
     assert result["failed"]
     for part in ("10.0.0.1:2380", "10.0.1.1:2380", f"{default}-2"):
         assert part in result["msg"]
+
+
+def test_a_dry_run_only_passes_without_the_ca_after_a_play_for_the_cluster(application: Application) -> None:
+    shutil.rmtree(application.authority)
+    assert application.run(check_mode=True)["failed"]
+    application.variables["hostvars"] = {"app1": {}, "etcd1": {"__etcd_plans": {}}}
+    predicted = application.run(check_mode=True)
+    assert (predicted["changed"], predicted.get("failed", False), len(predicted["warnings"])) == (True, False, 1)
+    assert application.run()["failed"]
+    assert not application.path.exists()

@@ -25,6 +25,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.inspection import CaState
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.proxies import (
+    Proxy,
+    read_proxies,
+    record_proxy,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.record import (
     describe_certificate,
     read_record,
@@ -269,7 +274,8 @@ def test_neither_a_revoked_successor_nor_an_unreadable_record_lets_a_rotation_en
 
 
 def read_state(cluster: Cluster) -> CaState:
-    return CaState(path=cluster.directory.path, record=read_record(cluster.directory))
+    directory = cluster.directory
+    return CaState(path=directory.path, record=read_record(directory), proxies=read_proxies(directory))
 
 
 def list_valid(cluster: Cluster) -> list[list[str]]:
@@ -302,6 +308,15 @@ def test_the_status_lists_what_a_proxy_accepts(cluster: Cluster) -> None:
     revoke(cluster, serial_number)
     (application,) = list_applications(read_state(cluster), [*cluster.observe().values(), without_list])
     assert [valid.serial_number for valid in application.certificates] == [serial_number]
+
+
+def test_the_status_lists_what_a_recorded_proxy_accepts(cluster: Cluster) -> None:
+    serial_number, proxy = issue(cluster), Proxy("app2", "etcd-proxy", "hosts.yml")
+    record_proxy(cluster.directory, proxy, frozenset())
+    revoke(cluster, serial_number)
+    assert list_valid(cluster) == [[serial_number]]
+    record_proxy(cluster.directory, proxy, {serial_number})
+    assert list_valid(cluster) == [[]]
 
 
 def test_only_the_newest_certificate_of_an_application_causes_a_finding(cluster: Cluster) -> None:

@@ -26,6 +26,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.evidence import TRUST_SETTINGS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.proxies import Proxy, record_proxy
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import CaAccess, build_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import host
@@ -40,6 +41,7 @@ class Project:
 
     def __init__(self, path: Path) -> None:
         self.path = path
+        self.spec: dict[str, list[str]] = {}
         self.directory = Directory(str(path), OLD_VAULT)
         self.directory.apply(Update("etcd"), NOW)
         self.run_site()
@@ -52,7 +54,8 @@ class Project:
         self.member: ObservedHost = dataclasses.replace(host(1, members=None), process=process, certificates=files)
 
     def status(self, vault: VaultLib | None = OLD_VAULT) -> ClusterStatus:
-        members = [PlayHost(KnownHost("etcd1", "etcd", "etcd1"), {}, self.member, inventory_file="/project/hosts.yml")]
+        known = KnownHost("etcd1", "etcd", "etcd1")
+        members = [PlayHost(known, self.spec, self.member, inventory_file="/project/hosts.yml")]
         cas = CaAccess(lambda _host: str(self.path), lambda _host, path: Directory(path, vault))
         return build_status("etcd", members, {}, cas)
 
@@ -154,3 +157,36 @@ def test_remedy_for_a_certificate_at_its_end(project: Project, days_left: int, c
 
     renewed = certificates.sign(authority, public_key, ["etcd1"], later)
     tried(lambda: check_with(text), lambda: check_with(renewed), mentions=["quorum.etcd.site"])
+
+
+def test_remedies_for_missing_keys(project: Project) -> None:
+    key = project.path / "peer-ca.key"
+    content = key.read_bytes()
+    key.unlink()
+    (finding,) = project.status().findings
+    assert (finding.code, str(key) in finding.reason) == ("ca-key-missing", True)
+
+    def copy_back() -> None:
+        key.write_bytes(content)
+        project.check()
+
+    def rotate() -> None:
+        key.unlink()
+        project.directory.apply(Update("etcd", replace=True), NOW)
+        assert "ca-key-missing" not in project.codes()
+
+    tried(project.check, copy_back, rotate, mentions=["etcd_tls_new_authority"])
+
+
+def test_cas_in_a_variable_need_no_keys(project: Project) -> None:
+    texts = {name: project.directory.read(name) for name in ("ca.crt", "peer-ca.crt")}
+    cas = CaAccess(lambda _host: "", lambda _host, path: Directory(path, texts=texts))
+    status = build_status("etcd", [PlayHost(KnownHost("etcd1", "etcd", "etcd1"), {}, project.member)], {}, cas)
+    assert (status.findings, status.not_checked) == ((), ())
+
+
+def test_the_run_that_revokes_names_a_recorded_proxy(project: Project) -> None:
+    record_proxy(project.directory, Proxy("app1", "etcd-proxy", "hosts.yml"), frozenset())
+    assert project.codes() == []
+    project.spec = {"revoked_certificates": ["01"]}
+    assert project.codes() == ["proxy-lacks-revocations"]

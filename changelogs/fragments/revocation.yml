@@ -14,6 +14,8 @@ breaking_changes:
   - etcd role - the new finding ``ca-key-missing`` reports a CA directory without its keys, and fails a check with
     ``etcd_status_fail``. On a controller that only monitors the cluster, add it to ``etcd_accepted_findings``.
 bugfixes:
+  - etcd role - a CA with the serial number 0, as from older versions of kubeadm, no longer causes a Python warning. The
+    plan advises a CA rotation instead.
   - client_certificate - the first dry run of a project no longer fails because an earlier play has not created the CA.
 security_fixes:
   - proxy role - a gRPC proxy in your own play accepted revoked certificates. The role now installs the revocation list,

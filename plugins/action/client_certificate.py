@@ -47,7 +47,6 @@ from ..plugin_utils._controller_state.tls.record import (
     record_certificate,
     record_removal,
 )
-from ..plugin_utils._desired.serial_numbers import format_serial_number
 from ..plugin_utils._pipeline.turn.reports import PLANS
 
 _FILE_OPTIONS = ("path", "owner", "group")
@@ -129,7 +128,7 @@ class ActionModule(Action):
         present = certificates.read_certificates(after.texts[file])[0]
         result["expires"] = f"{certificates.not_after(present):%Y-%m-%dT%H:%M:%SZ}"
         if file not in different or not self._task.check_mode:
-            result["serial_number"] = format_serial_number(present.serial_number)
+            result["serial_number"] = certificates.serial_number_text(present)
         summary, path = certificates.describe_certificates, arguments["path"]
         result["diff"] = [
             diff_entry(f"{path}/{name}", summary(before.get(name, "")), summary(text))

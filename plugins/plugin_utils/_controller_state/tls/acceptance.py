@@ -13,6 +13,7 @@ from __future__ import annotations
 import contextlib
 import ipaddress
 import typing as t
+import warnings
 
 from ....module_utils._core.address import parse_ip
 
@@ -49,9 +50,23 @@ _BROKEN_DIGESTS = ("md5", "sha1")
 E = t.TypeVar("E", bound="x509.ExtensionType")
 
 
+@contextlib.contextmanager
+def without_serial_number_warning() -> t.Iterator[None]:
+    """Hide the warning of ``cryptography`` about a serial number that is not positive, as older kubeadm gives a CA."""
+    with warnings.catch_warnings():
+        warnings.filterwarnings("ignore", "Parsed a (negative )?serial number")
+        yield
+
+
+def read_serial_number(certificate: x509.Certificate) -> int:
+    """Return a certificate's serial number, without a warning if the number is not positive."""
+    with without_serial_number_warning():
+        return certificate.serial_number
+
+
 def parsing_problem(certificate: x509.Certificate) -> str:
     """Return why etcd cannot parse this certificate, such as "its serial number is negative", or an empty string."""
-    if certificate.serial_number < 0:
+    if read_serial_number(certificate) < 0:
         return "its serial number is negative"
     for extension in certificate.extensions:
         if extension.critical and extension.oid in _NEVER_CRITICAL:

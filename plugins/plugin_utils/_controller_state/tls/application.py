@@ -13,7 +13,6 @@ import typing as t
 
 from ....module_utils._core.address import certificate_name, is_host
 from ....module_utils._core.errors import InvalidInput
-from ..._desired.serial_numbers import format_serial_number
 from . import certificates
 from .directory import CLIENTS, Directory
 from .record import Application
@@ -88,7 +87,7 @@ def is_revoked(
     The record counts too, because a compromised host could delete its certificate to get a new certificate.
     """
     text = present.get(wanted.file)
-    if any(format_serial_number(own.serial_number) in revoked for own in certificates.readable_certificates(text)[:1]):
+    if any(certificates.serial_number_text(own) in revoked for own in certificates.readable_certificates(text)[:1]):
         return True
     newest = recorded.list_newest()
     if not newest or not all(entry.serial_number in revoked for entry in newest):

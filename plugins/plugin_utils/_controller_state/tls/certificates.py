@@ -21,7 +21,15 @@ from ....module_utils._core.address import parse_ip
 from ....module_utils._core.formats.certificate import SERIAL_NUMBER_LIMIT
 from ....module_utils._core.formats.pem import list_certificates
 from ..._desired.errors import make_fatal_error
-from .acceptance import find_extension, general_name, rejected_names, signing_problem
+from ..._desired.serial_numbers import format_serial_number
+from .acceptance import (
+    find_extension,
+    general_name,
+    read_serial_number,
+    rejected_names,
+    signing_problem,
+    without_serial_number_warning,
+)
 
 # ansible-core depends on cryptography, but tools that only read the documentation may lack it.
 with contextlib.suppress(ImportError):
@@ -93,7 +101,7 @@ def renew_ca(authority: SigningCA, now: dt.datetime) -> SigningCA:
         now,
         CA_LIFETIME,
         path_length=_path_length(former),
-        serial=former.serial_number,
+        serial=read_serial_number(former),
         limits=limits,
     )
     return dataclasses.replace(authority, certificate=certificate)
@@ -238,7 +246,8 @@ def read_certificates(text: str) -> tuple[x509.Certificate, ...]:
     :raises ValueError: the string has no certificate, or a certificate cannot be parsed.
     """
     try:
-        loaded = tuple(map(x509.load_der_x509_certificate, list_certificates(text.encode(errors="replace"))))
+        with without_serial_number_warning():
+            loaded = tuple(map(x509.load_der_x509_certificate, list_certificates(text.encode(errors="replace"))))
     except x509.InvalidVersion as error:
         raise ValueError(str(error)) from error
     if not loaded:
@@ -416,6 +425,11 @@ def is_pair(text: str | None, private_key: str | None) -> bool:
         return _public_key_der(read_certificates(text or "")[0].public_key()) == _public_key_der(key.public_key())
     except (ValueError, TypeError, UnsupportedAlgorithm):
         return False
+
+
+def serial_number_text(certificate: x509.Certificate) -> str:
+    """Return a certificate's serial number as ``openssl x509 -serial`` prints it."""
+    return format_serial_number(read_serial_number(certificate))
 
 
 def common_name(certificate: x509.Certificate) -> str:

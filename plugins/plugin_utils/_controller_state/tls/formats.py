@@ -14,6 +14,7 @@ import typing as t
 
 from ....module_utils._core.formats.pem import separate_certificate_markers
 from . import certificates
+from .acceptance import without_serial_number_warning
 
 with contextlib.suppress(ImportError):  # see the same import in certificates.py
     from cryptography import x509
@@ -59,6 +60,6 @@ def _from_der(data: bytes) -> str:
         lambda: certificates.key_text(serialization.load_der_private_key(data, None)),
     )
     for load in loaders:
-        with contextlib.suppress(ValueError, TypeError, UnsupportedAlgorithm):
+        with contextlib.suppress(ValueError, TypeError, UnsupportedAlgorithm), without_serial_number_warning():
             return load()
     return data.decode("latin-1")

@@ -15,7 +15,6 @@ import typing as t
 from ....module_utils._core.address import bracketed, split_http_url
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import Desired
-from ..._desired.serial_numbers import format_serial_number
 from ..._desired.variables import MemberSpec
 from . import certificates
 from .directory import CLIENTS, STAGING_PATTERN, Directory
@@ -68,7 +67,7 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
 
 
 def _is_revoked(text: str, directory: Directory) -> bool:
-    return format_serial_number(certificates.read_certificates(text)[0].serial_number) in read_revocations(directory)
+    return certificates.serial_number_text(certificates.read_certificates(text)[0]) in read_revocations(directory)
 
 
 def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[Desired]) -> t.Iterator[str]:

@@ -20,7 +20,6 @@ import typing as t
 
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import decode, encode
-from ..._desired.serial_numbers import format_serial_number
 from . import certificates
 from .directory import CLIENTS, PROXIES, Directory
 from .record import name_directory, read_revocations, read_serial_numbers
@@ -76,7 +75,7 @@ def list_proxy_revocations(directory: Directory, listed: t.AbstractSet[str]) -> 
     """
     cross_signed = certificates.readable_certificates(directory.read(f"{CLIENTS}-cross.crt"))
     authorities = (*directory.for_clients(), *directory.accepted(), *cross_signed)
-    of_cas = {format_serial_number(authority.serial_number) for authority in authorities}
+    of_cas = {certificates.serial_number_text(authority) for authority in authorities}
     return read_revocations(directory).union(listed - of_cas)
 
 

@@ -23,7 +23,7 @@ import typing as t
 
 from ....module_utils._core.errors import InvalidInput
 from ....module_utils._core.model import decode, encode
-from ..._desired.serial_numbers import format_serial_number, parse_serial_number
+from ..._desired.serial_numbers import parse_serial_number
 from . import certificates
 from .directory import ISSUED, REVOKED, Directory
 
@@ -104,7 +104,7 @@ def describe_certificate(
         host=host,
         path=path,
         user=certificates.common_name(certificate),
-        serial_number=format_serial_number(certificate.serial_number),
+        serial_number=certificates.serial_number_text(certificate),
         valid_from=int(certificates.not_before(certificate).timestamp()),
         expires=int(certificates.not_after(certificate).timestamp()),
         key=certificates.key_digest(certificate),

@@ -147,11 +147,11 @@ def check_serial_numbers(
         for leaf in LEAVES:
             chain = certificates.readable_certificates(_read_leaf(spec, observed[spec.host], leaf))
             authorities += chain[1:]
-            serial_number = format_serial_number(chain[0].serial_number) if chain else ""
+            serial_number = certificates.serial_number_text(chain[0]) if chain else ""
             if serial_number in serial_numbers and not spec.is_leaving:
                 yield make_refusal("certificate-not-revocable/member", serial_number, owner=spec.host)
     for authority in authorities:
-        serial_number = format_serial_number(authority.serial_number)
+        serial_number = certificates.serial_number_text(authority)
         if serial_number in serial_numbers:
             name = ascii(authority.subject.rfc4514_string())
             yield make_refusal("certificate-not-revocable/ca", serial_number, owner=name)
@@ -227,7 +227,7 @@ def _with_unrevoked_certificate(
 ) -> NeededCertificates:
     """Add a new key and certificate for a member whose certificate was revoked while no run could see the member."""
     own = certificates.readable_certificates(_read_leaf(spec, host, "server"))[:1]
-    if spec.is_leaving or not own or format_serial_number(own[0].serial_number) not in revoked:
+    if spec.is_leaving or not own or certificates.serial_number_text(own[0]) not in revoked:
         return needed
 
     def with_server(leaves: t.Mapping[str, tuple[str, ...]]) -> dict[str, tuple[str, ...]]:

@@ -24,6 +24,7 @@ from ..._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_
 from ..._planner.member_options import format_remove_option
 from ..._planner.refusals import Refusals
 from . import certificates
+from .acceptance import read_serial_number
 from .client_ca import ClientCaChange, compare_client_cas
 from .cluster import (
     LEAVES,
@@ -193,7 +194,7 @@ def _plan_tls(
         )
     )
     notes += _note_kept_certificates(certificates_needed, trusts, directory.path)
-    notes += _note_expiring_cas(trusts, directory.path, now)
+    notes += [*_note_expiring_cas(trusts, directory.path, now), *_note_zero_serial_numbers(trusts, directory.path)]
     needed_update = None if directory_after is directory else update
     update_notes = tuple(
         f"members keep trusting the CA {name}, which is copied to {directory.path}" for name in taken_over
@@ -293,6 +294,16 @@ def _note_expiring_cas(trusts: Trusts, path: str, now: dt.datetime) -> t.Iterato
                 f"the CA in {path}/{kind}.crt expires on {end:%Y-%m-%d}, and so do all certificates that it "
                 "has signed: put a renewed certificate with the same key and name there, and run again"
             )
+
+
+def _note_zero_serial_numbers(trusts: Trusts, path: str) -> t.Iterator[str]:
+    """Yield a note if a current CA has a serial number that ``cryptography`` has announced to reject."""
+    files = [f"{path}/{kind}.crt" for kind, trust in trusts.items() if read_serial_number(trust.authority) == 0]
+    if files:
+        yield (
+            f"the CA in {' and '.join(files)} has the serial number 0, which a future version of the Python library "
+            "cryptography will not read: rotate the CA with -e etcd_tls_new_authority=true"
+        )
 
 
 def is_begun_with_other_cas(specs: Specs, observed: ObservedHosts, trusts: Trusts | None) -> bool:

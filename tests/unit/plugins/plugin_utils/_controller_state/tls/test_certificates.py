@@ -152,7 +152,6 @@ def test_a_ca_whose_certificates_members_reject_is_refused(
         certificates.load_ca(*texts, dt.datetime.now(dt.timezone.utc), path="ca.crt")
 
 
-@pytest.mark.filterwarnings("ignore:Parsed a negative serial number", "ignore:Parsed a serial number")
 @pytest.mark.parametrize(("options", "reason"), [({"serial": -5}, "serial number"), ({"name": "/"}, "name")])
 def test_a_ca_that_only_cryptography_accepts_is_refused(tmp_path: Path, options: dict[str, t.Any], reason: str) -> None:
     texts = authority_of_openssl(tmp_path, CA, IDENTIFIER, **options)

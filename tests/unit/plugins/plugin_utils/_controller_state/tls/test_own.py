@@ -142,7 +142,6 @@ def test_a_certificate_for_servers_is_enough_beside_one_for_clients() -> None:
         (["-sha256", "-set_serial", "-5"], "serial number"),
     ],
 )
-@pytest.mark.filterwarnings("ignore:Parsed a negative serial number", "ignore:Parsed a serial number")
 def test_a_certificate_that_only_openssl_accepts_is_refused(tmp_path: Path, options: list[str], reason: str) -> None:
     text, key = certificates.serialize_ca(AUTHORITY)
     (tmp_path / "ca.crt").write_text(text)

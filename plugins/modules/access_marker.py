@@ -13,6 +13,7 @@ version_added: 2.0.0
 description:
   - Leaves a marker in the configuration directory. The next plan restarts a server that is older than its marker,
     because that server may still serve the watches of clients that have lost their access.
+  - With O(put_back), the module undoes an earlier call, because no access was reduced after all.
   - This module is part of the role P(quorum.etcd.etcd#role), and is not meant to be used without it.
 extends_documentation_fragment:
   - quorum.etcd._python
@@ -34,12 +35,17 @@ options:
   users_changed_at:
     description: The controller's Unix time of the change. All members get the same time for one change.
     type: float
-    required: true
   member_ids:
     description: The IDs of all members, by which a later run finds the members that have missed the marker.
     type: list
     elements: str
-    required: true
+  put_back:
+    description:
+      - The RV(replacement) that an earlier call has returned. If that call's marker is still in place, the module
+        replaces it with the previous marker.
+      - Either this option, or both O(users_changed_at) and O(member_ids) are required.
+    type: dict
+    version_added: 3.0.0
 author:
   - The quorum.etcd authors (@quorum-etcd)
 seealso:
@@ -59,32 +65,47 @@ remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
   type: str
+replacement:
+  description: The new marker and the previous marker, for O(put_back).
+  returned: if a marker was left
+  type: dict
+  version_added: 3.0.0
 """
 
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._deployment.access_marker import leave_marker
+from ..module_utils._core.model import decode, encode
+from ..module_utils._deployment.access_marker import AccessMarker, leave_marker, put_back_marker, read_marker
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Leave the marker, and return the module's result."""
+    """Leave a marker or put back the previous marker, and return the module's result."""
     params = module.params
-    if not module.check_mode:
-        leave_marker(params["config_dir"], params["users_changed_at"], params["member_ids"])
-    return {"changed": True}
+    config_dir = params["config_dir"]
+    if module.check_mode:
+        return {"changed": True}
+    if params["put_back"]:
+        own, previous = (decode(AccessMarker, params["put_back"][name]) for name in ("own", "previous"))
+        return {"changed": put_back_marker(config_dir, own, previous)}
+    previous = read_marker(config_dir)
+    own = leave_marker(config_dir, params["users_changed_at"], params["member_ids"])
+    return {"changed": True, "replacement": {"own": encode(own), "previous": encode(previous)}}
 
 
 def main() -> None:
-    """Parse the options, leave the marker, and exit with the result."""
+    """Parse the options, change the marker, and exit with the result."""
     own = {
         "config_dir": {"type": "path", "required": True},
-        "users_changed_at": {"type": "float", "required": True},
-        "member_ids": {"type": "list", "elements": "str", "required": True},
+        "users_changed_at": {"type": "float"},
+        "member_ids": {"type": "list", "elements": "str"},
+        "put_back": {"type": "dict"},
     }
-    run_module(act, ArgumentSpec(own))
+    one = [["users_changed_at", "put_back"]]
+    together = [["users_changed_at", "member_ids"]]
+    run_module(act, ArgumentSpec(own, required_one_of=one, mutually_exclusive=one, required_together=together))
 
 
 if __name__ == "__main__":

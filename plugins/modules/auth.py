@@ -14,7 +14,8 @@ description:
   - Enables or disables authentication (RBAC) in a cluster, and manages any number of users in the same task.
   - To enable authentication, the module creates the role V(root) and the user V(root) with O(password), and then logs
     in as that user.
-  - The module warns if clients lose read access, because open watches continue until the members restart.
+  - The module warns if clients lose read access, also through a new password or login method, because open watches
+    continue until the members restart.
   - If the module is interrupted, run it again.
 extends_documentation_fragment:
   - quorum.etcd._python
@@ -135,6 +136,15 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+access_reduced:
+  description:
+    - Whether clients have lost read access, or in check mode would lose it. Their open watches continue until the
+      members restart.
+    - After a failure, V(true) means that clients may have lost read access.
+  returned: success, or if a request to etcd has failed
+  type: bool
+  version_added: 3.0.0
+  sample: false
 enabled:
   description: Whether authentication is now enabled, or in check mode would be enabled.
   returned: success

@@ -12,7 +12,8 @@ short_description: Manage an etcd user
 version_added: 0.1.0
 description:
   - Creates, changes or removes an etcd user, and manages its password and roles.
-  - The module warns if the user loses read access, because open watches continue until the members restart.
+  - The module warns if a user with read access loses any of that access, or gets another password or login method,
+    because open watches continue until the members restart.
 extends_documentation_fragment:
   - quorum.etcd._python
   - quorum.etcd._attributes

@@ -55,6 +55,11 @@ EXAMPLES: |
       user: root
       password: "{{ vaulted_root_password }}"
 RETURN:
+  access_reduced:
+    description: See RV(quorum.etcd.auth#module:access_reduced).
+    returned: success, or if a request to etcd has failed
+    type: bool
+    sample: false
   enabled:
     description: Whether authentication is now enabled, or in check mode would be enabled.
     returned: success

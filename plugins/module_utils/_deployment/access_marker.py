@@ -60,8 +60,10 @@ def observe_marker(config_dir: str, process: ObservedProcess | None) -> Observed
     return ObservedAccessMarker(is_newer, marker.users_changed_at, marker.member_ids)
 
 
-def leave_marker(config_dir: str, users_changed_at: float = 0.0, member_ids: t.Sequence[str] = ()) -> None:
-    """Write a marker for the present moment. Without ``users_changed_at``, the previous facts about users stay.
+def leave_marker(config_dir: str, users_changed_at: float = 0.0, member_ids: t.Sequence[str] = ()) -> AccessMarker:
+    """Write a marker for the present moment, and return it.
+
+    Without ``users_changed_at``, the previous facts about users stay.
 
     :raises DataError: the file cannot be written.
     """
@@ -71,6 +73,24 @@ def leave_marker(config_dir: str, users_changed_at: float = 0.0, member_ids: t.S
         boot_id=boot_id(),
         seconds_since_boot=time.clock_gettime(time.CLOCK_BOOTTIME),
     )
+    _write_marker(config_dir, marker)
+    return marker
+
+
+def put_back_marker(config_dir: str, own: AccessMarker, previous: AccessMarker) -> bool:
+    """Replace a run's ``own`` marker with the ``previous`` marker, and return whether the file has changed.
+
+    Any other marker stays, because it stands for a reduction by another run.
+
+    :raises DataError: the file cannot be written.
+    """
+    if read_marker(config_dir) != own:
+        return False
+    _write_marker(config_dir, previous)
+    return True
+
+
+def _write_marker(config_dir: str, marker: AccessMarker) -> None:
     path = os.path.join(config_dir, ACCESS_MARKER)
     with reporting_os_errors(path, "written", DataError):
         write_atomically(path, json.dumps(encode(marker)) + "\n", 0o644)

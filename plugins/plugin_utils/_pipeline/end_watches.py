@@ -5,7 +5,8 @@
 """Plan the markers that surround a reduction of read access. This module does no I/O.
 
 Users change after the turns of a plan. If the change reduces read access, the cluster is therefore planned once more,
-and that plan restarts the marked members. After an interruption, the next run does the same.
+and that plan restarts the marked members. After an interruption, the next run does the same. If the task for users
+reports that it has reduced no access, the previous markers are put back, and the second plan restarts nothing.
 """
 
 from __future__ import annotations
@@ -18,8 +19,9 @@ from .._desired.spec_fields import cluster_values
 from .._planner.clients.open_watches import ENDS_WATCHES, find_missed_marker, has_old_watches
 from .._planner.plan import CONVERGE, HostPlan, Plan
 from .._planner.planned_changes import PlannedChange
+from .._planner.users import AccessReduction
 from .changes.planned_work import MARKER, PlanRecord
-from .plan_users import find_accounts, may_reduce_read_access, with_planned_users
+from .plan_users import find_access_reduction, find_accounts, with_planned_users
 from .split_by_host import Cluster
 
 _NEW_CLUSTER_KINDS = ("bootstrap", "resume")
@@ -51,9 +53,11 @@ def with_users_and_markers(
         return list(hosts)
     if any(host.again for host in hosts) and find_accounts(cluster, cluster_plan) is None:
         return list(hosts)  # the next plan decides, because it can read the users
-    reduces = any(host.users for host in hosts) and may_reduce_read_access(cluster, cluster_plan)
     staying = [spec.host for spec in cluster.specs if not spec.is_leaving and spec.host not in cluster_plan.proxies]
-    markers = dict.fromkeys(staying, _make_marker(cluster, now)) if reduces else _find_missed_markers(cluster, staying)
+    missed = _find_missed_markers(cluster, staying)
+    may_reduce = find_access_reduction(cluster, cluster_plan, hosts) is not None
+    first = dict.fromkeys(staying, _make_marker(cluster, now)) if may_reduce else missed
+    markers = {host: {**marker, "missed": missed.get(host, {})} for host, marker in first.items()}
     if not markers:
         return list(hosts)
     return [
@@ -85,18 +89,29 @@ def note_unreached_watches(cluster: Cluster) -> t.Iterator[str]:
         yield f"clients that have lost access may still be served by {absent}, until a run includes all members"
 
 
-def list_marker_changes(cluster: Cluster, hosts: t.Iterable[HostPlan]) -> t.Iterator[PlannedChange]:
+def list_marker_changes(cluster: Cluster, cluster_plan: Plan, hosts: t.Sequence[HostPlan]) -> t.Iterator[PlannedChange]:
     """Yield the markers, and the restarts that the next plan of this run will have."""
     members = listed_members(cluster.observed.values())
     allows_downtime = cluster_values(cluster.specs).allow_downtime
-    purpose = "records that read access is reduced"
+    reduction = find_access_reduction(cluster, cluster_plan, hosts) or AccessReduction(is_certain=False)
+    for plan in (plan for plan in hosts if plan.access_marker):
+        host = plan.desired.host
+        is_certain = reduction.is_certain or bool(plan.access_marker["missed"])
+        purpose = _describe_marker(cluster, reduction.replaced_logins, is_certain=is_certain)
+        if allows_downtime or tolerates_restart(members, cluster.observed[host].member_id):
+            yield PlannedChange("server-files", "marker", (host,), purpose, is_certain)
+            condition = "if the quorum allows it" if is_certain else "only if read access is reduced"
+            description = f"afterwards, one at a time and {condition}, {ENDS_WATCHES}"
+            yield PlannedChange("server-restart", "etcd", (host,), description, certain=False, verb="restart")
+        else:
+            yield PlannedChange("server-files", "marker", (host,), f"{purpose}; {_NEEDS_DOWNTIME}", is_certain)
+
+
+def _describe_marker(cluster: Cluster, replaced_logins: t.Sequence[str], *, is_certain: bool) -> str:
+    purpose = f"records {'that' if is_certain else 'whether'} read access is reduced"
+    if replaced_logins:
+        purpose += f", because the password or login method of {', '.join(replaced_logins)} changes"
     if cluster.absent:
         absent = ", ".join(host.host for host in cluster.absent)
         purpose += f"; open watches continue on {absent} until a run includes all members"
-    for host in (plan.desired.host for plan in hosts if plan.access_marker):
-        if allows_downtime or tolerates_restart(members, cluster.observed[host].member_id):
-            yield PlannedChange("server-files", "marker", (host,), purpose)
-            description = f"afterwards, one at a time and if the quorum allows it, {ENDS_WATCHES}"
-            yield PlannedChange("server-restart", "etcd", (host,), description, certain=False, verb="restart")
-        else:
-            yield PlannedChange("server-files", "marker", (host,), f"{purpose}; {_NEEDS_DOWNTIME}")
+    return purpose

@@ -15,7 +15,7 @@ from .._desired.users import build_auth_request
 from .._desired.variables import observed_cluster_id
 from .._planner.plan import RESTORE, HostPlan, Plan
 from .._planner.planned_changes import PlannedChange
-from .._planner.users import UsersPlan, empty_accounts, plan_users
+from .._planner.users import AccessReduction, UsersPlan, empty_accounts, plan_users
 from .split_by_host import Cluster
 
 
@@ -41,9 +41,9 @@ def list_user_changes(cluster: Cluster, cluster_plan: Plan, hosts: t.Sequence[Ho
     return ()
 
 
-def may_reduce_read_access(cluster: Cluster, cluster_plan: Plan) -> bool:
-    """Return whether applying the variables for authentication and users may take read access from a client."""
-    return _plan_cluster_users(cluster, cluster_plan).may_reduce_read_access
+def find_access_reduction(cluster: Cluster, cluster_plan: Plan, hosts: t.Sequence[HostPlan]) -> AccessReduction | None:
+    """Return the loss of read access that the hosts' task for users may cause, if there is any."""
+    return _plan_cluster_users(cluster, cluster_plan).reduction if any(host.users for host in hosts) else None
 
 
 def note_unread_users(cluster: Cluster, cluster_plan: Plan) -> list[str]:

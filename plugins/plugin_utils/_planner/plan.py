@@ -460,7 +460,8 @@ class HostPlan:
     :ivar users: whether this host changes the cluster's authentication or users.
     :ivar user_names: the users in ``etcd_users`` that this host changes, or may have to change.
     :ivar users_through: the host through which the cluster's users are managed.
-    :ivar access_marker: the options of the module ``access_marker``, if this host needs a new marker.
+    :ivar access_marker: the options of the module ``access_marker``, if this host needs a new marker. Its key
+        ``missed`` has the options for a marker that the host needs even if this run reduces no access.
     :ivar ends_watches: whether the cluster is planned again after its users have changed, to restart marked members.
     :ivar schedule: the options of the backup timer, if the timer must be written or removed.
     :ivar restic: whether the host must install restic.

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import typing as t
 
 from ...module_utils._client.key_range import KeyRange
@@ -19,7 +20,7 @@ from ...module_utils._cluster.users.comparison import (
     compare_accounts,
     decode_permissions,
 )
-from ...module_utils._cluster.users.read_access import reduces_read_access
+from ...module_utils._cluster.users.read_access import list_replaced_logins, may_replace_login, reduces_read_access
 from ...module_utils._core.accounts import ObservedAccounts, ObservedUser
 from ...module_utils._core.text import key_text
 from .planned_changes import PlannedChange
@@ -32,12 +33,24 @@ _PASSWORD_IF_DIFFERENT = "password will be set if different"
 _WIDEST_RANGES = {KeyRange.of_prefix(b""): "every key", KeyRange.of_prefix(b"/"): "every key that begins with /"}
 
 
+@dataclasses.dataclass(frozen=True)
+class AccessReduction:
+    """A loss of read access that the task for users may cause.
+
+    :ivar is_certain: false if only the task can find out whether a client loses access.
+    :ivar replaced_logins: the users whose password or login method is known to change.
+    """
+
+    is_certain: bool
+    replaced_logins: tuple[str, ...] = ()
+
+
 class UsersPlan(t.NamedTuple):
     """The changes of authentication and users, and the ``names`` of the listed users that they concern."""
 
     changes: tuple[PlannedChange, ...] = ()
     names: tuple[str, ...] = ()
-    may_reduce_read_access: bool = False
+    reduction: AccessReduction | None = None
 
 
 def plan_users(request: AuthRequest, observed: ObservedAccounts | None) -> UsersPlan:
@@ -48,8 +61,9 @@ def plan_users(request: AuthRequest, observed: ObservedAccounts | None) -> Users
     if observed is not None and not observed.problem:
         with contextlib.suppress(KeyError, ValueError):  # an incomplete or invalid answer of the host
             return _plan_difference(compare_accounts(request, observed))
-    may_reduce = request.state == "enabled" or (request.state is None and bool(request.users))
-    return UsersPlan(tuple(_describe_request(request)), tuple(user.name for user in request.users), may_reduce)
+    may_reduce = request.state == "enabled" or (request.state is None and bool(request.users or request.new_password))
+    reduction = AccessReduction(is_certain=False) if may_reduce else None
+    return UsersPlan(tuple(_describe_request(request)), tuple(user.name for user in request.users), reduction)
 
 
 def empty_accounts(request: AuthRequest) -> ObservedAccounts:
@@ -72,7 +86,13 @@ def _plan_difference(difference: AccountsDifference) -> UsersPlan:
     if difference.disables:
         warning = f"Authentication is turned off. {_WITHOUT_AUTHENTICATION}"
         changes.append(PlannedChange("auth-disable", _AUTHENTICATION, (), "will be turned off", warning=warning))
-    return UsersPlan(tuple(changes), tuple(user.listed.name for user in users), reduces_read_access(difference))
+    return UsersPlan(tuple(changes), tuple(user.listed.name for user in users), _find_reduction(difference))
+
+
+def _find_reduction(difference: AccountsDifference) -> AccessReduction | None:
+    if reduces_read_access(difference):
+        return AccessReduction(is_certain=True, replaced_logins=tuple(list_replaced_logins(difference)))
+    return AccessReduction(is_certain=False) if may_replace_login(difference) else None
 
 
 def _describe_request(request: AuthRequest) -> t.Iterator[PlannedChange]:

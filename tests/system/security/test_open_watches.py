@@ -114,6 +114,56 @@ def test_the_next_run_ends_the_watches_after_an_interruption(cluster: Cluster) -
 
 
 @pytest.mark.soak
+def test_a_watch_with_the_previous_password_ends(cluster: Cluster) -> None:
+    users = cluster.variables["etcd_users"]
+    users["leaves"] = READER
+    cluster.site()
+    with watching(cluster, "leaves"), watching(cluster, "stays"):
+        users["leaves"] = {**READER, "password": "newly-secret-5520"}
+        cluster.site()
+        assert not list_receivers(cluster, "leaves", wait_until_receiving(cluster, "stays"))
+    assert not cluster.site().changes
+    users["leaves"] = ABSENT
+    cluster.site()
+
+
+def site_with_unread_users(cluster: Cluster, **options: t.Any) -> Run:
+    """Run ``site`` while the first member, which reads the users, is down and lacks its certificates."""
+    cluster.host("etcd1").run("systemctl stop etcd && rm -r /etc/etcd/tls")
+    run = cluster.site(**options)
+    assert "user-set" in list_codes(run, "changes"), "the plan has read the users"
+    return run
+
+
+@pytest.mark.soak
+def test_unread_users_only_cause_restarts_if_access_is_reduced(cluster: Cluster) -> None:
+    users = cluster.variables["etcd_users"]
+    users["leaves"] = READER
+    before = cluster.servers()
+    site_with_unread_users(cluster)
+    assert restarted(before, cluster.servers()) == ["etcd1"]
+    assert not cluster.site().changes
+
+    with watching(cluster, "leaves"):
+        users["leaves"] = {**READER, "password": "newly-secret-5520"}
+        before = cluster.servers()
+        site_with_unread_users(cluster)
+        assert len(restarted(before, cluster.servers())) == 3
+        assert not list_receivers(cluster, "leaves", write_value(cluster))
+    users["leaves"] = ABSENT
+    cluster.site()
+
+
+@pytest.mark.soak
+def test_a_failed_task_that_has_reduced_no_access_causes_no_restart(cluster: Cluster) -> None:
+    before = cluster.servers()
+    users = {**cluster.variables["etcd_users"], "new": {"password": "longer than bcrypt allows " * 3}}
+    site_with_unread_users(cluster, fails=True, etcd_users=users)
+    assert not cluster.site().changes
+    assert restarted(before, cluster.servers()) == ["etcd1"]
+
+
+@pytest.mark.soak
 def test_a_member_outside_the_limit_restarts_in_the_next_run(cluster: Cluster) -> None:
     with watching(cluster, "stays"):
         cluster.variables["etcd_users"]["stays"] = {**READER, "read": ["/other/*"]}

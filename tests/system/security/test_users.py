@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, Writer
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Run, Writer, restarted
 
 PASSWORD, NEW_PASSWORD, APP_PASSWORD = "rather-secret-7193", "newly-secret-5520", "app-secret-2048"
 # Tokens expire after a second, so most requests meet an expired token.
@@ -141,9 +141,10 @@ def test_a_member_joins_and_leaves(cluster: Cluster, writer: Writer) -> None:
 
 @pytest.mark.soak
 def test_root_gets_another_password(cluster: Cluster) -> None:
+    before = cluster.servers()
     run = cluster.site("-vvv", etcd_auth_new_password=NEW_PASSWORD)
     rescheduled = sorted(change.host for change in run.changes if change.action == "backup_schedule")
-    assert (rescheduled, len(run.changes)) == (sorted(cluster.members), 1 + len(cluster.members))
+    assert rescheduled == sorted(restarted(before, cluster.servers())) == sorted(cluster.members)
     assert announced(run) == [("user-password", "user root", True)]
     # Repeat the run, as after a kill. The inventory still has the previous password.
     again = cluster.site(etcd_auth_new_password=NEW_PASSWORD)

@@ -21,7 +21,7 @@ from ..._client.key_range import KeyRange
 from ..._client.keys import open_clients
 from ..._client.transport import Connection, common_name
 from ..._core.errors import ClientError, InvalidInput, NotFound, Refused, Rejected
-from .changes import ROOT, Call, Grants, Permissions, User, role_calls, user_calls
+from .changes import ROOT, Call, Grants, Permissions, User, role_calls, sets_login, user_calls
 from .read_access import ALL_KEYS, OPEN_WATCHES_WARNING, loses_read_access
 
 # Newer versions of etcd report this spelling of "all keys" for the role root, whatever the role was granted.
@@ -221,11 +221,6 @@ def _parse_grant(permission: t.Mapping[str, t.Any]) -> tuple[KeyRange, str]:
     """Convert a permission in etcd's JSON, which omits fields that are zero or empty."""
     first, end = (base64.b64decode(permission.get(name, "")) for name in ("key", "range_end"))
     return KeyRange(first, end), str(permission.get("permType", "READ")).lower()
-
-
-def sets_login(calls: t.Iterable[Call]) -> bool:
-    """Return whether the calls create or recreate a user, or change a password."""
-    return any(call.name in ("UserAdd", "UserChangePassword") for call in calls)
 
 
 def _removes_root_role(call: Call) -> bool:

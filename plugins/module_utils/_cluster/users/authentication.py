@@ -6,13 +6,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from ..._core.accounts import ObservedAccounts, ObservedUser
-from ..._core.errors import InvalidInput
-from .accounts import Accounts, sets_login
-from .changes import ROOT, User, group_permissions_by_access
+from ..._core.errors import InvalidInput, QuorumError
+from .accounts import Accounts
+from .changes import ROOT, User, group_permissions_by_access, sets_login
 from .comparison import (
+    AccountsDifference,
     AuthRequest,
     ListedUser,
     UserDifference,
@@ -29,45 +31,66 @@ def converge_authentication(
 ) -> dict[str, t.Any]:
     """Bring the users and authentication to the desired state.
 
-    Users that are not listed are left unchanged.
+    Users that are not listed are left unchanged. The details of an error also have ``access_reduced``.
 
     :param check: called before any change if authentication is to be enabled. It raises an error if the module could
         not log in afterwards.
     :param caller_ends_watches: whether the caller restarts the members, so that open watches need no warning.
     """
-    validate_users(request.users, request.user)
-    difference = compare_accounts(request, read_accounts(accounts, request))
-    password = request.new_password or request.password
-    if difference.enables:
-        if request.user != ROOT or not password:
-            raise InvalidInput(
-                "Only root can enable authentication.",
-                remedy="Set user to root, and password to the password that root should have.",
-            )
-        check()
-    users = {user.listed.name: user for user in difference.users}  # a user may be listed twice
-    for user in users.values():
+    with _adding_to_errors(access_reduced=False):
+        validate_users(request.users, request.user)
+        difference = compare_accounts(request, read_accounts(accounts, request))
+        if difference.enables:
+            _require_root_login(request)
+            check()
+    is_access_reduced = reduces_read_access(difference)
+    users = {user.listed.name: user for user in difference.users}.values()  # a user may be listed twice
+    with _adding_to_errors(access_reduced=is_access_reduced):
+        _apply_differences(accounts, request, difference, users)
+    return {
+        **({"warnings": [OPEN_WATCHES_WARNING]} if is_access_reduced and not caller_ends_watches else {}),
+        "changed": accounts.changed,
+        "access_reduced": is_access_reduced,
+        "enabled": difference.enabled,
+        "was_enabled": difference.was_enabled,
+        "diff": {
+            "before": {"enabled": difference.was_enabled, **_show_observed(users)},
+            "after": {"enabled": difference.enabled, **_show_desired(users)},
+        },
+    }
+
+
+@contextlib.contextmanager
+def _adding_to_errors(**details: bool) -> t.Iterator[None]:
+    try:
+        yield
+    except QuorumError as error:
+        error.details.update(details)
+        raise
+
+
+def _require_root_login(request: AuthRequest) -> None:
+    if request.user != ROOT or not (request.new_password or request.password):
+        raise InvalidInput(
+            "Only root can enable authentication.",
+            remedy="Set user to root, and password to the password that root should have.",
+        )
+
+
+def _apply_differences(
+    accounts: Accounts, request: AuthRequest, difference: AccountsDifference, users: t.Collection[UserDifference]
+) -> None:
+    for user in users:
         _apply_difference(accounts, user)
     if difference.enables:
-        accounts.enable(password)
-        for listed in (user.listed for user in users.values() if user.has_untested_login):
+        accounts.enable(request.new_password or request.password)
+        for listed in (user.listed for user in users if user.has_untested_login):
             observed = _read_user(accounts, listed, can_log_in=True)
             _apply_difference(accounts, compare_user(listed, observed, can_log_in=True))
     elif difference.sets_new_password:
         _change_password(accounts, difference.own_user, request.new_password)
     if difference.disables:
         accounts.disable()
-    leaves_watches_open = reduces_read_access(difference) and not caller_ends_watches
-    return {
-        **({"warnings": [OPEN_WATCHES_WARNING]} if leaves_watches_open else {}),
-        "changed": accounts.changed,
-        "enabled": difference.enabled,
-        "was_enabled": difference.was_enabled,
-        "diff": {
-            "before": {"enabled": difference.was_enabled, **_show_observed(users.values())},
-            "after": {"enabled": difference.enabled, **_show_desired(users.values())},
-        },
-    }
 
 
 def read_accounts(accounts: Accounts, request: AuthRequest) -> ObservedAccounts:

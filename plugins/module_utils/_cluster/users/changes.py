@@ -145,6 +145,11 @@ def user_calls(user: User, roles: t.Collection[str] | None, login: str) -> Calls
     return tuple(calls)
 
 
+def sets_login(calls: t.Iterable[Call]) -> bool:
+    """Return whether the calls create or recreate a user, or change a password."""
+    return any(call.name in ("UserAdd", "UserChangePassword") for call in calls)
+
+
 def _combine_access(first: str | None, second: str) -> str:
     """Combine two kinds of access: different kinds give ``readwrite``."""
     return second if first in (None, second) else "readwrite"

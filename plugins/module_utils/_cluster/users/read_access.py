@@ -4,7 +4,8 @@
 
 """Find out whether a change of users or roles takes read access away. This module does no I/O.
 
-etcd only checks permissions when a watch begins, so such a change does not affect the watches that are open.
+etcd only checks the login and the permissions when a watch begins, so such a change does not affect the watches that
+are open. A new password or login method takes all access from the clients that have the previous credentials.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._client.key_range import KeyRange
-from .changes import Grants
+from .changes import Grants, sets_login
 from .comparison import AccountsDifference, UserDifference, decode_permissions
 
 OPEN_WATCHES_WARNING = (
@@ -25,18 +26,44 @@ _LOWEST_KEY = _NO_UPPER_LIMIT = b"\0"
 
 
 def reduces_read_access(difference: AccountsDifference) -> bool:
-    """Return whether a client could lose the permission to read a key once the difference is applied.
+    """Return whether a client could lose the permission to read a key once the known differences are applied.
 
     :raises ValueError: an observed permission is not valid.
     """
-    return difference.enables or (difference.enabled and any(map(_user_loses_read_access, difference.users)))
+    if difference.enables or list_replaced_logins(difference):
+        return True
+    return difference.enabled and any(map(_user_loses_read_access, difference.users))
+
+
+def list_replaced_logins(difference: AccountsDifference) -> list[str]:
+    """Return the users with read access for which a test login has proven that the password or login method changes."""
+    if not (difference.was_enabled and difference.enabled):
+        return []
+    names = [user.listed.name for user in difference.users if sets_login(user.calls) and _can_read(user)]
+    if difference.sets_new_password and difference.own_user.login:
+        names.append(difference.own_user.name)
+    return names
+
+
+def may_replace_login(difference: AccountsDifference) -> bool:
+    """Return whether the password or login method of a user with read access was not tested, and may change."""
+    is_own_password_untested = difference.sets_new_password and not difference.own_user.login
+    has_untested_reader = any(user.has_untested_login and _can_read(user) for user in difference.users)
+    return difference.enabled and (is_own_password_untested or has_untested_reader)
+
+
+def _can_read(user: UserDifference) -> bool:
+    return user.observed.roles is not None and bool(_list_readable(_observed_grants(user)))
 
 
 def _user_loses_read_access(user: UserDifference) -> bool:
+    return loses_read_access(_observed_grants(user), (user.listed.permissions or {}).items())
+
+
+def _observed_grants(user: UserDifference) -> Grants:
     # The permissions of other roles are not observed, so these roles may allow everything.
     has_other_roles = any(role != user.listed.name for role in user.observed.roles or ())
-    before = ALL_KEYS if has_other_roles else (decode_permissions(user.observed.permissions) or {}).items()
-    return loses_read_access(before, (user.listed.permissions or {}).items())
+    return ALL_KEYS if has_other_roles else (decode_permissions(user.observed.permissions) or {}).items()
 
 
 def loses_read_access(before: Grants, after: Grants) -> bool:

@@ -56,7 +56,12 @@ def converge_user(accounts: Accounts, request: UserRequest) -> dict[str, t.Any]:
         user = dataclasses.replace(user, password=None)
     roles = sorted({*user.roles, *((observed or ()) if user.append else ())})
     warnings = _warn_of_lost_roles(accounts, observed or (), roles)
+    # The roles are read first, because a new password for the clients' own user ends their login.
+    may_renew = user.certificate or user.password is not None
+    warnings_if_renewed = _warn_of_lost_roles(accounts, observed or (), ()) if may_renew else []
     renewed = accounts.change_user(user, observed, set_unseen=True)
+    if renewed:
+        warnings = warnings_if_renewed
     after = {"roles": roles, **({"password": "none" if user.certificate else "changed"} if renewed else {})}
     diff = {"before": before, "after": {name: after}}
     return {"changed": accounts.changed, "roles": roles, "diff": diff, "warnings": warnings}

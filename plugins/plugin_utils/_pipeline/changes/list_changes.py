@@ -47,7 +47,7 @@ def list_changes(planned: PlannedCluster) -> tuple[PlannedChange, ...]:
             *(change for host in planned.hosts for change in list_proxy_removals(host)),
             *planned.proxy_changes,
             *list_user_changes(planned.cluster, planned.plan, planned.hosts),
-            *list_marker_changes(planned.cluster, planned.hosts),
+            *list_marker_changes(planned.cluster, planned.plan, planned.hosts),
             *list_backup_changes(planned.cluster, planned.hosts),
             *_list_further_changes(planned),
         ]

@@ -126,7 +126,7 @@ def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:
     if plan.proxy:
         yield Work("run a proxy on {}", host, PROXY)
     if plan.access_marker:
-        yield Work("mark {} for a restart", host, MARKER)
+        yield Work("record on {} whether read access is reduced", host, MARKER)
     if plan.users:
         yield Work("update authentication and users", host, USERS)
     if plan.schedule:

@@ -14,32 +14,48 @@
     - __etcd_plan.users_through in ansible_play_hosts
     - not __etcd_plans_again
 
-# Runs on one host of a cluster, if the plan changes authentication or users.
-- name: Manage authentication and users
-  quorum.etcd.users:
-    plan: __etcd_plan
-    enabled: "{{ omit if __etcd_plan.spec.auth is none else __etcd_plan.spec.auth }}"
-    users: "{{ etcd_users | quorum.etcd.typed('dict') }}"
-    user: "{{ __etcd_plan.spec.auth_user | default(omit, true) }}"
-    password: "{{ etcd_auth_password | default(omit, true) }}"
-    new_password: "{{ etcd_auth_new_password | default(omit, true) }}"
-  register: __etcd_managed_users
-  when:
-    - __etcd_plan.users
-    - not __etcd_plans_again
-    # In check mode, a cluster that is new or down does not answer, and a new member has no certificates yet.
-    - >-
-      not ansible_check_mode
-      or (__etcd_plan.kind in ['converge', 'nothing'] and __etcd_observed.server.data.state == 'initialised')
+- name: Manage authentication and users, and update the markers
+  block:
+    # Runs on one host of a cluster, if the plan changes authentication or users.
+    - name: Manage authentication and users
+      quorum.etcd.users:
+        plan: __etcd_plan
+        enabled: "{{ omit if __etcd_plan.spec.auth is none else __etcd_plan.spec.auth }}"
+        users: "{{ etcd_users | quorum.etcd.typed('dict') }}"
+        user: "{{ __etcd_plan.spec.auth_user | default(omit, true) }}"
+        password: "{{ etcd_auth_password | default(omit, true) }}"
+        new_password: "{{ etcd_auth_new_password | default(omit, true) }}"
+      register: __etcd_managed_users
+      when:
+        - __etcd_plan.users
+        - not __etcd_plans_again
+        # In check mode, a cluster that is new or down does not answer, and a new member has no certificates yet.
+        - >-
+          not ansible_check_mode
+          or (__etcd_plan.kind in ['converge', 'nothing'] and __etcd_observed.server.data.state == 'initialised')
+  always:
+    # A server that has started since the first marker may also have accepted a watch with the previous access.
+    - name: Mark the members after read access is reduced
+      quorum.etcd.access_marker:
+        config_dir: "{{ __etcd_plan.desired.config_dir }}"
+        users_changed_at: "{{ __etcd_final_marker.users_changed_at }}"
+        member_ids: "{{ __etcd_final_marker.member_ids }}"
+      register: __etcd_second_marker
+      when:
+        - __etcd_first_marker.replacement is defined
+        - __etcd_final_marker | length > 0
 
-# A server that has started since the first marker may also have accepted a watch with the previous access.
-- name: Mark the members after read access is reduced
-  quorum.etcd.access_marker:
-    config_dir: "{{ __etcd_plan.desired.config_dir }}"
-    users_changed_at: "{{ __etcd_plan.access_marker.users_changed_at }}"
-    member_ids: "{{ __etcd_plan.access_marker.member_ids }}"
-  register: __etcd_second_marker
-  when:
-    - __etcd_plan.access_marker | length > 0
-    - __etcd_plan.users_through in ansible_play_hosts
-    - not __etcd_plans_again
+    - name: Put back the previous markers if no read access was reduced
+      quorum.etcd.access_marker:
+        config_dir: "{{ __etcd_plan.desired.config_dir }}"
+        put_back: "{{ __etcd_first_marker.replacement }}"
+      register: __etcd_second_marker
+      when:
+        - __etcd_first_marker.replacement is defined
+        - __etcd_final_marker | length == 0
+  vars:
+    # Without an answer, as after a lost connection, access may have been reduced.
+    __etcd_final_marker: >-
+      {{ __etcd_plan.access_marker
+      if hostvars[__etcd_plan.users_through]['__etcd_managed_users']['access_reduced'] | default(true)
+      else __etcd_plan.access_marker.missed }}

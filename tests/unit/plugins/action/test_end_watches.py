@@ -72,8 +72,32 @@ def test_no_member_is_marked_if_read_access_is_not_reduced(spec: Result) -> None
     assert not list_markers(plan(observe_with_accounts(ACCOUNTS), spec))
 
 
-def test_users_that_cannot_be_read_may_lose_access() -> None:
-    assert list(list_markers(plan(observe_with_accounts(None), UNCHANGED))) == HOSTS
+def find_marker_change(result: Result) -> Result:
+    (change,) = (change for change in result["changes"] if change["subject"] == "marker")
+    return t.cast("Result", change)
+
+
+def with_test_login(outcome: str) -> ObservedAccounts:
+    """Return ``ACCOUNTS`` with another outcome of each user's test login."""
+    users = tuple(dataclasses.replace(user, login=outcome) for user in ACCOUNTS.users)
+    return dataclasses.replace(ACCOUNTS, users=users)
+
+
+@pytest.mark.parametrize(("spec", "name"), [(UNCHANGED, "app"), ({**LOGIN, "auth_new_password": "***"}, "root")])
+def test_the_plan_names_the_user_whose_password_causes_the_restarts(spec: Result, name: str) -> None:
+    change = find_marker_change(plan(observe_with_accounts(with_test_login("refused")), spec))
+    assert (change["hosts"], change["certain"]) == (HOSTS, True)
+    assert name in change["description"].split()
+
+
+@pytest.mark.parametrize("accounts", [None, ObservedAccounts(problem="timed out"), with_test_login("")])
+@pytest.mark.parametrize("spec", [UNCHANGED, {**LOGIN, "auth": None, "auth_new_password": "***"}])
+def test_the_markers_are_provisional_if_the_users_or_their_passwords_are_unknown(
+    accounts: ObservedAccounts | None, spec: Result
+) -> None:
+    result = plan(observe_with_accounts(accounts), spec)
+    assert {host: marker["missed"] for host, marker in list_markers(result).items()} == {host: {} for host in HOSTS}
+    assert not find_marker_change(result)["certain"]
 
 
 def test_a_cold_start_announces_no_restart_before_the_users_are_read() -> None:
@@ -119,12 +143,15 @@ def test_a_repeated_run_names_the_member_on_which_it_cannot_end_watches(is_unfin
     assert ("served by etcd3" in text) == is_unfinished
 
 
-def test_a_member_that_has_missed_a_marker_gets_that_marker() -> None:
-    observed = observe_with_accounts(ACCOUNTS)
+@pytest.mark.parametrize("accounts", [ACCOUNTS, None], ids=["users read", "users unknown"])
+def test_a_member_that_has_missed_a_marker_gets_that_marker(accounts: ObservedAccounts | None) -> None:
+    observed = observe_with_accounts(accounts)
     member_ids = [observed[host].member_id for host in ("etcd1", "etcd2")]  # etcd3 has joined later
     marker = ObservedAccessMarker(users_changed_at=100.0, member_ids=tuple(member_ids))
     result = plan(with_internal(observed, ["etcd1"], access_marker=marker), UNCHANGED)
-    assert list_markers(result) == {"etcd2": {"users_changed_at": 100.0, "member_ids": member_ids}}
+    missed = {host: marker["missed"] for host, marker in list_markers(result).items() if marker["missed"]}
+    assert missed == {"etcd2": {"users_changed_at": 100.0, "member_ids": member_ids}}
+    assert list(list_markers(result)) == (["etcd2"] if accounts else HOSTS)
 
 
 @pytest.mark.parametrize(

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment import acc
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.access_marker import (
     ACCESS_MARKER,
     leave_marker,
+    put_back_marker,
     read_marker,
     reducing_access,
 )
@@ -80,3 +81,27 @@ def test_access_is_not_reduced_if_the_marker_cannot_be_written(tmp_path: Path) -
     (tmp_path / "file").touch()
     with pytest.raises(DataError), reducing_access(str(tmp_path / "file")):
         pytest.fail("the block has run without a marker")
+
+
+@pytest.mark.parametrize("has_marker", [True, False])
+def test_the_previous_marker_is_put_back(tmp_path: Path, has_marker: bool) -> None:
+    config_dir = str(tmp_path)
+    if has_marker:
+        leave_marker(config_dir, 100.0, ["a1"])
+    previous = read_marker(config_dir)
+    with start_process() as pid:
+        own = leave_marker(config_dir, 200.0, ["a1", "b2"])
+        assert own.is_newer_than_process(pid)
+        assert [put_back_marker(config_dir, own, previous) for _call in range(2)] == [True, False]
+        assert not read_marker(config_dir).is_newer_than_process(pid)
+    assert read_marker(config_dir) == previous
+    assert read_marker(config_dir).is_newer_than_process(os.getpid()) is has_marker
+
+
+def test_the_marker_of_a_later_revocation_is_not_replaced(tmp_path: Path) -> None:
+    config_dir = str(tmp_path)
+    previous = read_marker(config_dir)
+    own = leave_marker(config_dir, 200.0, ["a1"])
+    later = leave_marker(config_dir)
+    assert not put_back_marker(config_dir, own, previous)
+    assert read_marker(config_dir) == later

@@ -92,6 +92,7 @@ def test_the_module_changes_what_the_plan_says(is_enabled: bool, state: str | No
         assert {change.subject for change in planned.changes if change.certain} <= changed <= announced, case
         assert result["changed"] == bool(planned.changes), case
         assert planned.names == (("app",) if "user app" in announced else ()), case
+        assert result["access_reduced"] == (planned.reduction is not None), case
         assert "secret" not in repr(planned)
 
 

@@ -235,6 +235,28 @@ def test_new_password_is_set(cluster: ClusterWithUsers, is_enabled: bool, state:
     assert cluster.accounts["root"] == FakeUser("new", ["root"])
 
 
+@pytest.mark.parametrize(("password", "is_reduced"), [("p", False), ("new", True)])
+def test_the_result_says_whether_access_was_reduced(cluster: ClusterWithUsers, password: str, is_reduced: bool) -> None:
+    assert not change_authentication(cluster, users=(APP,))["access_reduced"]
+    widened = ListedUser("app", password, access={"read": ["/app/*", "/more/*"]})
+    result = change_authentication(cluster, users=(widened,))
+    assert (result["changed"], result["access_reduced"], "warnings" in result) == (True, is_reduced, is_reduced)
+
+
+def test_a_failure_before_any_change_has_reduced_no_access(cluster: ClusterWithUsers) -> None:
+    cluster.users["root"] = "other"
+    with pytest.raises(Unauthenticated) as failure:
+        change_authentication(cluster, users=(ListedUser("web", state="absent"),))
+    assert failure.value.details["access_reduced"] is False
+
+
+def test_a_failure_after_a_new_password_has_reduced_access(cluster: ClusterWithUsers) -> None:
+    cluster.after_call = lambda: cluster.users.update(root="set by another client")
+    with pytest.raises(Unauthenticated) as failure:
+        change_authentication(cluster, new_password="new")
+    assert failure.value.details["access_reduced"] is True
+
+
 def test_new_password_creates_no_user() -> None:
     assert not change_authentication(ClusterWithUsers(), new_password="new")["changed"]
 

@@ -24,7 +24,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.compari
     encode_grants,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.read_access import (
+    list_replaced_logins,
     loses_read_access,
+    may_replace_login,
     reduces_read_access,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import ObservedAccounts, ObservedUser
@@ -63,8 +65,8 @@ def test_access_is_lost_exactly_if_a_key_is_no_longer_readable(base_seed: int) -
 def test_only_a_loss_of_read_access_counts(
     options: dict[str, object], roles: tuple[str, ...], is_reduced: bool
 ) -> None:
-    request = AuthRequest(users=(ListedUser.from_options({"name": "app", "password": "new", **options}),))
-    observed = ObservedAccounts(True, (ObservedUser("root"), ObservedUser("app", roles, APP_GRANTS, "refused")))
+    request = AuthRequest(users=(ListedUser.from_options({"name": "app", "password": "same", **options}),))
+    observed = ObservedAccounts(True, (ObservedUser("root"), ObservedUser("app", roles, APP_GRANTS, "accepted")))
     assert reduces_read_access(compare_accounts(request, observed)) is is_reduced
 
 
@@ -75,3 +77,40 @@ def test_permissions_only_count_with_authentication(was_enabled: bool, state: st
     request = AuthRequest(state, users=(ListedUser("app", state="absent"),))
     observed = ObservedAccounts(was_enabled, (ObservedUser("root"), ObservedUser("app", ("app",), APP_GRANTS)))
     assert reduces_read_access(compare_accounts(request, observed)) is is_reduced
+
+
+@pytest.mark.parametrize(
+    ("login", "test_login", "is_replaced"),
+    [
+        ({"password": "new"}, "refused", True),
+        ({"password": "new"}, "certificate", True),
+        ({"certificate": True}, "refused", True),
+        ({"password": "same"}, "accepted", False),
+        ({"certificate": True}, "certificate", False),
+        ({"password": "untested"}, "", False),
+    ],
+)
+@pytest.mark.parametrize("access", ["read", "write"])
+def test_a_proven_change_of_a_readers_login_counts(
+    login: dict[str, object], test_login: str, is_replaced: bool, access: str
+) -> None:
+    listed = ListedUser.from_options({"name": "app", access: ["/app/*"], **login})
+    grants = encode_grants(parse_permissions({access: ["/app/*"]}).items())
+    observed = ObservedAccounts(True, (ObservedUser("root"), ObservedUser("app", ("app",), grants, test_login)))
+    difference = compare_accounts(AuthRequest(users=(listed,)), observed)
+    is_reduced = is_replaced and access == "read"
+    assert reduces_read_access(difference) is is_reduced
+    assert list_replaced_logins(difference) == (["app"] if is_reduced else [])
+    assert may_replace_login(difference) is (not test_login and access == "read")
+
+
+@pytest.mark.parametrize(
+    ("test_login", "state", "names"),
+    [("refused", None, ["root"]), ("accepted", None, []), ("", None, []), ("refused", "disabled", [])],
+)
+def test_a_proven_change_of_the_root_password_counts(test_login: str, state: str | None, names: list[str]) -> None:
+    observed = ObservedAccounts(True, (ObservedUser("root", ("root",), login=test_login),))
+    difference = compare_accounts(AuthRequest(state, "root", "previous", "new"), observed)
+    assert list_replaced_logins(difference) == names
+    assert reduces_read_access(difference) is bool(names)
+    assert may_replace_login(difference) is (not test_login)

@@ -97,14 +97,15 @@ options:
     default: false
   expired:
     description:
-      - Whether to also restore keys whose lease in the snapshot has expired or was revoked, such as released locks.
-      - These keys are created without a lease, so they never expire.
+      - Whether to also restore keys that had a lease in the snapshot, and are now missing or no longer attached to that
+        lease. Examples are service registrations and released locks. A restored lock blocks other clients.
+      - A missing key gets its lease from the snapshot. If that lease has ended, the key is created without a lease, so
+        it never expires.
     type: bool
     default: false
     version_added: 2.0.0
 notes:
-  - A key that still exists keeps its current lease. A missing key gets its lease from the snapshot, if the cluster
-    still has that lease.
+  - A key that still exists keeps its current lease.
 seealso:
   - module: quorum.etcd.snapshot
   - module: quorum.etcd.usage_info
@@ -175,7 +176,7 @@ newer:
   type: dict
   contains: *keys
 expired:
-  description: The keys that were left out because their lease in the snapshot has ended, if O(expired=false).
+  description: The keys that were left out because they have lost their lease, if O(expired=false).
   returned: success
   type: dict
   contains: *keys

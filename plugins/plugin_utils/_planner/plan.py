@@ -175,7 +175,7 @@ class PlanOptions:
     :ivar source: what a restore restores from.
     :ivar keys: the prefixes of the keys to restore. Without prefixes, the whole cluster is restored.
     :ivar overwrite_keys: whether a restore of keys overwrites keys that now have another value, or ``None`` to ask.
-    :ivar expired_keys: whether a restore of keys includes keys whose lease has ended.
+    :ivar expired_keys: whether a restore of keys includes keys that have lost their lease.
     :ivar delete_keys: whether a restore of keys deletes keys that are not in the source.
     :ivar restore_skip_entries: the entries of the restic repository that may be unreadable.
     :ivar switchover_to: the data center that takes over in a switchover.

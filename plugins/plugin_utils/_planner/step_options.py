@@ -172,7 +172,7 @@ class RestoreKeysOptions:
     :ivar source: with ``ProvideOptions``, the host first makes a snapshot, which it discards afterwards.
     :ivar overwrite: whether keys that now have another value are overwritten. With ``None``, the host refuses.
     :ivar delete: whether keys that are not in the source are deleted.
-    :ivar expired: whether keys whose lease has ended are restored.
+    :ivar expired: whether keys that have lost their lease are restored.
     """
 
     source: KeySource

@@ -758,8 +758,8 @@ argument_specs:
         type: bool
       etcd_restore_keys_expired:
         description:
-          - Whether O(etcd_restore_keys) also restores keys whose lease has ended, such as released locks. These keys
-            are created without a lease, so they never expire.
+          - Whether O(etcd_restore_keys) also restores keys that have lost their lease, such as released locks. A
+            missing key gets its lease from the backup. If that lease has ended, the key never expires.
         type: bool
         default: false
         version_added: 2.0.0

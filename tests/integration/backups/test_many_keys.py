@@ -110,7 +110,7 @@ def test_deleted_keys_come_back(clusters: Clusters, tmp_path: Path, version: str
 
 @pytest.mark.parametrize("version", [OLDEST_VERSION, NEWEST_VERSION])
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
-def test_a_key_returns_only_with_its_lease(clusters: Clusters, tmp_path: Path, version: str, transport: str) -> None:
+def test_leased_keys_only_return_on_request(clusters: Clusters, tmp_path: Path, version: str, transport: str) -> None:
     cluster = clusters(version).bootstrap(1)
     client = cluster.client()
     ended, running = client.lease_grant(600), client.lease_grant(600)
@@ -126,7 +126,7 @@ def test_a_key_returns_only_with_its_lease(clusters: Clusters, tmp_path: Path, v
         return {entry.key: entry.lease for entry in client.get_prefix(b"/app/").entries}
 
     restored = run("restore_keys", *cluster.endpoints, **options, transport=transport)
-    assert (restored["expired"]["names"], leases()) == (["/app/lock"], {b"/app/service": running})
+    assert (restored["expired"]["names"], leases()) == (["/app/lock", "/app/service"], {})
     restored = run("restore_keys", *cluster.endpoints, **options, transport=transport, expired=True)
     assert (restored["unleased"]["names"], leases()) == (["/app/lock"], {b"/app/lock": 0, b"/app/service": running})
 

@@ -116,6 +116,16 @@ class Difference(t.NamedTuple):
     stored: KeyRevision | None
     present: KeyValue | None
 
+    @property
+    def has_lost_lease(self) -> bool:
+        """Whether the key had a lease in the snapshot, and is now missing or no longer attached to that lease.
+
+        Such a key may be a lock that was released, or that another client holds by now. Whether the lease still exists
+        proves nothing, because clients keep their lease when they release a lock.
+        """
+        stored_lease = self.stored.lease if self.stored else 0
+        return bool(stored_lease) and (self.present is None or self.present.lease != stored_lease)
+
 
 def distinct_prefixes(prefixes: t.Iterable[str]) -> list[bytes]:
     """Return the prefixes as sorted bytes, without any prefix that a shorter prefix already covers.
@@ -184,12 +194,11 @@ class RestorePolicy:
     delete: bool = False
     expired: bool = False
 
-    def reason_to_skip(self, difference: Difference, *, is_expired: bool) -> str:
+    def reason_to_skip(self, difference: Difference) -> str:
         """Return the field of ``Restored`` that lists a key which must stay as it is, or else an empty string."""
         if difference.stored is None:
             return "" if self.delete else "surplus"
-        # This also protects a lock that another client holds by now from getting its previous owner's value.
-        if is_expired and not self.expired:
+        if difference.has_lost_lease and not self.expired:
             return "expired"
         return "newer" if difference.present is not None and not self.overwrite else ""
 
@@ -229,7 +238,7 @@ class Restored:
 
     :param surplus: keys that the snapshot does not have, and that were kept.
     :param newer: keys with a different value than in the snapshot, which were not overwritten.
-    :param expired: keys that were left out because their lease in the snapshot has ended.
+    :param expired: keys that were left out because they are no longer attached to their lease in the snapshot.
     :param unleased: keys that had a lease in the snapshot, and were restored without a lease.
     :param conflicts: keys that were skipped because another client changed them during the restore.
     :param oversized: keys that were skipped because they are too large for this cluster.
@@ -266,7 +275,7 @@ _TEXTS = {
     "deleted": "deleted",
     "unleased": "restored without their lease, so they do not expire",
     "newer": "kept with a different value than in the snapshot",
-    "expired": "left out, because their lease has ended",
+    "expired": "left out, because they had a lease, and may be released locks",
     "surplus": "kept, although the snapshot does not have them",
     "conflicts": "skipped, because other clients changed them during the restore",
     "oversized": "skipped, because they are larger than this cluster's max-request-bytes",
@@ -356,12 +365,12 @@ class Restorer:
         read = reader_at_one_revision(self._clients)
         present = itertools.chain.from_iterable(walk(read, KeyRange.of_prefix(prefix)) for prefix in prefixes)
         for difference in differences(stored, present, self._value):
-            stored_lease = difference.stored.lease if difference.stored else 0
-            is_expired = bool(stored_lease) and self._has_ended(stored_lease)
-            reason = self._policy.reason_to_skip(difference, is_expired=is_expired)
+            reason = self._policy.reason_to_skip(difference)
             if reason:
                 getattr(self.restored, reason).add(difference.key)
                 continue
+            stored_lease = difference.stored.lease if difference.stored else 0
+            is_expired = bool(stored_lease) and self._has_ended(stored_lease)
             write = restoring_write(difference, self._value, is_expired=is_expired)
             if stored_lease and not write.lease:
                 self.restored.unleased.add(write.key)

@@ -37,7 +37,7 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
     if step.action in (USAGE, RESTORE_KEYS) and result.get("msg") and not result.get("failed"):
         lines.append(result["msg"])
     if step.action == RESTORE_KEYS and (result.get("expired") or {}).get("count"):
-        lines.append("to restore the keys that are left out, without a lease, add -e etcd_restore_keys_expired=true")
+        lines.append("to restore the keys that are left out, add -e etcd_restore_keys_expired=true")
     if step.action == "prepare" and "revision" in result:
         lines.append(f"a test start of etcd with this data has succeeded, at revision {result['revision']:,}")
     if step.action == "prepare" and result.get("rejects_login"):

@@ -226,19 +226,28 @@ def test_missing_keys_need_no_decision(cluster: FakeCluster, snapshot: StoredKey
 
 
 @pytest.mark.parametrize("overwrite", [None, False, True])
-def test_keys_whose_lease_has_ended_are_left_out(
-    cluster: FakeCluster, snapshot: StoredKeys, overwrite: bool | None
+@pytest.mark.parametrize("has_ended", [False, True])
+def test_keys_that_have_lost_their_lease_are_left_out(
+    cluster: FakeCluster, snapshot: StoredKeys, overwrite: bool | None, has_ended: bool
 ) -> None:
     client = cluster.client("n1")
     lease = client.lease_grant(60)
-    snapshot.put(b"/app/leader", b"previous", lease=55)
-    snapshot.put(b"/app/lock", b"previous", lease=55)
-    snapshot.put(b"/app/service", b"running", lease=lease)
+    previous_lease = 55 if has_ended else client.lease_grant(60)
+    snapshot.put(b"/app/leader", b"previous", lease=previous_lease)
+    snapshot.put(b"/app/lock", b"previous", lease=previous_lease)
     client.write_if([Write(b"/app/leader", b"current", 0, lease)])
     restored = restore(cluster, snapshot, overwrite=overwrite)
     assert (restored.expired.names, restored.unleased.count) == (["/app/leader", "/app/lock"], 0)
     assert (content(cluster)[b"/app/leader"], b"/app/lock" in cluster.keys) == (b"current", False)
-    assert cluster.leased == {b"/app/leader": lease, b"/app/service": lease}
+    assert cluster.leased == {b"/app/leader": lease}
+
+
+def test_a_key_that_still_has_its_lease_is_overwritten(cluster: FakeCluster, snapshot: StoredKeys) -> None:
+    lease = cluster.client("n1").lease_grant(60)
+    snapshot.put(b"/app/service", b"previous", lease=lease)
+    cluster.client("n1").write_if([Write(b"/app/service", b"current", 0, lease)])
+    assert restore(cluster, snapshot).updated.names == ["/app/service"]
+    assert cluster.leased == {b"/app/service": lease}
 
 
 @pytest.mark.parametrize("expired", [False, True])

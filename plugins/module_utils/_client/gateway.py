@@ -562,6 +562,14 @@ def _make_http(endpoint: str, connection: Connection) -> _Http:
     return _Https(host, port, connection)
 
 
+def verify_like_etcd(context: ssl.SSLContext) -> None:
+    """Make a TLS context accept the same certificate chains as etcd, with every version of Python."""
+    # Python 3.13 is stricter than etcd: it rejects CA certificates without the key usage extension.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    # Without this flag, Python before 3.13 only trusts an intermediate CA together with its root CA.
+    context.verify_flags |= _PARTIAL_CHAIN
+
+
 def tls_context(connection: Connection) -> ssl.SSLContext:
     """Build a TLS context that accepts the same certificates as etcd.
 
@@ -574,10 +582,7 @@ def tls_context(connection: Connection) -> ssl.SSLContext:
             f"The CA certificates in {connection.ca_path} (ca_path) cannot be read: {error}.",
             remedy="Set ca_path to a file in PEM format. `openssl x509 -inform der` converts a binary .cer file.",
         ) from error
-    # Python 3.13 is stricter than etcd: it rejects CA certificates without the key usage extension.
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-    # Without this flag, Python before 3.13 only trusts an intermediate CA together with its root CA.
-    context.verify_flags |= _PARTIAL_CHAIN
+    verify_like_etcd(context)
     if not connection.validate_certs:
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE

@@ -9,12 +9,11 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ansible.module_utils.urls import open_url
-
 from .._client.client import Client, Write
 from .._client.cluster import request_from_any, require_endpoints
 from .._client.keys import open_clients
 from .._client.transport import Connection
+from .._client.urls import open_url
 from .._core.address import check_token, check_url
 from .._core.errors import InvalidInput
 from .tokens import PREFIX, DiscoveryService, ObservedToken, parse_registration, with_registrations

@@ -40,7 +40,7 @@ Http = t.Callable[..., t.Tuple[int, str]]
 
 
 class UrlHttp:
-    """An HTTP client that uses ``opener`` (``ansible.module_utils.urls.open_url``) and the connection's timeout.
+    """An HTTP client that uses ``opener`` (``_client.urls.open_url``) and the connection's timeout.
 
     If a user is set, redirects are not followed, so that the password is sent only to the URL's host. ``use_proxy``
     enables the proxy settings of the environment.

@@ -19,8 +19,8 @@ import urllib.error
 import urllib.parse
 
 from ansible.module_utils.urls import ConnectionError as UrlsError
-from ansible.module_utils.urls import open_url
 
+from ..._client.urls import open_url
 from ..._core.address import parse_url
 from ..._core.errors import ReleaseError
 from ..._machine.waiting import call_with_timeout

@@ -12,8 +12,7 @@ import typing as t
 import urllib.error
 import urllib.parse
 
-from ansible.module_utils.urls import open_url
-
+from ....module_utils._client.urls import open_url
 from ....module_utils._core.duration import parse_time
 from ..._desired.errors import make_fatal_error
 

@@ -25,15 +25,15 @@ class ActionModule(Action):
         try:
             result = super().run(tmp, task_vars)
         except AnsibleConnectionFailure as error:
-            return {"changed": False, "skipped": True, "connection_error": str(error)}
-        return {"changed": False, "skipped": True, "failure": result} if result.get("failed") else result
+            return {"changed": False, "connection_error": str(error)}
+        return {"changed": False, "failure": result} if result.get("failed") else result
 
     def act(self, _options: Result, variables: Result) -> Result:
-        """Return the host's facts, or skip the task."""
+        """Return the host's facts, if the variables use a fact that is missing."""
         # A fact that the host does not have is still missing after the facts were gathered.
         is_gathered = bool(read_gathering(variables).get("gathered"))
         if is_gathered or not lacks_facts(read_main_options(str(variables["role_path"])), variables):
-            return {"changed": False, "skipped": True, "gathered": is_gathered}
+            return {"changed": False, "gathered": is_gathered}
         answer = filter_facts(self._execute_module("ansible.legacy.setup", {}, task_vars=variables))
         if answer.get("failed"):
             return answer

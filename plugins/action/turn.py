@@ -41,9 +41,9 @@ class ActionModule(TransferringAction):
         return with_earlier_reports(result, task_vars or {})
 
     def act(self, arguments: Result, variables: Result) -> Result:
-        """Run this host's step in the turn ``number``, or skip the task if the host has no step there."""
+        """Run this host's step in the turn ``number``, if the host has a step there."""
         if not any(variables[arguments["plan"]]["steps"][arguments["number"] : arguments["number"] + 1]):
-            return {"changed": False, "skipped": True}
+            return {"changed": False, "has_step": False}
 
         def run_module(call: Call) -> Result:
             """Run a module on the host, with the call's file transfers."""

@@ -8,7 +8,7 @@ DOCUMENTATION:
   version_added: 2.0.0
   description:
     - Gathers the facts of the host if a variable of the role that contains this task uses a fact that is missing.
-      Otherwise, the task is skipped, and does not connect to the host.
+      Otherwise, the task does not connect to the host.
     - The task never fails. The role registers its result as C(__ROLE_facts), and M(quorum.etcd.validate) reports a
       failure in that result.
     - This module is part of the roles of this collection, and is not meant to be used without them.

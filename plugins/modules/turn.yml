@@ -76,6 +76,11 @@ EXAMPLES: |
       plan: __etcd_plan
       number: 0
 RETURN:
+  has_step:
+    description: V(false), because the task has done nothing.
+    returned: if the host has no step in the turn
+    type: bool
+    sample: false
   waiting:
     description:
       - Whether the server is running but waits for other servers. If so, call the module again with O(phase=wait) and

@@ -48,6 +48,7 @@ CONTROLLER_ACTIONS = frozenset(
         "include_role",
         "include_tasks",
         "meta",
+        "needed_facts",
         "plan",
         "reboots",
         "set_fact",
@@ -79,8 +80,9 @@ class CallbackModule(CallbackBase):
         task = result._task
         action = str(task.action).rpartition(".")[2]
         is_delegated = task.delegate_to is not None
-        gathers_facts = action in ("validate", "dns_names") and "ansible_facts" in result._result
-        is_remote = outcome != "skipped" and (gathers_facts or action not in CONTROLLER_ACTIONS) and not is_delegated
+        gathers_facts = action in ("validate", "dns_names", "needed_facts") and "ansible_facts" in result._result
+        is_idle = outcome == "skipped" or result._result.get("has_step") is False
+        is_remote = not is_idle and (gathers_facts or action not in CONTROLLER_ACTIONS) and not is_delegated
         line = {
             "started": self._started.get((result._host.get_name(), task._uuid)),
             "time": time.time(),

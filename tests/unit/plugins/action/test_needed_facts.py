@@ -37,7 +37,7 @@ def gather(answer: object = None, **given: t.Any) -> tuple[dict[str, t.Any], moc
 
 def test_no_facts_are_gathered_if_no_variable_uses_them() -> None:
     result, module = gather(etcd_address="{{ ansible_host | default(inventory_hostname) }}")
-    assert result["skipped"]
+    assert result == {"changed": False, "gathered": False}
     module.assert_not_called()
 
 
@@ -68,7 +68,7 @@ def test_a_host_cannot_set_variables_through_its_facts() -> None:
 def test_the_validation_reports_why_a_host_has_given_no_facts() -> None:
     failed = {"failed": True, "msg": "no Python"}
     result = gather(failed, etcd_address=ADDRESS)[0]
-    assert not result.get("failed")
+    assert result.keys() == {"changed", "failure"}
     assert validate(__etcd_facts=result, etcd_address=ADDRESS)[0] == failed
 
 

@@ -65,10 +65,10 @@ def test_results_are_merged() -> None:
     assert [name for name, _options in turn.called] == ["quorum.etcd.member", "quorum.etcd.server"]
 
 
-def test_a_host_without_a_step_is_skipped_and_keeps_its_reports() -> None:
+def test_a_host_without_a_step_does_nothing_and_keeps_its_reports() -> None:
     earlier = {"__etcd_plans": {"run": "r"}, "__etcd_result": {"run": "r", "reports": ["revision 42"]}}
     result = Turn([], number=1).run(task_vars={**variables(LEAVING), **earlier})
-    assert result == {"changed": False, "skipped": True, "run": "r", "reports": ["revision 42"]}
+    assert result == {"changed": False, "has_step": False, "run": "r", "reports": ["revision 42"]}
 
 
 @pytest.mark.parametrize(("relation", "replaces"), [("", True), (COPY, False)])

@@ -41,7 +41,8 @@ _DAMAGE = re.compile("|".join(_DAMAGE_PATTERNS))
 _PUBLISH_FAILED = re.compile(r"failed to publish local member|publish error")
 # etcd also logs port scans and TCP health checks as rejected connections, but with other errors.
 _PEER_CERTIFICATE_REJECTED = re.compile(
-    r"rejected connection.*(does not match any of DNSNames|x509: |certificate authentication failed|serial \w+ revoked)"
+    r"rejected connection(?! on client).*"
+    r"(does not match any of DNSNames|x509: |certificate authentication failed|serial \w+ revoked)"
 )
 # etcd compares the source address of a peer with the IP addresses in its certificate, and then with the names.
 _PEER_ADDRESS_REJECTED = re.compile(
@@ -78,7 +79,7 @@ def failed_to_publish(log: t.Iterable[str]) -> bool:
 
 
 def rejects_peer_certificate(log: t.Iterable[str]) -> bool:
-    """Return whether etcd has logged that it rejected a connection because of the other side's certificate."""
+    """Return whether etcd has logged that it rejected a peer because of its certificate."""
     return any(map(_PEER_CERTIFICATE_REJECTED.search, log))
 
 

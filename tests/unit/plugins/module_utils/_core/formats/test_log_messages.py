@@ -6,7 +6,10 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.formats.log_messages import find_damage_message
+from ansible_collections.quorum.etcd.plugins.module_utils._core.formats.log_messages import (
+    find_damage_message,
+    rejects_peer_certificate,
+)
 
 START = '{"level":"info","msg":"starting etcd"}'
 
@@ -51,3 +54,10 @@ def test_damage_is_found(line: str) -> None:
 )
 def test_other_failures_are_not_damage(line: str) -> None:
     assert find_damage_message([START, line]) == ""
+
+
+@pytest.mark.parametrize("error", ["transport: certificate serial 1f revoked", "x509: certificate has expired"])
+@pytest.mark.parametrize(("port", "is_peer"), [("peer", True), ("client", False)])
+def test_a_rejected_client_is_no_rejected_peer(port: str, is_peer: bool, error: str) -> None:
+    line = f'{{"level":"warn","msg":"rejected connection on {port} endpoint","error":"{error}"}}'
+    assert rejects_peer_certificate([START, line]) is is_peer

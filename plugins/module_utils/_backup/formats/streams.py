@@ -32,6 +32,13 @@ try:
 except ImportError:  # Python can be built without it
     _XZ_ERRORS = ()
 
+try:
+    from compression.zstd import ZstdError
+
+    _ZSTD_ERRORS: tuple[type[Exception], ...] = (ZstdError,)
+except ImportError:  # zipfile only reads Zstandard from Python 3.14 on
+    _ZSTD_ERRORS = ()
+
 _DAMAGE_ERRORS: tuple[type[Exception], ...] = (
     EOFError,
     gzip.BadGzipFile,
@@ -39,6 +46,7 @@ _DAMAGE_ERRORS: tuple[type[Exception], ...] = (
     zipfile.BadZipFile,
     zlib.error,
     *_XZ_ERRORS,
+    *_ZSTD_ERRORS,
 )
 _BLOCK_BYTES = 1 << 20
 # With any other method, such as bzip2, zipfile may hold the whole content of an entry in memory.

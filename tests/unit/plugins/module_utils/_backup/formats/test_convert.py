@@ -466,6 +466,17 @@ def test_a_zip_entry_that_would_fill_the_memory_is_left_to_the_user(
     assert raised.value.remedy == UNPACK_IT
 
 
+@pytest.mark.skipif(not hasattr(zipfile, "ZIP_ZSTANDARD"), reason="needs Python 3.14")
+def test_an_invalid_zstandard_entry_is_damaged(converted: Convert) -> None:
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_ZSTANDARD) as archive:
+        archive.writestr("etcd.db", SNAPSHOT)
+    content = packed.getvalue()
+    assert converted(content) == SNAPSHOT
+    with pytest.raises(DamagedBackup):
+        converted(changed(content, content.index(b"\x28\xb5\x2f\xfd")))  # the magic number of the frame
+
+
 def test_a_database_with_an_invalid_revision_is_damaged(converted: Convert) -> None:
     with pytest.raises(DamagedBackup):
         converted(bolt({b"key": {bytes(17): b"\x0a\x01k"}, b"meta": {b"consistent_index": bytes(8)}}))

@@ -36,13 +36,17 @@ _LEGACY_PATH = re.compile(r"(?P<inventory>(?:.*/)?)(?P<name>(?:pki|backups)/.+)"
 
 
 def existing_path(path: str) -> str:
-    """Return ``path``, or its legacy or hidden counterpart if only the counterpart exists.
+    """Return ``path``, or its legacy path without ``.etcd`` if only the legacy path exists."""
+    legacy = _legacy_path(path)
+    return legacy if not os.path.exists(path) and os.path.exists(legacy) else path
 
-    For example, the hidden path ``DIR/.etcd/pki/NAME`` and the legacy path ``DIR/pki/NAME`` are counterparts. ``path``
-    is checked twice, because another run may move the directory to its hidden name between the checks.
-    """
-    other = _counterpart_path(path)
-    return next((candidate for candidate in (path, other, path) if os.path.exists(candidate)), path)
+
+def follow_move(stored_path: str) -> str:
+    """Return where a directory is now, given the path that a run has stored before the directory may have moved."""
+    legacy = _LEGACY_PATH.fullmatch(stored_path)
+    if legacy is None or os.path.exists(stored_path):
+        return stored_path
+    return f"{legacy['inventory']}{HIDDEN}/{legacy['name']}"
 
 
 @contextlib.contextmanager
@@ -56,7 +60,7 @@ def locked_against_move(path: str) -> t.Iterator[str]:
         if _inventory_directory(path):
             # If the lock cannot be created, the legacy directory does not exist, or this user cannot move it either.
             with contextlib.suppress(OSError):
-                stack.enter_context(file_lock(os.path.join(_counterpart_path(path), _MOVE_LOCK)))
+                stack.enter_context(file_lock(os.path.join(_legacy_path(path), _MOVE_LOCK)))
         yield existing_path(path)
 
 
@@ -115,7 +119,7 @@ def move_out_of_inventory(
     """
     notes, warnings = [], []
     for path, variable in paths.items():
-        former = _counterpart_path(path) if _inventory_directory(path) else path
+        former = _legacy_path(path)
         if not is_parsed_as_inventory(former, sources) or (
             former != path and not os.path.isdir(os.path.dirname(former))
         ):
@@ -166,13 +170,10 @@ def _move(former: str, path: str) -> bool:
     return moves
 
 
-def _counterpart_path(path: str) -> str:
-    """Convert a hidden path (below ``.etcd``) to its legacy path without that component, or the reverse."""
+def _legacy_path(path: str) -> str:
+    """Return a path without its last component ``.etcd``, if it has such a component."""
     inventory = _inventory_directory(path)
-    if inventory:
-        return os.path.join(inventory, path[len(inventory) + len(HIDDEN) + 2 :])
-    former = _LEGACY_PATH.fullmatch(path)
-    return f"{former['inventory']}{HIDDEN}/{former['name']}" if former else path
+    return os.path.join(inventory, path[len(inventory) + len(HIDDEN) + 2 :]) if inventory else path
 
 
 def _inventory_directory(path: str) -> str:

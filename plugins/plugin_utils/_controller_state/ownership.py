@@ -33,7 +33,7 @@ from ...module_utils._core.lineage import has_successor_id
 from ...module_utils._core.model import decode, encode
 from ...module_utils._instance.tls.lock_file import locked_directory
 from ...module_utils._machine.files import list_directory, read_text, write_atomically
-from .._ansible.inventory_dir import HIDDEN, existing_path, locked_against_move
+from .._ansible.inventory_dir import HIDDEN, existing_path, follow_move, locked_against_move
 from .._ansible.team_access import make_secret_directory
 from .._desired.host_addresses import connection_address
 from .._planner.refusals import refusal_headline
@@ -159,7 +159,7 @@ def is_original(directory: str) -> bool | None:
     parent, name = os.path.split(directory)
     own = existing_path(os.path.join(os.path.dirname(parent), "pki", name))
     with contextlib.suppress(OSError):
-        return os.path.samefile(existing_path(os.path.dirname(_etcdctl_variables(own).get("ETCDCTL_CACERT", ""))), own)
+        return os.path.samefile(follow_move(os.path.dirname(_etcdctl_variables(own).get("ETCDCTL_CACERT", ""))), own)
     return None
 
 

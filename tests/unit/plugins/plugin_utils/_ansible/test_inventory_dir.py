@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.inventory_dir
     is_parsed_as_inventory,
     move_out_of_inventory,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import is_original
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
     KINDS,
     Directory,
@@ -94,12 +95,16 @@ def test_earlier_directories_are_moved_out_of_an_inventory(tmp_path: Path, given
     assert hosts(*sources) == {"etcd1"}
     assert inventory.trusts() == trusts
     assert inventory.keep_out(*sources) == ([], [])
-    # what plays and people have named so far
-    former = inventory.directory / "pki" / "etcd"
-    assert existing_path(str(former)) == inventory.paths["etcd_tls_dir"]
-    assert Directory(str(former)).for_clients()
-    snapshot = "backups/etcd/etcd-20261217T160000Z-etcd1.db"
-    assert Path(existing_path(str(inventory.directory / snapshot))).exists()
+
+
+def test_only_a_stored_legacy_path_follows_a_moved_directory(tmp_path: Path) -> None:
+    inventory = Inventory(tmp_path, former="pki")
+    hidden, legacy = inventory.paths["etcd_tls_dir"], str(inventory.directory / "pki" / "etcd")
+    assert (existing_path(hidden), is_original(hidden)) == (legacy, True)
+    inventory.keep_out(inventory.directory)
+    assert (existing_path(hidden), existing_path(legacy)) == (hidden, legacy)
+    assert legacy in Path(hidden, "etcdctl.env").read_text()
+    assert is_original(hidden)
 
 
 def test_directories_beside_a_single_inventory_file_stay(tmp_path: Path) -> None:

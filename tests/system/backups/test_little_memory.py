@@ -14,8 +14,8 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_memory import NO_MEMORY
+from ansible_collections.quorum.etcd.tests.system.cgroups import limited
 from ansible_collections.quorum.etcd.tests.system.harness import Host, MakeCluster
-from ansible_collections.quorum.etcd.tests.system.hosts.test_findings import limited
 
 pytestmark = [
     pytest.mark.soak,

@@ -16,6 +16,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.tests.system.cgroups import limited
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, Run, eventually
 
 pytestmark = pytest.mark.soak
@@ -42,20 +43,6 @@ def cluster(make_cluster: MakeCluster) -> Cluster:
             f"mkdir {DISK} && truncate -s 600M /run/disk && mkfs.ext4 -q /run/disk && mount -o loop /run/disk {DISK}"
         )
     return cluster
-
-
-@contextlib.contextmanager
-def limited(host: Host, controller: str, limit: str, value: str) -> t.Iterator[str]:
-    """Create a control group with a limit, and yield the path of its ``cgroup.procs``. Remove the group afterwards."""
-    root = f"/sys/fs/cgroup/{controller}"
-    group = f"{root}/{host.lab}-{host.name}"
-    host.run(f"mkdir -p {root}; mountpoint -q {root} || mount -t cgroup -o {controller} {controller} {root}")
-    host.run(f"mkdir -p {group} && echo '{value}' >{group}/{limit}")
-    try:
-        yield f"{group}/cgroup.procs"
-    finally:
-        leave = f"for pid in $(cat {group}/cgroup.procs); do echo $pid >{root}/cgroup.procs; done"
-        host.run(f"until rmdir {group}; do {leave}; sleep 0.1; done 2>/dev/null")
 
 
 @contextlib.contextmanager

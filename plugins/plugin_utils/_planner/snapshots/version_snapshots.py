@@ -81,7 +81,7 @@ def append_retention_turn(view: ClusterView, last_plan: Plan, earlier_plans: t.S
         if is_whole:
             completes = bool(pending) or host in writers
         else:
-            completes = bool(pending) and host not in writers and all(_is_reached(view, each) for each in pending)
+            completes = bool(pending) and _proves_upgrade(view, minor_version, pending)
         replaced = [snapshot for snapshot in replaced if (host, snapshot.name) not in planned_names]
         retention_steps += _plan_host(view, host, own, kept, replaced, minor_version if completes else "")
     if not retention_steps:
@@ -173,8 +173,10 @@ def _are_all_members_observed(view: ClusterView) -> bool:
     return all(member.id in (*matched_ids, *view.targets.member_ids) for member in view.known_members)
 
 
-def _is_reached(view: ClusterView, snapshot: UnrequestedSnapshot) -> bool:
-    """Return whether the cluster version proves that all members have made the upgrade that follows a snapshot."""
+def _proves_upgrade(view: ClusterView, minor_version: str, pending: t.Iterable[UnrequestedSnapshot]) -> bool:
+    """Return whether the cluster version proves that all members were upgraded to a version after these snapshots."""
     agreed = find_agreed_versions(view)
-    before, after = (Version.parse_or_none(f"{line}.0") for line in (snapshot.minor_version, snapshot.origin.target))
-    return agreed.target is None and bool(before and after and agreed.cluster and before < after <= agreed.cluster)
+    if agreed.cluster is None or agreed.cluster.line != minor_version or agreed.target is not None:
+        return False
+    earlier_versions = (Version.parse_or_none(f"{snapshot.minor_version}.0") for snapshot in pending)
+    return all(earlier is not None and earlier < agreed.cluster for earlier in earlier_versions)

@@ -147,6 +147,7 @@ MEANINGS = {
     "backup-name": Meaning(_any(Kind.BACKUP_NAME), _BACKUP_UNITS),
     "backup-units": Meaning(_BACKUP_UNITS),
     "snapshot": Meaning(_created(Kind.SNAPSHOT)),
+    "snapshot-retention": Meaning((), _removed(Kind.SNAPSHOT)),
     # DNS
     "dns-records": Meaning(_any(Kind.DNS_SERVER)),
     "dns-start": Meaning(_created(Kind.DNS_SERVER), _any(Kind.DNS_SERVER)),

@@ -38,7 +38,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.unrequested_snap
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
-from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.snapshot.test_room import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.scheduled_host import (
     DAY,
     NOW,
     UNVERIFIED,

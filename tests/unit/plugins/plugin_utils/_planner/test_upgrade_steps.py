@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd
     MINOR_VERSIONS,
     list_serious_bugs,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, with_name
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import plan_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupDestination, BackupOptions
@@ -37,6 +37,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     mixed,
     steps_of,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.upgrade_scenes import planned
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, refusals_by_code, run
 
 ETCD_3_5, ETCD_3_6, ETCD_3_7 = (str(MINOR_VERSIONS[line].recommended) for line in ("3.5", "3.6", "3.7"))
@@ -70,21 +71,6 @@ def test_an_upgrade_goes_through_each_minor_version(
 ) -> None:
     way = list_intermediate_versions(Version.parse(oldest), Version.parse(desired), map(Version.parse, through))
     assert list(map(str, way)) == versions
-
-
-def planned(scene: Scene, *versions: str, settings: t.Any = None, **options: t.Any) -> Plan:
-    gone = {absent.host for absent in scene.absent}
-    steps = [
-        [
-            make_desired(number, version=version, settings=settings)
-            for number in range(1, len(scene.desired) + 1)
-            if f"etcd{number}" not in gone
-        ]
-        for version in versions
-    ]
-    observed = {host: shown for host, shown in scene.observed.items() if host not in gone}
-    allowed = dataclasses.replace(OPTIONS, backup_dirs={host: f"/srv/{host}" for host in observed}, **options)
-    return plan_upgrade_steps(steps, observed, scene.absent, allowed, with_name)
 
 
 def refused(scene: Scene, *versions: str, **options: t.Any) -> dict[str, list[str]]:

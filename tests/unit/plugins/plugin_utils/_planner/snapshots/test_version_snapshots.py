@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     steps_of,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.snapshots.unrequested import add_snapshot
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.test_upgrade_steps import planned
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.upgrade_scenes import planned
 
 OLD, NEW = "3.6.16", "3.7.3"
 DAY = 86400
@@ -88,7 +88,10 @@ def test_only_the_cluster_version_speaks_for_an_absent_member(present: str, clus
 
 
 def test_an_upgrade_of_some_members_is_not_complete() -> None:
-    made = planned(Scene().leave_out(3), NEW, allow_downtime=True)
+    scene = Scene().leave_out(3)
+    for number in (1, 2):
+        add_snapshot(scene, number, "-before-3.6", minor_version="3.5", is_attempt=True)  # the previous step
+    made = planned(scene, NEW, allow_downtime=True)
     assert (steps_of(made)[0].action, read_retention(made)) == (BACKUP, {})
 
 

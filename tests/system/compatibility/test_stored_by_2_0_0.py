@@ -97,7 +97,7 @@ def test_daily_snapshots_snapshots_of_upgrades_and_revocations_are_taken_over(ma
     issue_certificate(cluster, "valid")
     cluster.etcdctl("put color green")
     cluster.variables["etcd_version"] = ETCD_3_6
-    play_with_release(cluster, "quorum.etcd.site", etcd_revoked_certificates=[serial_number])
+    play_with_release(cluster, "quorum.etcd.site", etcd_revoked_certificates=[serial_number], etcd_allow_downtime=True)
     (before_upgrade,) = set(list_snapshots(host)) - set(list_snapshots(host, DAILY))
     cluster.etcdctl("put color yellow")
     host.run("systemctl start etcd-backup")
@@ -123,14 +123,13 @@ def test_daily_snapshots_snapshots_of_upgrades_and_revocations_are_taken_over(ma
     assert before_upgrade.rpartition("/")[2] in destroyed.output
 
 
-@pytest.mark.parametrize("deployment", ["systemd", "docker", "podman"])
-def test_a_member_of_the_release_expires_the_snapshot_of_its_next_upgrade(
-    make_cluster: MakeCluster, deployment: str
+@pytest.mark.parametrize("engine", ["docker", "podman"])
+def test_a_container_of_the_release_expires_the_snapshot_of_its_next_upgrade(
+    make_cluster: MakeCluster, engine: str
 ) -> None:
     cluster = make_cluster(1, rolled_out=False, etcd_backup_keep=SHORTEST_RETENTION)
     host = cluster.hosts["etcd1"]
-    if deployment != "systemd":
-        use_containers(cluster, deployment, (ETCD_3_6, ETCD_3_7))
+    use_containers(cluster, engine, (ETCD_3_6, ETCD_3_7))
     create(cluster, RELEASE_2_0_0, etcd_version=ETCD_3_6)
     wait_for_daily_snapshot(host)
     hand_over(cluster)

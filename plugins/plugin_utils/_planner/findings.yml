@@ -121,6 +121,10 @@ proxy-lacks-revocations:
   remedy: >-
     After quorum.etcd.site, run the play of that proxy, with these serial numbers in etcd_revoked_certificates. If the
     proxy is gone, run `{command}`.
+  cases:
+    unrecorded: >-
+      After quorum.etcd.site, run the play of that proxy, with these serial numbers in etcd_revoked_certificates, and
+      without client-crl-file in proxy_settings.
 
 host-unreachable:
   page: |

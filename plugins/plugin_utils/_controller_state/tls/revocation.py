@@ -62,7 +62,22 @@ def _names_list(environment: t.Mapping[str, str]) -> bool:
 
 
 def runs_proxy_with_tls(host: ObservedHost) -> bool:
-    """Return whether a host runs a proxy that checks the certificates of clients in place of the members."""
+    """Return whether a host runs a proxy that checks the certificates of clients in place of a member."""
+    return host.process is None and _has_proxy_with_tls(host)
+
+
+def read_revocations_of_own_proxy(host: ObservedHost) -> frozenset[str] | None:
+    """Return what a proxy next to a member rejects, or ``None`` if that is unknown or there is no such proxy.
+
+    Only the user's own play runs a proxy there, and a run only observes that proxy under its default name.
+    """
+    loaded = host.internal.revocations_in_proxy
+    if loaded is None or host.process is None or not _has_proxy_with_tls(host):
+        return None
+    return _convert_serial_numbers(loaded)
+
+
+def _has_proxy_with_tls(host: ObservedHost) -> bool:
     return host.proxy is not None and host.proxy.running and host.proxy.settings.get("TLS") == "on"
 
 

@@ -14,7 +14,12 @@ from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable
 from ..._controller_state.tls.directory import CLIENTS, PEERS
 from ..._controller_state.tls.inspection import CaState, read_trusted_cas
-from ..._controller_state.tls.revocation import ignores_list_for_grpc, list_hosts_revocations, name_shared_cas
+from ..._controller_state.tls.revocation import (
+    ignores_list_for_grpc,
+    list_hosts_revocations,
+    name_shared_cas,
+    read_revocations_of_own_proxy,
+)
 from ..._planner.finding_kinds import finding
 
 
@@ -33,7 +38,7 @@ def diagnose_unchecked_ports(cluster: str, hosts: t.Sequence[tuple[str, Observed
         yield finding("revocation-incomplete", cluster, evidence, case="ignored")
 
 
-def diagnose_recorded_proxies(
+def diagnose_own_proxies(
     cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], state: CaState
 ) -> t.Iterator[Problem]:
     """Yield a finding for each gRPC proxy in the user's own plays that has missed a revocation."""
@@ -44,3 +49,8 @@ def diagnose_recorded_proxies(
             evidence = escape_unprintable(f"according to the record, {proxy.name} lacks {accepted}")
             command = f"rm -r {shlex.quote(f'{state.path}/{proxy.directory}')}"
             yield finding("proxy-lacks-revocations", cluster, evidence, command=command)
+    for name, host in () if state.proxies else hosts:  # without a record, only proxies next to members are known
+        rejected = read_revocations_of_own_proxy(host)
+        if rejected is not None and revoked - rejected:
+            evidence = f"the proxy next to {name} lacks {', '.join(sorted(revoked - rejected))}"
+            yield finding("proxy-lacks-revocations", cluster, evidence, case="unrecorded")

@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
     read_revocations,
     record_revocations,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.revocations import diagnose_recorded_proxies
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.revocations import diagnose_own_proxies
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.application import (
     NOW,
     Application,
@@ -94,7 +94,7 @@ class Play:
     def diagnose(self) -> list[Problem]:
         directory = self.directory
         state = CaState(path=directory.path, revoked=read_revocations(directory), proxies=read_proxies(directory))
-        return list(diagnose_recorded_proxies("etcd", [], state))
+        return list(diagnose_own_proxies("etcd", [], state))
 
 
 @pytest.fixture

@@ -331,3 +331,8 @@ def test_only_the_newest_certificate_of_an_application_causes_a_finding(cluster:
     assert mentions(found.reason, "app3:/etc/app/client.crt")
     subprocess.run(found.remedy.split("`")[1].split(), check=True)
     assert not diagnose(cluster)
+
+
+def test_an_application_keeps_the_directory_that_earlier_releases_have_recorded(cluster: Cluster) -> None:
+    issue(cluster)
+    assert cluster.directory.list_names("issued") == ["app1-etc-app-client-crt-1e85f98d224f"]

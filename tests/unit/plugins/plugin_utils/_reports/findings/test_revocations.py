@@ -2,24 +2,33 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test revocations in clusters with a port that does not check the list."""
+"""Test revocations in clusters with a port or a proxy that does not check the list."""
 
 from __future__ import annotations
 
+import dataclasses
 import shutil
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, ObservedProxy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.inspection import CaState
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.record import read_revocations
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.revocation import name_shared_cas
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import CONVERGE, RESTORE
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.revocations import diagnose_unchecked_ports
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.access import (
+    diagnose_open_watches,
+    diagnose_proxy_revocations,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.revocations import (
+    diagnose_own_proxies,
+    diagnose_unchecked_ports,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
     NOW,
@@ -93,3 +102,19 @@ def test_a_release_that_ignores_the_list_is_reported(
     assert not list_codes(cluster)
     cluster.environments["etcd2"]["ETCD_LISTEN_CLIENT_HTTP_URLS"] = "https://0.0.0.0:2381"
     assert list_codes(cluster) == codes
+
+
+@pytest.mark.parametrize(("loaded", "codes"), [((), ["proxy-lacks-revocations"]), (("1",), []), (None, [])])
+def test_a_proxy_next_to_a_member_is_left_to_the_users_play(
+    tmp_path: Path, loaded: tuple[str, ...] | None, codes: list[str]
+) -> None:
+    cluster = Cluster(tmp_path, revoked_certificates=("01",))
+    cluster.run()
+    member = cluster.observe()["etcd1"]
+    host = dataclasses.replace(
+        member,
+        proxy=ObservedProxy("", {"TLS": "on"}, running=True, enabled=True, outdated=False),
+        internal=dataclasses.replace(member.internal, revocations_in_proxy=loaded),
+    )
+    assert not [*diagnose_open_watches([("etcd1", host)]), *diagnose_proxy_revocations({"etcd1": host})]
+    assert [found.code for found in diagnose_own_proxies("etcd", [("etcd1", host)], CaState())] == codes

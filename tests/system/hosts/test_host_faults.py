@@ -18,8 +18,8 @@ import typing as t
 
 import pytest
 
+from ansible_collections.quorum.etcd.tests.system.cgroups import limited
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, eventually
-from ansible_collections.quorum.etcd.tests.system.hosts.test_findings import limited
 from ansible_collections.quorum.etcd.tests.system.steps import podman
 
 MOUNT_POINT = "/srv/data"
@@ -121,18 +121,18 @@ def accepts_writes(host: Host) -> bool:
     return "OK" in host.run("etcdctl put probe 1", check=False)
 
 
-def wait_for_failed_spawn(host: Host, cursor: str = "") -> None:
-    options = f"--after-cursor='{cursor}'" if cursor else "--boot"
-    show_journal = f"journalctl --unit=etcd --output=cat {options} | grep -c 'Failed at step\\|Failed to run'"
-    eventually(lambda: int(host.run(show_journal, check=False) or 0), f"systemd fails to start etcd on {host}")
+def count_failed_spawns(host: Host) -> int:
+    journal = host.run("journalctl --unit=etcd --output=cat", check=False)
+    return len(re.findall("Failed at step|Failed to run", journal))
 
 
-def crash(host: Host) -> str:
-    """Kill the member, and return the journal's cursor from just before."""
-    cursor = host.run("journalctl --lines=0 --show-cursor --quiet").rpartition("cursor: ")[2].strip()
+def wait_for_failed_spawn(host: Host, earlier_count: int = 0) -> None:
+    eventually(lambda: count_failed_spawns(host) > earlier_count, f"systemd fails to start etcd on {host}")
+
+
+def crash(host: Host) -> None:
     pid = host.server().pid
     host.run(f"kill -KILL {pid}; while test -e /proc/{pid}; do sleep 0.1; done")
-    return cursor
 
 
 @pytest.mark.parametrize(
@@ -143,10 +143,11 @@ def test_a_member_with_the_defaults_returns_whenever_a_plain_member_does(pair: C
     default.run(f"etcdctl put fault '{name}'")
     with contextlib.ExitStack() as faults:
         for host in (plain, default):
+            earlier_count = count_failed_spawns(host)
             faults.enter_context(fault.during(host))
-            cursor = crash(host)
+            crash(host)
             if fault.blocks_etcd:
-                wait_for_failed_spawn(host, cursor)
+                wait_for_failed_spawn(host, earlier_count)
         if fault.blocks_etcd:
             faults.close()
         eventually(lambda: accepts_writes(plain), "the plain member returns")

@@ -41,7 +41,7 @@ _KEYWORDS = {
     *("always", "block", "failed_when", "ignore_unreachable", "loop", "loop_control", "module_defaults", "name"),
     *("register", "rescue", "run_once", "tags", "vars", "when"),
 }
-_IGNORED_KEYWORDS = {"changed_when", "throttle"}
+_IGNORED_KEYWORDS = {"changed_when", "no_log", "throttle"}
 
 _load_tasks = functools.lru_cache(maxsize=None)(load_templates)
 

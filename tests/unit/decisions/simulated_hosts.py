@@ -49,7 +49,15 @@ _COPY_AGE_SECONDS = 3.25 * 3600  # an age whose text does not change while a tes
 _TLS_DIRECTORY = "/etc/etcd/tls"
 _CERTIFICATE_SETTINGS = ("cert-file", "trusted-ca-file", "peer-cert-file", "peer-trusted-ca-file")
 # These modules leave nothing that a simulated observation shows.
-_MODULES_WITHOUT_EFFECT = ("apt", "defragment", "peer_listener", "peer_ports", "restore_keys", "srv_info")
+_MODULES_WITHOUT_EFFECT = (
+    "apt",
+    "defragment",
+    "peer_listener",
+    "peer_ports",
+    "restore_keys",
+    "snapshot_retention",
+    "srv_info",
+)
 
 
 class _NoChance(random.Random):
@@ -274,10 +282,16 @@ class SimulatedHosts:
     def _backup_schedule(self, host: Host, options: Values) -> None:
         self.machines[host.name].schedule_files = options.get("files", {})
 
-    def _access_marker(self, host: Host, options: Values) -> None:
+    def _access_marker(self, host: Host, options: Values) -> Values:
         machine = self.machines[host.name]
+        replacement = {"marker": model.encode(machine.marker), "process": machine.marked_process}
+        if "put_back" in options:
+            machine.marker = model.decode(ObservedAccessMarker, options["put_back"]["marker"])
+            machine.marked_process = int(options["put_back"]["process"])
+            return {}
         machine.marker = ObservedAccessMarker(False, float(options["users_changed_at"]), tuple(options["member_ids"]))
         machine.marked_process = host.process.number if host.process else 0
+        return {"replacement": replacement}
 
     def _proxy(self, host: Host, options: Values) -> None:
         self.machines[host.name].proxy_unit = options.get("unit", "")
@@ -342,12 +356,14 @@ class SimulatedHosts:
             apply(cluster, change.member.id)
 
     def _auth(self, host: Host, options: Values) -> Values:
-        was_enabled = self._is_auth_enabled
+        was_enabled, previous_users = self._is_auth_enabled, dict(self._users)
         self._is_auth_enabled = options.get("state", "enabled" if was_enabled else "disabled") == "enabled"
         self._users["root"] = ListedUser("root", options.get("new_password") or options.get("password"))
         self._users.update({user["name"]: ListedUser.from_options(user) for user in options["users"]})
         self._users = {name: user for name, user in self._users.items() if user.state == "present"}
-        return {"enabled": self._is_auth_enabled, "was_enabled": was_enabled}
+        has_changed_user = any(self._users.get(name) != user for name, user in previous_users.items())
+        is_reduced = self._is_auth_enabled and (has_changed_user or not was_enabled)
+        return {"enabled": self._is_auth_enabled, "was_enabled": was_enabled, "access_reduced": is_reduced}
 
     def _discovery_token(self, host: Host, options: Values) -> Values:
         """Return the member list that the first hosts would get from the discovery service."""

@@ -57,8 +57,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
-    Cluster,
     collect_members,
     list_other_voters_client_urls,
 )

@@ -21,8 +21,7 @@ from .._desired.serial_numbers import parse_serial_numbers
 from .._desired.spec_fields import cluster_values, is_discovery_service
 from .._planner.plan import CONVERGE
 from .._planner.refusals import Refusals
-from .gather_clusters import is_fully_observed
-from .split_by_host import Cluster
+from .cluster import Cluster, is_fully_observed
 
 
 def plan_client_access(secured: Secured, cluster: Cluster, directory: Directory, now: dt.datetime) -> Secured:

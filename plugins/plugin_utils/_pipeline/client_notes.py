@@ -20,7 +20,7 @@ from .._planner.clients.client_impact import (
     warn_of_dead_urls,
 )
 from .._planner.plan import CONVERGE, Plan
-from .split_by_host import Cluster
+from .cluster import Cluster
 
 _NO_CHANGE = ClientCaChange()
 

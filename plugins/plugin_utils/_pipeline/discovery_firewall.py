@@ -13,14 +13,8 @@ from ...module_utils._core.model import ObservedHost
 from .._ansible.hosts import VariablesOf
 from .._ansible.inventory_addresses import list_inventory_addresses
 from .._desired.variables import MemberSpec, Specs, listen_address
+from .cluster import DiscoverySources
 from .site_hosts import DISCOVERY_GROUP, MEMBERS_GROUP
-
-
-class DiscoverySources(t.NamedTuple):
-    """The IP addresses of the service's own hosts and of the members that register with it, by inventory host."""
-
-    service: t.Mapping[str, t.Sequence[str]]
-    members: t.Mapping[str, t.Sequence[str]]
 
 
 def find_discovery_sources(

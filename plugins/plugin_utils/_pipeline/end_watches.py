@@ -21,8 +21,8 @@ from .._planner.plan import CONVERGE, HostPlan, Plan
 from .._planner.planned_changes import PlannedChange
 from .._planner.users import AccessReduction
 from .changes.planned_work import MARKER, PlanRecord
+from .cluster import Cluster
 from .plan_users import find_access_reduction, find_accounts, with_planned_users
-from .split_by_host import Cluster
 
 _NEW_CLUSTER_KINDS = ("bootstrap", "resume")
 _NEEDS_DOWNTIME = (

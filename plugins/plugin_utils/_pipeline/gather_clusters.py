@@ -12,10 +12,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._core.errors import InvalidInput, Refused
+from ...module_utils._core.errors import Refused
 from ...module_utils._core.model import ObservedHost, ValidationError
-from ...module_utils._core.text import escape_unprintable
 from ...module_utils._core.version import Version
 from .._ansible.hosts import PlayHost
 from .._ansible.inventory_dir import common_default_directory
@@ -35,10 +33,10 @@ from .._desired.spec_fields import cluster_values
 from .._desired.validation.validate_cluster import check_conflicts_between_clusters
 from .._desired.variables import MemberSpec
 from .._planner.hosts.roster import HAS_FAILED_EARLIER
-from .._planner.plan import BACKUP, CONVERGE, RESTORE, SWITCHOVER, AbsentHost, Plan
+from .._planner.plan import BACKUP, CONVERGE, RESTORE, SWITCHOVER, AbsentHost
 from .._planner.refusals import refusal_headline
 from .._planner.upgrade_steps import list_intermediate_versions
-from .split_by_host import Cluster
+from .cluster import Cluster
 
 # Takes a host, an etcd version and a default address, and returns the host's variables by the field names of its spec.
 Evaluate = t.Callable[[str, str, str], t.Mapping[str, t.Any]]
@@ -221,39 +219,6 @@ def find_divided_clusters(hosts: t.Sequence[PlayHost]) -> dict[str, tuple[Valida
             error = make_validation_error("etcd_cluster_name/several", listed=listed)
             errors.update(dict.fromkeys(names, (error,)))
     return errors
-
-
-def raise_if_invalid(cluster: Cluster, errors: t.Sequence[ValidationError]) -> None:
-    """Raise ``InvalidInput`` with all these errors in a cluster's variables. Do nothing if there are no errors."""
-    if errors:
-        count = "1 error" if len(errors) == 1 else f"{len(errors)} errors"
-        listed = "\n".join(f"  * {error}" for error in errors)
-        kept = refusal_headline(cluster.name, again=cluster.round > 0)
-        refusals = [
-            {"code": "variable-invalid", "subject": error.subject, "reason": error.problem, "remedy": error.remedy}
-            for error in errors
-        ]
-        raise InvalidInput(f"{kept}, {count} in the variables:\n{listed}", refusals=refusals)
-
-
-def is_fully_observed(cluster: Cluster) -> bool:
-    """Return whether no host of the cluster is absent, and every listed member has its data on an observed host.
-
-    Only member lists from servers with a quorum count, so a cluster without a quorum is complete if no host is absent.
-    """
-    observed_members = {observed.data.member_id for observed in cluster.observed.values()}
-    listed = {member.id for member in listed_members(cluster.observed.values(), with_quorum=True)}
-    return not cluster.absent and listed <= observed_members
-
-
-def list_unreached_members(cluster: Cluster, plan: Plan) -> list[str]:
-    """Return the labels of the members that remain after the plan, and that are on no observed host."""
-    hosts = [host for host in cluster.observed.values() if host.data.cluster_id == plan.cluster_id]
-    steps = [step for turn in plan.turns for step in turn.steps]
-    reached_ids = {host.data.member_id for host in hosts}
-    reached_ids.update(member_id for step in steps for member_id in (step.member_id, step.remove))
-    members = listed_members(hosts, with_quorum=True)
-    return sorted(escape_unprintable(member.label) for member in members if member.id not in reached_ids)
 
 
 def warn_of_skipped_clusters(hosts: t.Sequence[PlayHost], *, destroys: bool) -> list[str]:

@@ -16,8 +16,7 @@ from .._ansible.task_variables import TaskVariables
 from .._ansible.unread_variables import UnreadEntry, find_differing_variables
 from .._planner.plan import CONVERGE, Plan
 from .._planner.refusals import Refusals, make_refusal
-from .open_access import is_recovery
-from .split_by_host import Cluster
+from .cluster import Cluster, is_recovery
 
 
 def check_unread_variables(

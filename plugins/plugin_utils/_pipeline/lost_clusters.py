@@ -24,9 +24,9 @@ from .._desired.spec_fields import cluster_values, is_discovery_service
 from .._desired.tls import next_change
 from .._desired.variables import MemberSpec, Specs
 from .._planner.plan import CONVERGE
-from .gather_clusters import is_fully_observed, read_spec, with_shared_directories
+from .cluster import Cluster, is_fully_observed
+from .gather_clusters import read_spec, with_shared_directories
 from .prepare_tls import OpenDirectory
-from .split_by_host import Cluster
 
 
 def with_record(

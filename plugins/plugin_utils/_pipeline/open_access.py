@@ -12,10 +12,10 @@ from ...module_utils._core.model import Desired
 from ...module_utils._core.settings.exposure import list_open_peer_urls
 from .._desired.spec_fields import cluster_values
 from .._desired.users import list_present_users
-from .._planner.plan import CONVERGE, Plan
+from .._planner.plan import Plan
 from .._planner.refusals import Refusals
+from .cluster import Cluster, is_recovery
 from .plan_users import find_accounts
-from .split_by_host import Cluster
 
 
 def refuse_open_access(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence[Desired]) -> None:
@@ -42,17 +42,6 @@ def note_unenforced_permissions(cluster: Cluster, cluster_plan: Plan) -> t.Itera
     """Yield a note for a recovery that continues although the permissions in ``etcd_users`` have no effect."""
     if _has_unenforced_permissions(cluster, cluster_plan):
         yield "the permissions in etcd_users have no effect, because authentication is off: set etcd_auth"
-
-
-def is_recovery(cluster: Cluster, cluster_plan: Plan) -> bool:
-    """Return whether the plan brings a cluster or a stopped member back, or continues an earlier plan of the run."""
-    if cluster.round or cluster.operation != CONVERGE:
-        return True
-    if cluster_plan.kind == "bootstrap":
-        return False
-    starts = [step for turn in cluster_plan.turns for step in turn.steps if step.action == "start"]
-    starts_stopped_member = any(cluster.observed[step.host].process is None for step in starts)
-    return starts_stopped_member or cluster_plan.kind not in (CONVERGE, "nothing")
 
 
 def _has_unenforced_permissions(cluster: Cluster, cluster_plan: Plan) -> bool:

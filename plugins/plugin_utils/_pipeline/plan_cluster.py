@@ -71,19 +71,13 @@ from .changes.list_changes import PlannedCluster, list_changes
 from .changes.planned_work import PlanRecord, is_known_replacement, list_restored_peer_urls, list_work
 from .changes.proxies import RenderUnit, plan_proxies
 from .client_notes import list_client_notes
+from .cluster import Cluster, is_fully_observed, list_unreached_members, raise_if_invalid
 from .discovery_firewall import find_discovery_sources, note_hosts_without_address
 from .dns.changes import DNS_PLAN, decode_changes, read_previous_addresses
 from .dns.containers import with_restarts_for_nameservers
 from .dns.notes import may_change_nameservers, note_kept_nameservers
 from .end_watches import note_unreached_watches, with_users_and_markers
-from .gather_clusters import (
-    Evaluate,
-    gather_cluster,
-    is_fully_observed,
-    list_unreached_members,
-    raise_if_invalid,
-    read_spec,
-)
+from .gather_clusters import Evaluate, gather_cluster, read_spec
 from .incomplete_variables import check_unread_variables, note_unread_entries, refuse_unread_variables
 from .inputs.backup_directory import note_remaining_copies, with_own_backup_directory
 from .inputs.consents import refuse_disputed_consents, without_objected_permissions
@@ -107,7 +101,6 @@ from .prepare_tls import (
 from .recorded_ids import list_recorded_ids, remember_ids
 from .site_hosts import DISCOVERY_GROUP
 from .split_by_host import (
-    Cluster,
     build_host_plan,
     collect_members,
     is_idle,

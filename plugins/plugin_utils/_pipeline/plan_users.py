@@ -16,7 +16,7 @@ from .._desired.variables import observed_cluster_id
 from .._planner.plan import RESTORE, HostPlan, Plan
 from .._planner.planned_changes import PlannedChange
 from .._planner.users import AccessReduction, UsersPlan, empty_accounts, plan_users
-from .split_by_host import Cluster
+from .cluster import Cluster
 
 
 def with_planned_users(hosts: t.Sequence[HostPlan], cluster: Cluster, cluster_plan: Plan) -> list[HostPlan]:

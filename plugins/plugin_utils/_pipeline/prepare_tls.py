@@ -58,10 +58,9 @@ from .._planner.plan import CONVERGE, RESTORE, Plan
 from .._planner.protection import find_tls_losses
 from .._planner.refusals import Refusals
 from .client_access import list_unrecorded_revocations, plan_client_access, record_requested_revocations
-from .gather_clusters import is_fully_observed, list_unreached_members, raise_if_invalid
+from .cluster import Cluster, is_fully_observed, list_unreached_members, raise_if_invalid
 from .inputs.plan_options import plan_options
 from .schedule_tasks import check_schedules
-from .split_by_host import Cluster
 from .tls_setting_faults import without_new_faults
 
 OpenDirectory = t.Callable[[str], Directory]

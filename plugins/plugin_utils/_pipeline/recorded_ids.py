@@ -17,7 +17,7 @@ import typing as t
 from ...module_utils._core.errors import QuorumError
 from .._controller_state.ownership import find_cluster_directory, read_recorded_ids, record_ids, snapshot_copy_directory
 from .._desired.spec_fields import cluster_values
-from .split_by_host import Cluster
+from .cluster import Cluster
 
 
 def list_recorded_ids(cluster: Cluster) -> tuple[str, ...]:

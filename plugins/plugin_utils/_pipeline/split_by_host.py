@@ -13,14 +13,12 @@ import typing as t
 from ...module_utils._client.login_security import choose_member_urls
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.address import parse_url, unreachable_reason, url_host
-from ...module_utils._core.model import Desired, Member, ObservedHost, ValidationError, encode
+from ...module_utils._core.model import Desired, Member, ObservedHost, encode
 from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.settings.server_settings import ServerSettings, url_schemes
 from ...module_utils._core.version import Version
 from .._ansible.inventory_dir import existing_path
-from .._controller_state.cluster_records import ClusterRecords
-from .._controller_state.ownership_evidence import NamedCluster
 from .._controller_state.tls.cluster import NeededCertificates
 from .._controller_state.tls.secure import Secured, certificate_files_options
 from .._desired.host_addresses import expected_addresses
@@ -39,18 +37,15 @@ from .._planner.plan import (
     RESTORE_KEYS,
     RETENTION,
     SWITCHOVER,
-    AbsentHost,
     HostPlan,
     HostStep,
     Plan,
-    RemovalTargets,
-    Source,
     Step,
 )
 from .._planner.step_options import StartAfterReconnecting
 from .._planner.titles import join_phrases, step_phrase
-from .changes.planned_work import Work
-from .discovery_firewall import DiscoverySources, list_missing_rules
+from .cluster import Cluster
+from .discovery_firewall import list_missing_rules
 from .peer_proof import PeerProof, introduces_url
 from .plan_data import decode_host_step
 from .proxy_variables import derive_proxy_variables
@@ -75,47 +70,6 @@ _TASKS = {
     "report_undone_work": ("undone",),
 }
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
-
-
-class Cluster(t.NamedTuple):
-    """The hosts of one cluster, as this play knows them.
-
-    :ivar specs: the specs of the observed hosts. In an upgrade over several versions, they describe the first step.
-    :ivar others: the names of other clusters' members.
-    :ivar round: how many plans this run has made for the cluster before.
-    :ivar operation: the run's operation in round 0. Later rounds converge the cluster, for example after a restore.
-    :ivar owner: the identity by which the cluster's directories on the controller are recognized.
-    :ivar later: the specs for each later step of an upgrade.
-    :ivar fails_over: whether the restore is a failover.
-    :ivar has_copied_cas: whether this plan copies the CAs from a directory that another cluster shares.
-    :ivar copy_directories: the sorted directories for snapshot copies of all observed hosts. A backup writes to only
-        one directory, which depends on the order of the hosts, so a restore reads all directories.
-    :ivar targets: what etcd_remove_members refers to according to the run's previous plan.
-    :ivar earlier_work: the work of the run's previous plans.
-    :ivar discovery_sources: for a discovery service with a firewall, the only hosts that its ports are opened to.
-    :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
-    :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
-    """
-
-    name: str
-    specs: tuple[MemberSpec, ...]
-    observed: dict[str, ObservedHost]
-    absent: tuple[AbsentHost, ...]
-    others: tuple[str, ...]
-    errors: tuple[ValidationError, ...] = ()
-    round: int = 0
-    operation: str = CONVERGE
-    source: Source = Source()
-    owner: NamedCluster = NamedCluster()
-    later: tuple[tuple[MemberSpec, ...], ...] = ()
-    fails_over: bool = False
-    has_copied_cas: bool = False
-    copy_directories: tuple[str, ...] = ()
-    targets: RemovalTargets = RemovalTargets()
-    earlier_work: tuple[Work, ...] = ()
-    discovery_sources: DiscoverySources | None = None
-    records: ClusterRecords | None = None
-    lost_cluster: str = ""
 
 
 class Members(t.NamedTuple):

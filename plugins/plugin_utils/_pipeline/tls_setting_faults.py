@@ -19,8 +19,7 @@ from .._desired.tls import is_managed, server_environment
 from .._desired.tls_settings import TlsSettingFault, describe_faults, serves_managed_tls
 from .._desired.variables import MemberSpec
 from .._planner.plan import RESTORE
-from .gather_clusters import raise_if_invalid
-from .split_by_host import Cluster
+from .cluster import Cluster, raise_if_invalid
 
 
 def without_new_faults(cluster: Cluster, faults: t.Sequence[TlsSettingFault]) -> tuple[Cluster, list[str]]:

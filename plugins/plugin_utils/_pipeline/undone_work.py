@@ -15,7 +15,8 @@ from .._planner.hosts.roster import IS_EXCLUDED, IS_IN_OTHER_BATCH
 from .._planner.plan import HostPlan, Plan
 from .._planner.titles import join_phrases, name_hosts, step_phrase
 from .changes.planned_work import HEALTHY, UNKNOWN, Work
-from .split_by_host import Cluster, is_partial
+from .cluster import Cluster
+from .split_by_host import is_partial
 
 
 def with_undone_work(

@@ -27,8 +27,8 @@ from ..._desired.backup import render_schedule_files, timer_environment, timer_o
 from ..._desired.variables import MemberSpec
 from ..._planner.plan import RESTORE, SWITCHOVER, HostPlan
 from ..._planner.planned_changes import PlannedChange
+from ..cluster import Cluster
 from ..schedule_tasks import find_default_obstacle, must_install_restic, plan_schedule, takes_backups
-from ..split_by_host import Cluster
 
 _SUBJECT = "backups"
 _LOCATION_VARIABLES = (REPOSITORY, "RESTIC_REPOSITORY_FILE")

@@ -12,9 +12,9 @@ from ..._controller_state.tls.trust_changes import DesiredCas
 from ..._planner.plan import HostPlan, Plan
 from ..._planner.planned_changes import PlannedChange, merge_hosts
 from ..._planner.protection import list_fencing_changes, list_protection_changes
+from ..cluster import Cluster
 from ..end_watches import list_marker_changes
 from ..plan_users import list_user_changes
-from ..split_by_host import Cluster
 from .backup_changes import list_backup_changes, list_restic_installations
 from .installations import list_installations
 from .proxies import list_proxy_removals

@@ -14,7 +14,7 @@ from ..._desired.dropped_nameservers import NameserverChanges, with_dropped_name
 from ..._desired.host_addresses import nameserver_address
 from ..._desired.variables import MemberSpec
 from ..._planner.plan import CONVERGE
-from ..split_by_host import Cluster
+from ..cluster import Cluster
 from .changes import DNS_PLAN
 from .inventory import Variables
 from .view import read_report

@@ -16,7 +16,7 @@ from ..._controller_state.identification import identify_cluster
 from ..._controller_state.ownership import find_cluster_directory, snapshot_copy_directory, with_recorded_ids
 from ..._desired.spec_fields import cluster_values
 from ..._planner.plan import BACKUP, DESTROY, RESTORE
-from ..split_by_host import Cluster
+from ..cluster import Cluster
 
 
 def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) -> Cluster:

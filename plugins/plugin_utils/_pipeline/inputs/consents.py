@@ -20,8 +20,7 @@ from ..._desired.tls import next_change
 from ..._desired.validation.agreement import make_disagreement_error
 from ..._desired.variables import MemberSpec
 from ..._planner.plan import CONVERGE, DESTROY, RESTORE, SWITCHOVER
-from ..gather_clusters import raise_if_invalid
-from ..split_by_host import Cluster
+from ..cluster import Cluster, raise_if_invalid
 
 
 def refuse_disputed_consents(cluster: Cluster, consents: HostConsents) -> None:

@@ -10,7 +10,7 @@ from ....module_utils._core.model import dataclass_from_mapping
 from ..._desired.datacenters import datacenter_names
 from ..._desired.spec_fields import cluster_values
 from ..._planner.plan import PlanOptions
-from ..split_by_host import Cluster
+from ..cluster import Cluster
 
 
 def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool = False) -> PlanOptions:

@@ -7,8 +7,8 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
-    Cluster,
     build_host_plan,
     collect_members,
 )

@@ -37,10 +37,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.list
     PlannedCluster,
     list_changes,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
-    Cluster,
-    without_users_and_schedule,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import without_users_and_schedule
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.host_plans import only_host_plan

@@ -14,8 +14,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ContainerResolver, InternalObservations
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import injected_facts
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.containers import with_restarts_for_nameservers
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import host
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 

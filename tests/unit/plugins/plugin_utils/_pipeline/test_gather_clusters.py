@@ -24,14 +24,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.releases.etcd
     MINOR_VERSIONS,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import (
     gather_cluster,
     version_at_step,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
-    Cluster,
-    list_releases_to_install,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import list_releases_to_install
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.role_variables import (

@@ -19,10 +19,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.backups impo
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import environment
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import NONE, TLS, next_change
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import with_tls_mode_of_restore
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.protection import find_tls_losses
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused

@@ -19,9 +19,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import plan_cluster_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.settings import environment
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import SecuredPlan, plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, PlanOptions, RemovalTargets
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning as plans

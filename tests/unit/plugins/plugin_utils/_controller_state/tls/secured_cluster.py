@@ -40,7 +40,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.client_acces
     plan_client_access,
     record_requested_revocations,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import CONVERGE, AbsentHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import Refusals
 

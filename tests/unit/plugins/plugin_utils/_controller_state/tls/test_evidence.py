@@ -42,12 +42,12 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import certificate_files_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.inputs.backup_directory import (
     with_own_backup_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import with_own_ca_directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
     authority_with,

@@ -30,11 +30,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.evidence import is_certified
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
+from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.inputs.backup_directory import (
     with_own_backup_directory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.prepare_tls import with_own_ca_directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (

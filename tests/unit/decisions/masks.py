@@ -11,14 +11,14 @@ import re
 import typing as t
 from pathlib import Path
 
-from ansible import constants
 from cryptography import x509
+
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.compat import ansible_setting
 
 PROJECT = "<project>"
 
 _DATE = r"\d{4}-\d\d-\d\d(?:[ T]\d\d:\d\d(?::\d\d)?(?:\.\d+)?(?:Z| UTC)?)?"
-# Any Unix time from 2020 on. The revision bump of a restore has ten digits too, but is lower.
-_UNIX_TIME = r"\b(?:1[6-9]|2\d)\d{8}(?:\.\d+)?\b"
+_UNIX_TIME = r"\b[12]\d{9}(?:\.\d+)?\b"
 _TIME = re.compile(f"{_DATE}|{_UNIX_TIME}")
 # IDs of members and clusters, tokens, serial numbers and digests. An ID has no leading zeros.
 _HEXADECIMAL = re.compile(r"(?<![0-9A-Za-z])[0-9a-f]{12,}(?![0-9A-Za-z])")
@@ -31,7 +31,7 @@ class Masks:
     """The placeholders of one record. Equal IDs get the same number, in the order of their first appearance."""
 
     def __init__(self, project_directory: Path) -> None:
-        self._paths = {str(project_directory): PROJECT, str(constants.DEFAULT_LOCAL_TMP): "<temporary>"}
+        self._paths = {str(project_directory): PROJECT, str(ansible_setting("DEFAULT_LOCAL_TMP")): "<temporary>"}
         self._numbers: dict[str, int] = {}
 
     def apply(self, text: str) -> str:

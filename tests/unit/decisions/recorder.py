@@ -25,8 +25,8 @@ _LINE_CHARACTERS = 120
 _COLLECTION = "quorum.etcd."
 # The planning chooses only these options of an observation.
 _OBSERVATION_OPTIONS = ("users", "users_endpoints")
-# These options change with the hosts' code, or with each observation.
-_HIDDEN_OPTIONS = ("checksums", "host_tool", "parsed_config_files", "run")
+# These options change with the time, with each observation, or with the hosts' code and the known releases.
+_HIDDEN_OPTIONS = ("bump", "checksums", "host_tool", "parsed_config_files", "run")
 
 
 class Recorder:
@@ -75,6 +75,8 @@ class Recorder:
 
     def run_module(self, host: str, module: str, options: Values) -> Values:
         options = json.loads(json.dumps(options))
+        if "listening" in options:  # the filter ``intersect`` returns the order of a set
+            options["listening"].sort()
         self._add_event(host, self._format_call(host, module, options))
         return self._hosts.run_module(host, module, options, check_mode=self._check_mode)
 
@@ -121,7 +123,7 @@ class Recorder:
         shown = {
             option: value
             for option, value in self._without_installed_files(host, name, options).items()
-            if value is not None and value != defaults.get(option) and option not in _HIDDEN_OPTIONS
+            if not _is_default(value, defaults.get(option)) and option not in _HIDDEN_OPTIONS
         }
         previous, texts = self._last_options.get(name), self._format_values(shown, host)
         self._last_options[name] = texts
@@ -217,6 +219,11 @@ def _read_defaults(module: str) -> Values:
     path = ROOT / f"plugins/modules/{module}.py"
     options = read_docstring(str(path))["doc"]["options"] if path.exists() else {}
     return {name: option.get("default") for name, option in options.items()}
+
+
+def _is_default(value: t.Any, default: t.Any) -> bool:
+    # Before ansible-core 2.19, a template turns a number into a string.
+    return value is None or value == default or (default is not None and value == str(default))
 
 
 def _format_differences(previous: Values | None, texts: Values) -> str:

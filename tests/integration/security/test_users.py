@@ -351,7 +351,7 @@ def test_the_modules_warn_of_open_watches_only_if_read_access_is_reduced(
     assert not warns(user, name="web", roles=["all"]), "the remaining role may read the same keys"
     assert not warns(role, name="all", permissions={"read": ["*"]})
     assert warns(role, name="all", permissions={"read": ["/web/*"]})
-    assert warns(user, name="web", password="first"), "the login method changes"
+    assert warns(user, name="web", password="first", roles=["all"]), "the login method changes"
     assert warns(user, name="web", password="second")
     assert not warns(user, name="web", password="second", roles=["app"], append=True)
     assert warns(auth, users=[{**APP, "password": "another"}])

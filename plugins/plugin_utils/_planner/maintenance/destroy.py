@@ -96,7 +96,6 @@ def _describe_deletion(view: ClusterView, host: str) -> str:
 
 def _name_remaining_backups(view: ClusterView, deleted: OwnSnapshots) -> t.Iterator[Message]:
     """Name the backups that outlive the cluster, and that no schedule of this cluster expires any more."""
-    repositories = {}
     for desired in view.desired:
         host, observed = desired.host, view.observed[desired.host]
         directory, schedule = view.options.backup_dirs.get(host, ""), observed.schedule
@@ -108,8 +107,8 @@ def _name_remaining_backups(view: ClusterView, deleted: OwnSnapshots) -> t.Itera
         if schedule is not None and schedule.directory.rstrip("/") not in ("", directory.rstrip("/")):
             previous = escape_unprintable(schedule.directory)
             yield PlanWarning(f"the backups in {previous} on {host} remain, because etcd_backup_dir is {directory}")
-        repositories[repository_location(schedule.variables) if schedule else ""] = None
-    for location in filter(None, repositories):
+    schedules = filter(None, (observed.schedule for observed in view.observed.values()))
+    for location in sorted({repository_location(schedule.variables) for schedule in schedules} - {""}):
         yield PlanWarning(f"the backups in the restic repository {escape_unprintable(location)} remain")
 
 

@@ -31,7 +31,7 @@ def test_the_metrics_of_the_schedule_have_the_snapshot(
     file = tmp_path / "etcd_backup_etcd.prom"
     if not writable:
         Path(f"{file}.new").mkdir()
-    params = {"path": "/srv", "cluster": "a", "config_dir": str(tmp_path), "prove": True}
+    params = {"path": "/srv", "cluster": "a", "config_dir": str(tmp_path), "prove": True, "internal": {}}
     warnings: list[str] = []
     module: t.Any = types.SimpleNamespace(
         check_mode=False,
@@ -52,7 +52,7 @@ def test_a_snapshot_that_is_not_in_the_repository_is_copied_all_the_same(
     (tmp_path / "fetched").mkdir()
     monkeypatch.setattr(snapshot, "connected_binaries", lambda _params: Binaries("/nowhere"))
     monkeypatch.setattr(on_demand, "take_and_prune", lambda *_arguments, **_options: (taken, []))
-    params = {"path": str(tmp_path), "cluster": "a", "fetch": str(tmp_path / "fetched"), "prove": True}
+    params = {"path": str(tmp_path), "cluster": "a", "fetch": str(tmp_path / "fetched"), "prove": True, "internal": {}}
     restic = {"RESTIC_REPOSITORY_FILE": str(tmp_path / "none")}
     unset = dict.fromkeys(("keep", "moment", "cluster_id", "config_dir", "new_repository"))
     module: t.Any = types.SimpleNamespace(

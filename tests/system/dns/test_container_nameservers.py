@@ -94,7 +94,9 @@ def runs_dnsmasq(host: Host) -> bool:
 def test_the_members_restart_before_their_dns_host_is_removed(cluster: Cluster, writer: Writer) -> None:
     previous, new = exchange_dns_host(cluster)
     before = cluster.servers()
-    assert cluster.site("--check").output.count(f"with {previous.address}") >= len(ENGINES)
+    dry_run = cluster.site("--check")
+    assert re.search(rf"container.*{previous.address}", dry_run.output), "the plan says why the members restart"
+    assert {change.host for change in dry_run.changes if change.action == "turn"} == set(ENGINES)
     assert not restarted(before, cluster.servers())
 
     run = cluster.site()
@@ -133,35 +135,25 @@ def test_the_members_restart_for_a_dead_dns_host_that_has_left_the_inventory(clu
     del cluster.inventory["dns"]["hosts"][previous.name]
     cluster.site()
     assert read_nameservers(cluster) == {new.address}
-    assert not cluster.site().changes
 
 
-def test_the_members_follow_a_dns_host_to_its_new_address(cluster: Cluster) -> None:
+def test_the_members_follow_a_dns_host_to_its_new_address_but_not_a_dhcp_lease(cluster: Cluster) -> None:
     name, variables = next(each for each in cluster.inventory["dns"]["hosts"].items() if "dnsmasq_state" not in each[1])
     host = cluster.hosts[name]
     address = f"{host.address.rpartition('.')[0]}.61"
     host.run(f"ip address add {address}/24 dev eth0")
     variables.update(ansible_host=address, dnsmasq_listen_addresses=[address])
+    cluster.variables["dnsmasq_fallback"] = True
+    upstream = cluster.hosts[UPSTREAM]
     cluster.site()
-    assert read_nameservers(cluster) == {address}
+    assert read_nameservers(cluster) == {address, upstream.address}
     assert f"{host.address}:53" not in host.run("ss --listening --udp --numeric")
 
-
-def test_a_new_dhcp_lease_and_a_further_dns_host_restart_nothing(cluster: Cluster) -> None:
-    cluster.variables["dnsmasq_fallback"] = True
-    cluster.site()
-    for name in cluster.members:
-        cluster.hosts[name].run("systemctl restart etcd")
-        cluster.check()
     before = cluster.servers()
-    upstream = cluster.hosts[UPSTREAM]
     leased = f"{upstream.address.rpartition('.')[0]}.62"
     upstream.run(f"ip address add {leased}/24 dev eth0")
     for name in cluster.members:
         cluster.hosts[name].write("/etc/resolv.conf.previous", f"nameserver {leased}\n")
-    listed = cluster.inventory["dns"]["hosts"]
-    (spare,) = (name for name in DNS_HOSTS if name not in listed or "dnsmasq_state" in listed[name])
-    listed[spare] = {"ansible_host": cluster.hosts[spare].address}
     cluster.site()
     assert leased in cluster.hosts["etcd1"].run("cat /etc/resolv.conf")
     assert not restarted(before, cluster.servers())

@@ -43,8 +43,8 @@ def with_restarts_for_nameservers(
         (leaving if host in absent else staying).extend((address.own, address.connection))
         leaving += read_report(read_trusted_variables(hostvars, host)).retained_addresses
 
-    def update(specs: t.Iterable[MemberSpec]) -> list[MemberSpec]:
-        return [with_dropped_nameservers(spec, cluster.observed[spec.host], describe(spec.host)) for spec in specs]
+    def update(specs: t.Iterable[MemberSpec]) -> tuple[MemberSpec, ...]:
+        return tuple(with_dropped_nameservers(spec, cluster.observed[spec.host], describe(spec.host)) for spec in specs)
 
     def describe(host: str) -> NameserverChanges:
         resolver = read_report(read_trusted_variables(hostvars, host)).resolver
@@ -52,4 +52,4 @@ def with_restarts_for_nameservers(
             (*leaving, *(_LOOPBACK if host in absent else ())), tuple(staying), resolver, check_mode
         )
 
-    return cluster._replace(specs=tuple(update(cluster.specs)), later=tuple(map(update, cluster.later)))
+    return cluster._replace(specs=update(cluster.specs), later=tuple(map(update, cluster.later)))

@@ -99,14 +99,19 @@ def needs_nameserver_for_joins(view: ClusterView, desired: Desired, joins: t.Ite
     A DNS host that leaves gets no new records, and its denial of a name is final.
     """
     observed = view.observed[desired.host]
-    copy, value = observed.internal.container_resolver, desired.environment.get(DROPPED_NAMESERVERS)
-    if copy is None or value is None or value == observed.running.get(DROPPED_NAMESERVERS):
+    copy, dropped = observed.internal.container_resolver, _list_nameservers_to_drop(desired, observed)
+    if copy is None or not dropped:
         return False
     if not names_in_urls(url for step in joins for url in view.get_desired(step.host).peer_urls):
         return False
     silent = {nameserver.address for nameserver in observed.internal.nameservers if nameserver.problem}
     answering = [address for address in copy.nameservers if address not in silent]
-    return not answering or answering[0] in parse_dropped_nameservers(value)
+    return not answering or answering[0] in dropped
+
+
+def _list_nameservers_to_drop(desired: Desired, observed: ObservedHost) -> list[str]:
+    value = desired.environment.get(DROPPED_NAMESERVERS)
+    return parse_dropped_nameservers(value) if value and value != observed.running.get(DROPPED_NAMESERVERS) else []
 
 
 def _can_be_spared(view: ClusterView, forecast: Forecast, member_id: str) -> bool:
@@ -153,6 +158,9 @@ def _add_gated_restart(view: ClusterView, forecast: Forecast, desired: Desired, 
 
 def _refuse_restart(view: ClusterView, members: t.Sequence[Member], step: Step, reason: str) -> Problem:
     """Return the refusal of a restart that would lose the quorum, with a way around the downtime if there is any."""
+    dropped = _list_nameservers_to_drop(view.get_desired(step.host), view.observed[step.host])
+    if dropped:  # none of the cluster's variables explains this restart
+        reason += f". Until the restart, the member's container asks a removed nameserver ({', '.join(dropped)})"
     if tolerates_restart(members, step.member_id):
         return make_refusal("member-cannot-be-spared/others-down", step.host, reason=reason)
     absent = [entry for entry in read_roster(view).entries if entry.absence and entry.host not in view.targets.hosts]

@@ -41,9 +41,9 @@ def restarts(dns_hosts: t.Mapping[str, t.Any], asked: str = ASKED, operation: st
     observed = dataclasses.replace(host(1), internal=InternalObservations(container_resolver=copy))
     hostvars = {MEMBER.host: own, **dns_hosts}
     variables = {"hostvars": hostvars, "__site_dns": {"dns_hosts": list(dns_hosts), "operation": operation}}
-    cluster = Cluster("etcd", (MEMBER,), {MEMBER.host: observed}, (), (), later=([MEMBER],))
+    cluster = Cluster("etcd", (MEMBER,), {MEMBER.host: observed}, (), (), later=((MEMBER,),))
     planned = with_restarts_for_nameservers(cluster, variables, hostvars.__getitem__, check_mode=False)
-    assert planned.later == (list(planned.specs),), "a later step of an upgrade would restart the member again"
+    assert planned.later == (planned.specs,), "a later step of an upgrade would restart the member again"
     return bool(planned.specs[0].dropped_nameservers)
 
 

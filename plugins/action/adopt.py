@@ -14,9 +14,9 @@ from ..plugin_utils._adoption.inventory import build_cluster_groups, rename_host
 from ..plugin_utils._adoption.summary import format_summary
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.output import show
-from ..plugin_utils._pipeline.adopt.inventory_file import choose_path, is_host_list, shortest_path, write_inventory
-from ..plugin_utils._pipeline.adopt.servers import collect_servers
 from ..plugin_utils._planner.refusals import Refusals
+from ..plugin_utils._run.adopt.inventory_file import choose_path, is_host_list, shortest_path, write_inventory
+from ..plugin_utils._run.adopt.servers import collect_servers
 
 
 class ActionModule(Action):

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from ..modules.backup_schedule import argument_spec
 from ..plugin_utils._ansible.action import Action, Result
+from ..plugin_utils._backups.schedule_options import build_schedule, require_valid_options
 from ..plugin_utils._desired import backup
-from ..plugin_utils._pipeline.schedule_options import build_schedule, require_valid_options
 
 
 class ActionModule(Action):

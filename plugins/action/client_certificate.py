@@ -23,9 +23,9 @@ from ..modules.client_certificate import DOCUMENTATION
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import raw_variables
 from ..plugin_utils._controller_state.ownership import directory_of_play
-from ..plugin_utils._controller_state.tls import certificates
-from ..plugin_utils._controller_state.tls.advice import advise_after_issuing
-from ..plugin_utils._controller_state.tls.application import (
+from ..plugin_utils._tls import certificates
+from ..plugin_utils._tls.advice import advise_after_issuing
+from ..plugin_utils._tls.application import (
     ClientCertificate,
     default_names,
     is_revoked,
@@ -33,13 +33,9 @@ from ..plugin_utils._controller_state.tls.application import (
     needs_new_key,
     refuse_replaced_ca,
 )
-from ..plugin_utils._controller_state.tls.directory import CLIENTS, Directory, open_ca_directory
-from ..plugin_utils._controller_state.tls.known_directories import (
-    REVOKED_CERTIFICATES,
-    note_used_directory,
-    parse_revoked_certificates,
-)
-from ..plugin_utils._controller_state.tls.record import (
+from ..plugin_utils._tls.directory import CLIENTS, Directory, open_ca_directory
+from ..plugin_utils._tls.known_directories import REVOKED_CERTIFICATES, note_used_directory, parse_revoked_certificates
+from ..plugin_utils._tls.record import (
     IssuedCertificate,
     describe_certificate,
     read_application,
@@ -47,7 +43,7 @@ from ..plugin_utils._controller_state.tls.record import (
     record_certificate,
     record_removal,
 )
-from ..plugin_utils._pipeline.turn.reports import PLANS
+from ..plugin_utils._turn.reports import PLANS
 
 _FILE_OPTIONS = ("path", "owner", "group")
 _INTERNAL_RESULT_KEYS = ("texts", "public_keys")  # keys of the module's result that the user does not see

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.output import show
-from ..plugin_utils._pipeline.dns.changes import format_dns_changes, list_dns_changes
+from ..plugin_utils._dns.changes import format_dns_changes, list_dns_changes
 from ..plugin_utils._planner.planned_changes import encode_changes
 
 

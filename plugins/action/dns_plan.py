@@ -13,10 +13,10 @@ from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.compat import raw_variables
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter
-from ..plugin_utils._pipeline.dns.changes import DNS_PLAN, decode_changes, format_dns_changes
-from ..plugin_utils._pipeline.dns.markers import update_markers
-from ..plugin_utils._pipeline.dns.plan import CLEANUP, RECORDS, REVIEW, collect_previous_addresses, plan_dns
-from ..plugin_utils._pipeline.dns.view import read_view
+from ..plugin_utils._dns.changes import DNS_PLAN, decode_changes, format_dns_changes
+from ..plugin_utils._dns.markers import update_markers
+from ..plugin_utils._dns.plan import CLEANUP, RECORDS, REVIEW, collect_previous_addresses, plan_dns
+from ..plugin_utils._dns.view import read_view
 from ..plugin_utils._planner.plan import CONVERGE
 from ..plugin_utils._planner.planned_changes import PlannedChange, encode_changes
 from ..plugin_utils._planner.titles import name_hosts

@@ -18,18 +18,18 @@ from ..plugin_utils._ansible.hosts import PlayHost, play_hosts
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter, require_linear_strategy
 from ..plugin_utils._controller_state.identification import has_served
-from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
-from ..plugin_utils._pipeline.changes.planned_work import PlanRecord, continue_records
-from ..plugin_utils._pipeline.changes.proxy_unit import render_proxy_unit
-from ..plugin_utils._pipeline.gather_clusters import find_cluster_conflicts
-from ..plugin_utils._pipeline.plan_cluster import Run
-from ..plugin_utils._pipeline.plan_run import APPLY, evaluate_spec_again, fail_all_hosts, plan_run
+from ..plugin_utils._inputs.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._planner.member_options import with_advice_on_combining
 from ..plugin_utils._planner.plan import CONVERGE, RESTORE
+from ..plugin_utils._planner.planned_work import PlanRecord, continue_records
+from ..plugin_utils._proxies.proxy_unit import render_proxy_unit
 from ..plugin_utils._reports.findings.planned_remedies import PlannedMember, PlannedRemedies
 from ..plugin_utils._reports.protection import Protection, assess_clusters, encode_protection, format_protection
 from ..plugin_utils._reports.remaining_watches import assess_remaining_watches
 from ..plugin_utils._reports.status.collect import CaAccess
+from ..plugin_utils._run.plan_cluster import Run
+from ..plugin_utils._run.plan_run import APPLY, evaluate_spec_again, fail_all_hosts, plan_run
+from ..plugin_utils._tls.directory import Directory, open_ca_directory
 
 
 class ActionModule(Action):

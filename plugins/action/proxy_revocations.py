@@ -17,23 +17,17 @@ from ..module_utils._core.formats.certificate import list_revoked_serial_numbers
 from ..module_utils._core.formats.pem import parse_blocks
 from ..module_utils._core.settings.certificate_names import REVOCATION_LIST
 from ..plugin_utils._ansible.action import Action, Result
-from ..plugin_utils._controller_state.tls import certificates
-from ..plugin_utils._controller_state.tls.directory import CLIENTS, Directory, open_ca_directory
-from ..plugin_utils._controller_state.tls.known_directories import (
+from ..plugin_utils._tls import certificates
+from ..plugin_utils._tls.directory import CLIENTS, Directory, open_ca_directory
+from ..plugin_utils._tls.known_directories import (
     REVOKED_CERTIFICATES,
     TLS_DIR,
     list_used_directories,
     parse_revoked_certificates,
     read_inventory_settings,
 )
-from ..plugin_utils._controller_state.tls.proxies import (
-    Proxy,
-    forget_proxy,
-    list_proxy_revocations,
-    record_proxy,
-    serves_cluster,
-)
-from ..plugin_utils._controller_state.tls.revocation import format_serial_numbers
+from ..plugin_utils._tls.proxies import Proxy, forget_proxy, list_proxy_revocations, record_proxy, serves_cluster
+from ..plugin_utils._tls.revocation import format_serial_numbers
 
 _UNKNOWN_DIRECTORY_WARNING = (
     "The proxy gets NO FURTHER REVOCATIONS, because this run does not know the CA directory of its cluster. Set "

@@ -11,7 +11,7 @@ from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.hosts import play_hosts
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter, require_linear_strategy
-from ..plugin_utils._pipeline.reboot_hosts import RebootRequest, host_step_result, plan_host_reboots, read_selection
+from ..plugin_utils._run.reboot_hosts import RebootRequest, host_step_result, plan_host_reboots, read_selection
 
 
 class ActionModule(Action):

@@ -14,7 +14,7 @@ from ..plugin_utils._ansible.task_variables import TaskVariables, evaluate_spec_
 from ..plugin_utils._desired.parse import variables_of_fields
 from ..plugin_utils._desired.releases.etcd_releases import DEFAULT_VERSION
 from ..plugin_utils._desired.server_options import SERVER_FIELDS, instance_options, server_options
-from ..plugin_utils._pipeline.reboot_hosts import drain_options
+from ..plugin_utils._run.reboot_hosts import drain_options
 
 _UNADOPT_FIELDS = (*SERVER_FIELDS, "auth_user")
 

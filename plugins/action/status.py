@@ -13,12 +13,12 @@ from ..plugin_utils._ansible.action import Action, Result
 from ..plugin_utils._ansible.inventory_dir import inventory_sources, move_out_of_inventory
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import make_variables_getter
-from ..plugin_utils._controller_state.tls.directory import open_ca_directory
 from ..plugin_utils._planner.member_options import with_advice_on_combining
 from ..plugin_utils._reports.protection import describe_failure
 from ..plugin_utils._reports.status.collect import CaAccess, build_cluster_statuses
 from ..plugin_utils._reports.status.status import encode_status
 from ..plugin_utils._reports.status.table import format_status
+from ..plugin_utils._tls.directory import open_ca_directory
 
 
 class ActionModule(Action):

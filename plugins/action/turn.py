@@ -14,10 +14,10 @@ from ..plugin_utils._ansible.host_tool_builder import build_archive
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.results import allowed_keys
 from ..plugin_utils._ansible.transfer import TransferringAction
-from ..plugin_utils._controller_state.tls.directory import Directory, open_ca_directory
-from ..plugin_utils._pipeline.turn.module_calls import Call
-from ..plugin_utils._pipeline.turn.reports import with_earlier_reports
-from ..plugin_utils._pipeline.turn.run_step import TurnIo, TurnRequest, run_step
+from ..plugin_utils._tls.directory import Directory, open_ca_directory
+from ..plugin_utils._turn.module_calls import Call
+from ..plugin_utils._turn.reports import with_earlier_reports
+from ..plugin_utils._turn.run_step import TurnIo, TurnRequest, run_step
 
 # Ansible loads this file before it forks a worker for each host and turn, so all workers inherit the cached results.
 build_archive()

@@ -42,7 +42,7 @@ from ansible.plugins.lookup import LookupBase
 from ..module_utils._core.errors import QuorumError
 from ..plugin_utils._ansible.compat import LookupFailed, is_extra_variable, raw_variables
 from ..plugin_utils._ansible.dns_group import DEDICATED_GROUP, VARIABLE, choose_group
-from ..plugin_utils._pipeline.dns.selection import select_dns_hosts
+from ..plugin_utils._dns.selection import select_dns_hosts
 
 if t.TYPE_CHECKING:
     from ansible.parsing.dataloader import DataLoader

@@ -50,7 +50,7 @@ from ansible.plugins.lookup import LookupBase
 from ..module_utils._core.errors import QuorumError
 from ..module_utils._core.model import encode
 from ..plugin_utils._ansible.compat import LookupFailed, mark_unsafe
-from ..plugin_utils._pipeline.dns.inventory import describe_usage
+from ..plugin_utils._dns.inventory import describe_usage
 
 if t.TYPE_CHECKING:
     from ansible.template import Templar

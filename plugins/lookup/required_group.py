@@ -41,7 +41,7 @@ import typing as t
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils._ansible.compat import flatten_terms
-from ..plugin_utils._pipeline.required_group import require_hosts
+from ..plugin_utils._inputs.required_group import require_hosts
 
 
 class LookupModule(LookupBase):

@@ -55,8 +55,8 @@ from ansible.errors import AnsibleUndefinedVariable
 from ansible.plugins.lookup import LookupBase
 
 from ..plugin_utils._ansible.compat import LookupFailed, command_line_option
-from ..plugin_utils._pipeline.required_group import require_hosts
-from ..plugin_utils._pipeline.site_hosts import DISCOVERY_GROUP, MEMBERS_GROUP, Site
+from ..plugin_utils._inputs.required_group import require_hosts
+from ..plugin_utils._inputs.site_hosts import DISCOVERY_GROUP, MEMBERS_GROUP, Site
 from ..plugin_utils._reports.summary.dns import has_final_summary
 from .dns_hosts import LookupModule as DnsHostsLookup
 

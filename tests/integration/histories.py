@@ -57,12 +57,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import parse_member_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
-    collect_members,
-    list_other_voters_client_urls,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, generate_step_calls
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,
@@ -71,6 +66,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     Step,
     plan,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import (
+    collect_members,
+    list_other_voters_client_urls,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls import Timing, generate_step_calls
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, write_runner
 
 WRITER = Path(__file__).resolve().parents[1] / "lab" / "writer.py"

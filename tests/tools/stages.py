@@ -54,7 +54,7 @@ _UNIT_TESTS_WITHOUT_ANSIBLE = (
     ),
     "tests/unit/life_cycle",
     "tests/unit/mistakes",
-    "tests/unit/plugins/plugin_utils/_controller_state/tls",
+    "tests/unit/plugins/plugin_utils/_tls",
     "tests/unit/plugins/plugin_utils/_desired",
     "tests/unit/plugins/plugin_utils/_planner",
     "tests/unit/documentation/test_docs.py",

@@ -15,10 +15,10 @@ from ...module_utils._core.duration import parse_duration
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.model import ObservedHost
 from .._ansible.hosts import PlayHost
+from .._backups.schedule_tasks import find_default_obstacle, takes_backups
 from .._desired.backup import timer_options, wants_default_schedule
 from .._desired.parse import is_off
 from .._desired.variables import MemberSpec
-from .._pipeline.schedule_tasks import find_default_obstacle, takes_backups
 from .._planner.finding_kinds import list_performance_codes, sort_by_urgency
 from .findings import backup_space
 from .findings.diagnosis import NotChecked

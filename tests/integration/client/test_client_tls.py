@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import (
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, build_connect_function
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, versions_since

@@ -33,8 +33,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Un
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import RunCommand
 from ansible_collections.quorum.etcd.plugins.modules import backup_schedule
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.schedule_options import build_schedule
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files as files_of
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.schedule_options import build_schedule
 from ansible_collections.quorum.etcd.tests.integration.archiving import Archiver, Moments, archivers, content, restored
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, debian_program, eventually, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, NEWEST_VERSION, versions_since

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.transport impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedProcess
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.gateway_wait import check_after_reconnect
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.install_files import FilesRequest, install_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, versions_since
 from ansible_collections.quorum.etcd.tests.unit.support.key_replacement import certify, install_until, run_command

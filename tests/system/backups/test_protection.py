@@ -16,8 +16,8 @@ from pathlib import Path
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.finding_kinds import list_performance_codes
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, MakeCluster, Run, eventually
 
 pytestmark = pytest.mark.soak

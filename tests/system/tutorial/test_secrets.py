@@ -22,7 +22,7 @@ import pytest
 import yaml
 from ansible.parsing.vault import AnsibleVaultError, VaultLib, VaultSecret
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.tests.system.backups import s3_server
 from ansible_collections.quorum.etcd.tests.system.harness import (
     VERSION,

@@ -40,6 +40,7 @@ _SAFETY_CODE = (
     "plugins/module_utils/_rollout",
     "plugins/plugin_utils/_controller_state",
     "plugins/plugin_utils/_planner",
+    "plugins/plugin_utils/_tls",
 )
 _REQUIRED_PERCENT = 90
 # Ansible's connection plugins write to this directory even if ANSIBLE_HOME names another directory.

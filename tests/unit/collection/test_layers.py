@@ -19,6 +19,9 @@ import yaml
 PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 PREFIX = "ansible_collections.quorum.etcd.plugins."
 
+SUBJECTS = tuple(
+    f"plugin_utils/{name}" for name in ("_backups", "_tls", "_users", "_proxies", "_ports", "_dns", "_turn")
+)
 PACKAGES = (
     "module_utils/_core",
     "module_utils/_machine",
@@ -40,7 +43,9 @@ PACKAGES = (
     "plugin_utils/_ansible",
     "plugin_utils/_observation",
     "plugin_utils/_controller_state",
-    "plugin_utils/_pipeline",
+    "plugin_utils/_inputs",
+    *SUBJECTS,
+    "plugin_utils/_run",
     "plugin_utils/_reports",
 )
 LAYERS = (*PACKAGES, "modules", "action", "filter", "lookup", "inventory", "callback")
@@ -51,6 +56,7 @@ PLANNER_LAYERS = (
     *("step_options", "plan", "refusals", "view", "messages", "broken_links", "clients"),
     *("restore_state", "left_behind_members", "pending_restore"),
     *("planned_changes", "differences", "step_changes", "protection", "users", "titles", "text"),
+    *("planned_work", "plan_data"),
     *("upgrades", "draft", "hosts", "checks", "changes", "startup", "snapshots", "datacenters", "maintenance"),
     *("finish", "planner", "upgrade_steps"),
 )
@@ -64,7 +70,7 @@ PURE_PATHS = (
     "plugin_utils/_desired/",
     "plugin_utils/_planner/",
     "plugin_utils/_adoption/",
-    "plugin_utils/_pipeline/turn/module_calls.py",
+    "plugin_utils/_turn/module_calls.py",
     "filter/",
 )
 PURE = {

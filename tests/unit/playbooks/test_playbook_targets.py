@@ -17,7 +17,7 @@ from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.lookup import dns_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.selected_group import selection_error
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.markers import update_markers
+from ansible_collections.quorum.etcd.plugins.plugin_utils._dns.markers import update_markers
 from ansible_collections.quorum.etcd.tests.unit.support.compat import load_templates
 
 PLAYBOOKS = Path(__file__).parents[3] / "playbooks"

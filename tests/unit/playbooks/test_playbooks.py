@@ -19,8 +19,8 @@ from ansible.vars.manager import VariableManager
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.plan import RESOLVERS, DnsPlan, plan_dns
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.view import read_view
+from ansible_collections.quorum.etcd.plugins.plugin_utils._dns.plan import RESOLVERS, DnsPlan, plan_dns
+from ansible_collections.quorum.etcd.plugins.plugin_utils._dns.view import read_view
 from ansible_collections.quorum.etcd.tests.unit.support.compat import load_templates
 
 ROOT = Path(__file__).parents[3]

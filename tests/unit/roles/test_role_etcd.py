@@ -24,11 +24,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit as unit_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import APPLY, INSTALL_CLIENT, READ_USERS
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.proxy_variables import derive_proxy_variables
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import _TASKS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._proxies.proxy_variables import derive_proxy_variables
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import APPLY, INSTALL_CLIENT, READ_USERS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import _TASKS
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import observe, world
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 from ansible_collections.quorum.etcd.tests.unit.support import roles
@@ -541,8 +541,8 @@ def test_each_file_that_a_plan_names_exists() -> None:
 def test_a_plan_has_exactly_the_fields_that_the_role_and_its_turns_read() -> None:
     files = [path for folder in ("roles", "playbooks") for path in (ROLE.parents[1] / folder).rglob("*.yml")]
     read_by_role = set(re.findall(r"\b__etcd_plan\.(\w+)", "\n".join(path.read_text() for path in files)))
-    turn = (ROLE.parents[1] / "plugins/plugin_utils/_pipeline/turn").glob("*.py")
-    others = ("action/users.py", "plugin_utils/_pipeline/dns/view.py")
+    turn = (ROLE.parents[1] / "plugins/plugin_utils/_turn").glob("*.py")
+    others = ("action/users.py", "plugin_utils/_dns/view.py")
     actions = [*turn, *(ROLE.parents[1] / "plugins" / name for name in others)]
     read_by_actions = set(re.findall(r'\bplan(?:\.|\[")(\w+)', "\n".join(path.read_text() for path in actions)))
     fields = {field.name for field in dataclasses.fields(HostPlan)}

@@ -17,9 +17,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens impo
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.server_options import server_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.peer_proof import with_tests_for_check_mode
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ports.peer_proof import with_tests_for_check_mode
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     act,

@@ -56,14 +56,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.text import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import note_change, past_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._adoption.inventory import ClusterGroup, render_inventory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files
+from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import (
     with_etcdctl_environment,
     write_operator_files,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import render_schedule_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 # Characters that are special to one of the readers, and some letters that are not.

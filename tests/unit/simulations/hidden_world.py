@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repos
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import note_path
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import QuorumError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, ObservedHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import (
     claim,
     find_cluster_directory,
@@ -35,7 +36,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import cluster_identity
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.reboots import Group, Place, plan_reboots
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, DESTROY, RESTORE, USAGE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions

@@ -57,11 +57,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import (
-    Result,
-    Timing,
-    generate_step_calls,
-)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.changes.membership_checks import max_learners
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
@@ -74,6 +69,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     find_restart_changes,
     plan,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls import Result, Timing, generate_step_calls
 
 Environment = t.Dict[str, str]
 RELEASES = ("3.5.18", "3.5.19", "3.5.35", "3.6.14", "3.6.16", "3.7.3")

@@ -45,10 +45,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.chec
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.left_behind_addresses import (
     choose_addresses,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import with_standby_roles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.restore_setting import LATEST, SURVIVORS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec, cluster_identity
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.roster import IS_UNREACHABLE
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     CONVERGE,

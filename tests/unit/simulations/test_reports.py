@@ -16,13 +16,13 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.planned_work import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import with_name
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_work import (
     HEALTHY,
     NOT_HEALTHY,
     STOPPED,
     UNKNOWN,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import format_summary
 from ansible_collections.quorum.etcd.tests.unit.simulations.reported_run import ReportedRun

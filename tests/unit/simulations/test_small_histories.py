@@ -18,7 +18,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import fencing_rules
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import restore_source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups import restore_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner import planner, restore_state
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RemovalTargets
 from ansible_collections.quorum.etcd.tests.unit.simulations import small_runs, small_world

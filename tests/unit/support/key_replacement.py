@@ -15,7 +15,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.install_files import FilesRequest, install_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 
 _CHANGING_CALLS = ("mkdir", "link", "symlink", "replace", "chmod", "unlink", "rmdir")
 _KILLED = 9

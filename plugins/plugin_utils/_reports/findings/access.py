@@ -13,11 +13,11 @@ from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
 from ....module_utils._core.settings.exposure import list_open_client_urls, list_open_peer_urls
 from ....module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
-from ..._controller_state.tls.inspection import has_managed_certificates
-from ..._controller_state.tls.revocation import list_enforced_revocations, list_hosts_revocations, runs_proxy_with_tls
 from ..._desired.tls_settings import list_ineffective_settings
 from ..._planner.clients.open_watches import find_missed_marker, has_old_watches
 from ..._planner.finding_kinds import finding
+from ..._tls.inspection import has_managed_certificates
+from ..._tls.revocation import list_enforced_revocations, list_hosts_revocations, runs_proxy_with_tls
 from .diagnosis import NotChecked, Results
 
 OPEN_WATCHES = "watches-open"

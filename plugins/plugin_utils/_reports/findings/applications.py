@@ -13,12 +13,12 @@ import typing as t
 from ....module_utils._core.duration import time_text
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable, format_table
-from ..._controller_state.tls import certificates
-from ..._controller_state.tls.directory import CLIENTS
-from ..._controller_state.tls.inspection import CaState, has_managed_certificates, read_trusted_cas
-from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD
-from ..._controller_state.tls.revocation import list_enforced_revocations, runs_proxy_with_tls
 from ..._planner.finding_kinds import finding
+from ..._tls import certificates
+from ..._tls.directory import CLIENTS
+from ..._tls.inspection import CaState, has_managed_certificates, read_trusted_cas
+from ..._tls.own import EXPIRY_WARNING_PERIOD
+from ..._tls.revocation import list_enforced_revocations, runs_proxy_with_tls
 from .diagnosis import NotChecked, Results
 
 

@@ -25,7 +25,7 @@ from ....module_utils._core.duration import duration_text
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.lineage import is_in_future
 from ....module_utils._core.model import ObservedBackup, ObservedHost
-from ..._pipeline.cluster_history import OwnBackups
+from ..._inputs.cluster_history import OwnBackups
 from ..._planner.finding_kinds import finding
 from .backup_space import ScheduledHost, diagnose_forecasts, forecast_schedules
 from .diagnosis import NotChecked, Results

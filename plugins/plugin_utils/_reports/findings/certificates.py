@@ -12,11 +12,11 @@ import typing as t
 from ....module_utils._core.duration import time_text
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost
-from ..._controller_state.tls import certificates
-from ..._controller_state.tls.directory import KINDS
-from ..._controller_state.tls.inspection import CaState, read_trusted_cas
-from ..._controller_state.tls.own import EXPIRY_WARNING_PERIOD, expiry_by_path
 from ..._planner.finding_kinds import finding
+from ..._tls import certificates
+from ..._tls.directory import KINDS
+from ..._tls.inspection import CaState, read_trusted_cas
+from ..._tls.own import EXPIRY_WARNING_PERIOD, expiry_by_path
 from .diagnosis import NotChecked, Results
 
 

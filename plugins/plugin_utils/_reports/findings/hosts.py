@@ -17,10 +17,10 @@ from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.settings.server_settings import ServerSettings
 from ....module_utils._core.settings.unit import parse_managed_unit
 from ....module_utils._core.storage import Storage
-from ..._controller_state.tls.source_addresses import rejected_source_addresses
 from ..._planner.checks.storage_findings import diagnose_storage, locate_named_files
 from ..._planner.finding_kinds import finding
 from ..._planner.hosts.majority import are_needed_for_quorum
+from ..._tls.source_addresses import rejected_source_addresses
 
 
 def diagnose_hosts(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:

@@ -12,15 +12,15 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable
-from ..._controller_state.tls.directory import CLIENTS, PEERS
-from ..._controller_state.tls.inspection import CaState, read_trusted_cas
-from ..._controller_state.tls.revocation import (
+from ..._planner.finding_kinds import finding
+from ..._tls.directory import CLIENTS, PEERS
+from ..._tls.inspection import CaState, read_trusted_cas
+from ..._tls.revocation import (
     ignores_list_for_grpc,
     list_hosts_revocations,
     name_shared_cas,
     read_revocations_of_own_proxy,
 )
-from ..._planner.finding_kinds import finding
 
 
 def diagnose_unchecked_ports(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:

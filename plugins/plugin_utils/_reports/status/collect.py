@@ -15,15 +15,10 @@ from ..._ansible.hosts import PlayHost, VariablesOf, play_hosts
 from ..._ansible.inventory_addresses import find_hosts_by_address
 from ..._controller_state.identification import identify_cluster
 from ..._controller_state.ownership_evidence import NamedCluster
-from ..._controller_state.tls.directory import Directory
-from ..._controller_state.tls.inspection import (
-    CaState,
-    has_managed_certificates,
-    inspect_cas,
-    with_requested_revocations,
-)
 from ..._desired.variables import MemberLocation, MemberSpec
-from ..._pipeline.site_hosts import DISCOVERY_GROUP
+from ..._inputs.site_hosts import DISCOVERY_GROUP
+from ..._tls.directory import Directory
+from ..._tls.inspection import CaState, has_managed_certificates, inspect_cas, with_requested_revocations
 from ..play_roster import read_roster_variables
 from .machines import collect_machines
 from .status import ClusterStatus, ControllerFacts, cluster_status

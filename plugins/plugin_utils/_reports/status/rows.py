@@ -21,11 +21,11 @@ from ....module_utils._core.model import (
 from ....module_utils._core.settings.environment import STANDS_BY
 from ....module_utils._core.text import format_extra_vars_option
 from ....module_utils._machine.systemd.jobs import describe_awaited_units
-from ..._controller_state.tls.own import first_expiry
 from ..._desired.variables import observed_cluster_id
 from ..._planner.hosts.data_directory import describe_missing_mounts
 from ..._planner.hosts.other_servers import runs_outside_service
 from ..._planner.hosts.roster import Relation, Roster, RosterEntry
+from ..._tls.own import first_expiry
 from ..drained import describe_drain
 
 _WAL_SEGMENT_BYTES = 64 * 2**20  # the space that etcd needs for a new WAL file

@@ -18,9 +18,8 @@ from ....module_utils._core.finding import ObservedPerformance
 from ....module_utils._core.identity import Identity, known_ids
 from ....module_utils._core.model import Member, ObservedHost, Space, decode, encode
 from ....module_utils._data_directory.catching_up import is_term_of_healthy_member, rejection_text
-from ..._controller_state.tls.inspection import CaState
 from ..._desired.variables import cluster_id_history, observed_cluster_id
-from ..._pipeline.cluster_history import (
+from ..._inputs.cluster_history import (
     OwnBackups,
     build_history,
     build_wanted_cluster,
@@ -34,6 +33,7 @@ from ..._planner.hosts.roster import InventoryHost, Roster, RosterEntry, build_r
 from ..._planner.hosts.split import label_clusters
 from ..._planner.left_behind_members import describe_problems
 from ..._planner.snapshots.v2_keys import describe_omitted_v2_keys
+from ..._tls.inspection import CaState
 from ..findings.access import diagnose_access, diagnose_proxy_revocations
 from ..findings.applications import ApplicationStatus, diagnose_applications, list_applications
 from ..findings.backup_login import diagnose_backup_logins

@@ -14,11 +14,11 @@ from ....module_utils._deployment.host_tool.launcher import drain_command_name
 from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import OBSERVED, KnownHost, rescued_failure_digest
 from ..._ansible.output import playbook_command
-from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
-from ..._pipeline.site_hosts import DISCOVERY_GROUP
-from ..._pipeline.turn.reports import PLANS, has_found_replacement, read_reports
+from ..._inputs.site_hosts import DISCOVERY_GROUP
 from ..._planner.hosts.roster import Roster
 from ..._planner.plan import CONVERGE, FAILOVER, RESTORE
+from ..._planner.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
+from ..._turn.reports import PLANS, has_found_replacement, read_reports
 from ..drained import describe_drain
 from ..play_roster import list_names
 from .failures import find_failed_result, read_failure

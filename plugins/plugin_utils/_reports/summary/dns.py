@@ -13,10 +13,10 @@ from ....module_utils._core.model import decode, encode
 from ..._ansible.compat import raw_variables
 from ..._ansible.hosts import OBSERVED, KnownHost
 from ..._ansible.output import playbook_command
-from ..._pipeline.changes.planned_work import PREPARATION, Work
-from ..._pipeline.dns.changes import DNS_PLAN, decode_changes
-from ..._pipeline.dns.view import has_turns, read_report
+from ..._dns.changes import DNS_PLAN, decode_changes
+from ..._dns.view import has_turns, read_report
 from ..._planner.plan import CONVERGE, FAILOVER, Step
+from ..._planner.planned_work import PREPARATION, Work
 from ..._planner.step_options import VerifyOptions
 from ..._planner.titles import name_hosts, step_phrase
 from .collect import Variables, collect_summaries, list_failures, read_play_hosts

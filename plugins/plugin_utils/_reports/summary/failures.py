@@ -14,7 +14,8 @@ import typing as t
 
 from ....module_utils._core.errors import OUTAGE_REMEDY
 from ..._ansible.hosts import OBSERVED
-from ..._pipeline.changes.planned_work import (
+from ..._dns.changes import DNS_PLAN
+from ..._planner.planned_work import (
     END,
     FIREWALL,
     HEALTHY,
@@ -28,8 +29,7 @@ from ..._pipeline.changes.planned_work import (
     UNKNOWN,
     USERS,
 )
-from ..._pipeline.dns.changes import DNS_PLAN
-from ..._pipeline.turn.reports import RELEASE_RESULT, TURN_RESULT
+from ..._turn.reports import RELEASE_RESULT, TURN_RESULT
 from .judge import Failure
 
 Result = t.Mapping[str, t.Any]

@@ -10,7 +10,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._cluster.quorum import quorum
-from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, Work
+from ..._planner.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, Work
 
 MEMBER_STATES = (HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN)
 # The states of hosts that have data, but no member.

@@ -11,9 +11,9 @@ import typing as t
 from ....module_utils._core.model import ObservedHost, decode
 from ....module_utils._core.settings.data_directories import is_staging_path
 from ..._ansible.hosts import OBSERVED, KnownHost, PlayHost, describe_failed_observation
-from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN
 from ..._planner.hosts.other_servers import list_other_etcd_listeners, runs_outside_service
 from ..._planner.hosts.roster import IS_EXCLUDED, InventoryHost, Relation, Roster, RosterEntry
+from ..._planner.planned_work import HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN
 from ..play_roster import read_roster_variables
 from ..status.rows import runs_without_data
 from .judge import IN_OTHER_CLUSTER, REMOVED_EARLIER, ClusterState

@@ -12,12 +12,12 @@ import re
 import textwrap
 import typing as t
 
-from ..._pipeline.changes.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
-from ..._pipeline.turn.reports import LEFT_OUT_PREFIX
 from ..._planner.member_options import advise_on_combining
 from ..._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE
+from ..._planner.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
 from ..._planner.snapshots.restore import CLIENT_ADVICE
 from ..._planner.titles import join_phrases, name_hosts
+from ..._turn.reports import LEFT_OUT_PREFIX
 from .judge import IN_OTHER_CLUSTER, MEMBER_STATES, REMOVED_EARLIER, ClusterState, Failure, Progress
 
 _COLUMNS = 120

@@ -19,8 +19,8 @@ from cryptography import x509
 
 from ansible_collections.quorum.etcd.plugins.action.client_certificate import ActionModule
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 
 NOW = dt.datetime.now(dt.timezone.utc)

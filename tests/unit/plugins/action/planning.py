@@ -27,10 +27,10 @@ from ansible_collections.quorum.etcd.plugins.action import plan as action
 from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import ObservedAccounts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import play_hosts
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import gather_clusters
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import Run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs import gather_clusters
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import Run
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import UNIT, World, make_desired, run
 
 HOSTS = ["etcd1", "etcd2", "etcd3"]

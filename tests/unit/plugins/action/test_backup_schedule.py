@@ -7,7 +7,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.modules.backup_schedule import argument_spec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.schedule_options import validate_options
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.schedule_options import validate_options
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 DEFAULTS = {name: option.get("default") for name, option in argument_spec().items()}

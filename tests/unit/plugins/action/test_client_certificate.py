@@ -21,9 +21,9 @@ from cryptography.x509.oid import ExtendedKeyUsageOID
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state import ownership
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.application import validate_names
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.application import validate_names
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.application import (
     NOW,
     Application,

@@ -12,11 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.record import (
-    read_record,
-    record_revocations,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.record import read_record, record_revocations
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.application import Application, application
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 

@@ -27,16 +27,16 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_consents
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import play_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.field_marks import Consent
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.spec_fields import cluster_values, fields_with
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import ClusterPlan, plan_cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.reboot_hosts import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import ClusterPlan, plan_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.reboot_hosts import (
     RebootRequest,
     plan_host_reboots,
     read_selection,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     Factless,

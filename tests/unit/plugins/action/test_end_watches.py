@@ -19,9 +19,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import 
     ObservedUser,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remaining_watches import assess_remaining_watches
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     observe,

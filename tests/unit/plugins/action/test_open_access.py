@@ -15,10 +15,10 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import ObservedAccounts, ObservedUser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.firewall_rules import FirewallRule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFirewall, ObservedHost
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.open_access import refuse_open_access
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._users.open_access import refuse_open_access
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     gather,

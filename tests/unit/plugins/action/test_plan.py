@@ -36,18 +36,22 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.modules.member import argument_spec as member_spec
 from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import known_hosts
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups import restore_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import client_tls_options, desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import plan_cluster, plan_run, restore_source
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import prepare_tls as _secured_plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.cluster import Cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.gather_clusters import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.gather_clusters import (
     gather_cluster,
     warn_of_skipped_clusters,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import decode_host_plan, encode_host_plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import decode_host_plan, encode_host_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, refusal_headline
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import RestoreOptions
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run import plan_cluster, plan_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import (
     Members,
     build_host_plan,
     collect_members,
@@ -61,11 +65,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_hos
     without_turns,
     without_users_and_schedule,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, refusal_headline
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import RestoreOptions
-from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import prepare_tls as _secured_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     Factless,

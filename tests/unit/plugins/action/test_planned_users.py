@@ -21,13 +21,13 @@ from ansible_collections.quorum.etcd.plugins.action import users as users_action
 from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import ObservedAccounts, ObservedUser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_cluster import Run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_users import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import Run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._users.plan_users import (
     list_user_changes,
     note_restored_password,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Source
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import observing
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,

@@ -19,15 +19,12 @@ from cryptography import x509
 
 from ansible_collections.quorum.etcd.plugins.action.proxy_revocations import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Problem, Refused
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates, known_directories
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.inspection import CaState
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.proxies import read_proxies
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.record import (
-    read_revocations,
-    record_revocations,
-)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.revocations import diagnose_own_proxies
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates, known_directories
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.inspection import CaState
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.proxies import read_proxies
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.record import read_revocations, record_revocations
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.application import (
     NOW,
     Application,
@@ -36,7 +33,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.application impor
     application,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.foreign_certificates import (
     authority_with,
     rsa_key,
 )

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles, dataclass_from_mapping
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import reboot_hosts
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run import reboot_hosts
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.machines import UNMANAGED, WRITTEN, HostVars, observed
 
 HERE, ELSEWHERE = "own boot", "another boot"

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.inputs.backup_directory import note_remaining_copies
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.backup_directory import note_remaining_copies
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,

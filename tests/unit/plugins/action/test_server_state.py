@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.reboots import Reboot
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import CHECKOUT, in_checkout, played
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.role_variables import HostVars, act, role
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.role_variables import HostVars, act, role
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 
 STATES = ("stopped", "away", "back", "unadopted")

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     variables,
     world,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.role_variables import act
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.role_variables import act
 
 
 def plan(

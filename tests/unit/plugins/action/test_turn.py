@@ -29,15 +29,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
     record_ids,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import make_key
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
-    CLIENTS,
-    PEERS,
-    Directory,
-    Update,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.run_step import step_timing
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Source, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     BackupOptions,
@@ -46,6 +37,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     RestoreOptions,
     SnapshotOnHost,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates import make_key
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import CLIENTS, PEERS, Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls import Timing
+from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.run_step import step_timing
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.turns import SNAPSHOT, Turn, variables
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, steps_of
 

@@ -11,8 +11,8 @@ import typing as t
 
 from ansible_collections.quorum.etcd.plugins.action.turn import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import encode
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_data import encode_host_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_step
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 
 

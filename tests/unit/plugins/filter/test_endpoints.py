@@ -14,9 +14,9 @@ from ansible.template import Templar
 
 from ansible_collections.quorum.etcd.plugins.filter.endpoints import endpoints
 from ansible_collections.quorum.etcd.plugins.filter.scrape_targets import scrape_targets
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.endpoints import list_endpoints
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning as plans
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World
 from ansible_collections.quorum.etcd.tests.unit.support.compat import OMIT, trust_as_template

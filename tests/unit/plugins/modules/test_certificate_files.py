@@ -14,7 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import generate_ca, to_pem
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates import generate_ca, to_pem
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.certific
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.modules import certificate_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried

@@ -21,10 +21,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.server_
     ServerSettings,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.peer_connection import peer_connection
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import _allows_anonymous_clients
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import accepts_any_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.checks.peer_tls import _trusts_peers
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 
 CA = certificates.generate_ca("company", dt.datetime(2026, 1, 2, tzinfo=dt.timezone.utc))
 CERTIFICATE, KEY = certificates.serialize_ca(CA)

@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.content_changes i
     ContentChange,
     describe_changes,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.dns.changes import list_dns_changes
+from ansible_collections.quorum.etcd.plugins.plugin_utils._dns.changes import list_dns_changes
 
 CONFIG = "srv-host=_etcd-server._tcp.example.com,a.example.com,2380\n"
 HOSTS = "127.0.0.1 localhost\n192.0.2.1 a.example.com\n"

@@ -25,12 +25,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.inventory_dir
     move_out_of_inventory,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import is_original
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
-    KINDS,
-    Directory,
-    Update,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import KINDS, Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import write_operator_files
 from ansible_collections.quorum.etcd.tests.unit.support.roles import value_of
 
 NOW = dt.datetime.now(dt.timezone.utc)

@@ -17,12 +17,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
-    CLIENTS,
-    Directory,
-    Update,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.operator import write_operator_files
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import CLIENTS, Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import write_operator_files
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 NOW = dt.datetime.now(dt.timezone.utc)

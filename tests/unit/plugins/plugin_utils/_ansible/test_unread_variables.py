@@ -25,11 +25,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import unread
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.compat import load_trusted_file, raw_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.unread_variables import find_unread_entries
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import plan_cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run import plan_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline.described_snapshot import write_snapshot
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._backups.described_snapshot import write_snapshot
 
 HOSTS = ["etcd1", "etcd2"]
 GROUPS = {"all": [*HOSTS, "web1"], "etcd": HOSTS, "etcd_others": ["web1"], "production": ["etcd1"], "web": ["web1"]}

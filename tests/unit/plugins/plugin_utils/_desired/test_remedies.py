@@ -40,20 +40,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import require_linear_strategy
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.cipher_suites import (
-    list_cipher_suite_faults,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.client_names import (
-    list_client_name_faults,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import (
-    KINDS,
-    Directory,
-    Update,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.own import check_user_certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.secure import with_connections
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.restore_source import find_source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.schedule_tasks import check_schedules
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired import errors as _errors
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import (
     check_failover,
@@ -73,29 +61,27 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.va
     check_upgrade_steps,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline import reboot_hosts
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.schedule_tasks import check_schedules
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions, Step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import BackupOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remedies.alerts import parse_alerts, parse_timestamp
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run import reboot_hosts
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.cipher_suites import list_cipher_suite_faults
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.client_names import list_client_name_faults
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import KINDS, Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.own import check_user_certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.secure import with_connections
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import machines, turns
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning as plans
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls import (
-    own_certificates as own,
-)
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import blank_host
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.foreign_certificates import (
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._backups import hosts_with_backups as backups
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls import own_certificates as own
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builders import blank_host
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.foreign_certificates import (
     CA,
     IDENTIFIER,
     authority_of_openssl,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
-    NOW,
-    YEAR,
-    Cluster,
-)
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._pipeline import hosts_with_backups as backups
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.secured_cluster import NOW, YEAR, Cluster
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
 from ansible_collections.quorum.etcd.tests.unit.support.desired import BY_DNS, DISCOVERY, simultaneous, spec
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, terms_of

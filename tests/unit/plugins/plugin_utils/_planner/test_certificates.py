@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import make_host_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn, with_certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import make_host_step
 
 HOSTS = ("etcd1", "etcd2", "etcd3")
 REASONS = dict.fromkeys(HOSTS, "server.crt expires")

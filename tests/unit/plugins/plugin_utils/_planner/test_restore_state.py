@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import FenceRecord, ObservedBackup
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import judge_answers
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.restore_state import RestoreState, judge_restores
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status

@@ -28,11 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.sched
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.verification import Cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.owner_files import UnsafePathError
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.certificates import (
-    generate_ca,
-    not_after,
-    to_pem,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates import generate_ca, not_after, to_pem
 from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import FakePrograms, write
 
 

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.certific
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.tls.install_files import FilesRequest, install_files
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.tests.unit.support.key_replacement import (
     certify,
     install_until,

@@ -20,9 +20,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.environment import STANDS_BY
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.datacenters import with_standby_roles
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.restore_setting import SURVIVORS
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.restore_source import find_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
 from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (

@@ -12,12 +12,6 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.modules import restore, restore_keys, usage_info
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import (
-    Call,
-    Timing,
-    generate_step_calls,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.outcome import describe_outcome
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     RESTORE,
     RESTORE_KEYS,
@@ -32,6 +26,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     RestoreKeysOptions,
     SnapshotOnController,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls import Call, Timing, generate_step_calls
+from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.outcome import describe_outcome
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, warnings_with
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 

@@ -15,8 +15,6 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.split_by_host import make_host_step
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.module_calls import Timing, generate_step_calls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, HostPlan, Plan, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     KeptSnapshot,
@@ -27,6 +25,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     SnapshotOnHost,
     SnapshotSize,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import make_host_step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls import Timing, generate_step_calls
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,
     bare,

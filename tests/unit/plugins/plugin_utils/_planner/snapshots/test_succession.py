@@ -21,7 +21,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ServerAtLeftBehindAddress,
     StoredMember,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.outcome import describe_outcome, list_reports
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.left_behind_members import find_left_behind_members
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Plan, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import PrepareOptions
@@ -32,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.protection import describe_failure
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summary
+from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.outcome import describe_outcome, list_reports
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     Scene,

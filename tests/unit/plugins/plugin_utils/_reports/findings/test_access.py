@@ -25,12 +25,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.access import diagnose_open_watches
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ControllerFacts, cluster_status
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.builders import blank_host
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import (
     RELEASE,
     host,
     status_of,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builders import blank_host
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 PLAIN, SECURE = "http://192.0.2.1:2379", "https://192.0.2.1:2379"

@@ -23,12 +23,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost, PlayHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import claim
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Directory, Update
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.evidence import TRUST_SETTINGS
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.proxies import Proxy, record_proxy
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import CaAccess, build_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.evidence import TRUST_SETTINGS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.proxies import Proxy, record_proxy
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._reports.status.observed_hosts import host
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 

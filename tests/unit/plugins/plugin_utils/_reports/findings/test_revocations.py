@@ -14,11 +14,6 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, ObservedProxy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.directory import Update
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.inspection import CaState
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.record import read_revocations
-from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.tls.revocation import name_shared_cas
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import CONVERGE, RESTORE
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.access import (
@@ -29,11 +24,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.revo
     diagnose_own_proxies,
     diagnose_unchecked_ports,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.inspection import CaState
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.record import read_revocations
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.revocation import name_shared_cas
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._controller_state.tls.secured_cluster import (
-    NOW,
-    Cluster,
-)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.secured_cluster import NOW, Cluster
 
 
 @pytest.fixture

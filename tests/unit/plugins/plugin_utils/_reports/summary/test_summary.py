@@ -17,7 +17,7 @@ import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import OUTAGE_REMEDY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Listener, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.planned_work import (
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_work import (
     FIREWALL,
     HEALTHY,
     NOT_HEALTHY,
@@ -32,11 +32,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.changes.plan
     Work,
     continue_records,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._pipeline.turn.reports import (
-    LEFT_OUT_PREFIX,
-    TURN_RESULT,
-    with_earlier_reports,
-)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.collect import collect_summaries
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.dns import (
     list_replacing_peer_urls,
@@ -47,6 +42,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.judge
     REMOVED_EARLIER,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summaries
+from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.reports import (
+    LEFT_OUT_PREFIX,
+    TURN_RESULT,
+    with_earlier_reports,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, tried
 

@@ -1,0 +1,112 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Define what a run knows about one cluster. This module does no I/O."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.model import ObservedHost, ValidationError
+from ...module_utils._core.text import escape_unprintable
+from .._controller_state.cluster_records import ClusterRecords
+from .._controller_state.ownership_evidence import NamedCluster
+from .._desired.variables import MemberSpec
+from .._planner.plan import CONVERGE, AbsentHost, Plan, RemovalTargets, Source
+from .._planner.planned_work import Work
+from .._planner.refusals import refusal_headline
+
+
+class DiscoverySources(t.NamedTuple):
+    """The IP addresses of the service's own hosts and of the members that register with it, by inventory host."""
+
+    service: t.Mapping[str, t.Sequence[str]]
+    members: t.Mapping[str, t.Sequence[str]]
+
+
+class Cluster(t.NamedTuple):
+    """The hosts of one cluster, as this play knows them.
+
+    :ivar specs: the specs of the observed hosts. In an upgrade over several versions, they describe the first step.
+    :ivar others: the names of other clusters' members.
+    :ivar round: how many plans this run has made for the cluster before.
+    :ivar operation: the run's operation in round 0. Later rounds converge the cluster, for example after a restore.
+    :ivar owner: the identity by which the cluster's directories on the controller are recognized.
+    :ivar later: the specs for each later step of an upgrade.
+    :ivar fails_over: whether the restore is a failover.
+    :ivar has_copied_cas: whether this plan copies the CAs from a directory that another cluster shares.
+    :ivar copy_directories: the sorted directories for snapshot copies of all observed hosts. A backup writes to only
+        one directory, which depends on the order of the hosts, so a restore reads all directories.
+    :ivar targets: what etcd_remove_members refers to according to the run's previous plan.
+    :ivar earlier_work: the work of the run's previous plans.
+    :ivar discovery_sources: for a discovery service with a firewall, the only hosts that its ports are opened to.
+    :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
+    :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
+    """
+
+    name: str
+    specs: tuple[MemberSpec, ...]
+    observed: dict[str, ObservedHost]
+    absent: tuple[AbsentHost, ...]
+    others: tuple[str, ...]
+    errors: tuple[ValidationError, ...] = ()
+    round: int = 0
+    operation: str = CONVERGE
+    source: Source = Source()
+    owner: NamedCluster = NamedCluster()
+    later: tuple[tuple[MemberSpec, ...], ...] = ()
+    fails_over: bool = False
+    has_copied_cas: bool = False
+    copy_directories: tuple[str, ...] = ()
+    targets: RemovalTargets = RemovalTargets()
+    earlier_work: tuple[Work, ...] = ()
+    discovery_sources: DiscoverySources | None = None
+    records: ClusterRecords | None = None
+    lost_cluster: str = ""
+
+
+def raise_if_invalid(cluster: Cluster, errors: t.Sequence[ValidationError]) -> None:
+    """Raise ``InvalidInput`` with all these errors in a cluster's variables. Do nothing if there are no errors."""
+    if errors:
+        count = "1 error" if len(errors) == 1 else f"{len(errors)} errors"
+        listed = "\n".join(f"  * {error}" for error in errors)
+        kept = refusal_headline(cluster.name, again=cluster.round > 0)
+        refusals = [
+            {"code": "variable-invalid", "subject": error.subject, "reason": error.problem, "remedy": error.remedy}
+            for error in errors
+        ]
+        raise InvalidInput(f"{kept}, {count} in the variables:\n{listed}", refusals=refusals)
+
+
+def is_fully_observed(cluster: Cluster) -> bool:
+    """Return whether no host of the cluster is absent, and every listed member has its data on an observed host.
+
+    Only member lists from servers with a quorum count, so a cluster without a quorum is complete if no host is absent.
+    """
+    observed_members = {observed.data.member_id for observed in cluster.observed.values()}
+    listed = {member.id for member in listed_members(cluster.observed.values(), with_quorum=True)}
+    return not cluster.absent and listed <= observed_members
+
+
+def list_unreached_members(cluster: Cluster, plan: Plan) -> list[str]:
+    """Return the labels of the members that remain after the plan, and that are on no observed host."""
+    hosts = [host for host in cluster.observed.values() if host.data.cluster_id == plan.cluster_id]
+    steps = [step for turn in plan.turns for step in turn.steps]
+    reached_ids = {host.data.member_id for host in hosts}
+    reached_ids.update(member_id for step in steps for member_id in (step.member_id, step.remove))
+    members = listed_members(hosts, with_quorum=True)
+    return sorted(escape_unprintable(member.label) for member in members if member.id not in reached_ids)
+
+
+def is_recovery(cluster: Cluster, cluster_plan: Plan) -> bool:
+    """Return whether the plan brings a cluster or a stopped member back, or continues an earlier plan of the run."""
+    if cluster.round or cluster.operation != CONVERGE:
+        return True
+    if cluster_plan.kind == "bootstrap":
+        return False
+    starts = [step for turn in cluster_plan.turns for step in turn.steps if step.action == "start"]
+    starts_stopped_member = any(cluster.observed[step.host].process is None for step in starts)
+    return starts_stopped_member or cluster_plan.kind not in (CONVERGE, "nothing")

@@ -1,0 +1,162 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Convert the options of a step to the options of its module.
+
+An empty ``copy_to`` or ``former_ids_file`` stands for a file that is transferred, and whose path on the host is only
+known during the call.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...module_utils._core.model import encode
+from .._planner.step_options import (
+    ArchivedMoment,
+    BackupDestination,
+    BackupOptions,
+    DefragmentOptions,
+    DestroyOptions,
+    KeptSnapshot,
+    PrepareOptions,
+    ProvideOptions,
+    RestoreKeysOptions,
+    RestoreOptions,
+    RetentionOptions,
+    SnapshotOnHost,
+    SnapshotSize,
+    StartAfterReconnecting,
+    StartWithoutWaiting,
+    StepOptions,
+    StopOptions,
+    SwitchoverOptions,
+    UsageOptions,
+    VerifyOptions,
+)
+
+# The option of the module ``restore`` that receives the place of each kind of source.
+_PLACE_OPTIONS = {"file": "snapshot", "convert": "snapshot", "data": "backups", "moment": "backups"}
+
+
+def to_module_options(options: StepOptions) -> dict[str, t.Any]:  # noqa: PLR0911 - one for each type
+    """Return the options of a step as the options of its module."""
+    if options is None or isinstance(options, (VerifyOptions, StopOptions)):
+        return {}
+    if isinstance(options, BackupOptions):
+        return _encode_backup(options)
+    if isinstance(options, RetentionOptions):
+        return _encode_retention(options)
+    if isinstance(options, DestroyOptions):
+        return _encode_destroy(options)
+    if isinstance(options, ProvideOptions):
+        return _encode_provide(options)
+    if isinstance(options, PrepareOptions):
+        return _encode_prepare(options)
+    if isinstance(options, RestoreKeysOptions):
+        return _encode_restore_keys(options)
+    if isinstance(options, StartWithoutWaiting):
+        return {"phase": "start"}
+    # The fields of the remaining types are named like the options of their modules.
+    if isinstance(options, (SwitchoverOptions, StartAfterReconnecting)):
+        return encode(options)
+    return _encode_fields_with_values(options)
+
+
+def _encode_fields_with_values(options: RestoreOptions | DefragmentOptions | UsageOptions) -> dict[str, t.Any]:
+    """Return the fields that are neither empty nor false."""
+    return {name: value for name, value in encode(options).items() if value}
+
+
+def _encode_backup(options: BackupOptions) -> dict[str, t.Any]:
+    """Return the options for the module ``snapshot``."""
+    destination = options.destination
+    if destination is None:
+        return {}
+    internal = {"internal": {"origin": encode(options.origin)}} if options.origin.kind else {}
+    return {**_encode_destination(destination), **internal}
+
+
+def _encode_destination(destination: BackupDestination) -> dict[str, t.Any]:
+    return {"config_dir": destination.config_dir, "path": destination.directory, "cluster": destination.cluster}
+
+
+def _encode_retention(options: RetentionOptions) -> dict[str, t.Any]:
+    """Return the options for the module ``snapshot_retention``."""
+    fields = {name: value for name, value in encode(options).items() if name != "place"}
+    return {**_encode_destination(options.place), **fields}
+
+
+def _encode_destroy(options: DestroyOptions) -> dict[str, t.Any]:
+    """Return the options for the state ``absent`` of the module ``server``."""
+    snapshots = {"directory": options.backup_dir, "owners": list(map(encode, options.snapshot_owners))}
+    internal = {"internal": {"snapshots": snapshots}} if options.snapshot_owners else {}
+    return {"delete_data": options.delete_data, **internal}
+
+
+def _encode_provide(options: ProvideOptions) -> dict[str, t.Any]:
+    """Return the options for the state ``provided`` of the module ``restore``."""
+    data: dict[str, t.Any] = {"source": options.kind, "keep": options.keep}
+    if options.kind in _PLACE_OPTIONS:
+        data[_PLACE_OPTIONS[options.kind]] = options.place
+    if options.wal_place:
+        data["surviving_wal"] = options.wal_place
+    if options.download:
+        data["copy_to"] = ""
+    if options.allow_data_loss:
+        data["allow_data_loss"] = True
+    if options.skip_entries:
+        data["skip_entries"] = list(options.skip_entries)
+    if options.wanted is not None:
+        # A WAL archive is only searched by cluster ID.
+        data["identity"] = encode(options.wanted) if options.kind == "restic" else {"ids": list(options.wanted.ids)}
+    if options.moment:
+        data["moment"] = options.moment
+    if options.complete:
+        data["complete"] = True
+    if options.restore is not None:
+        data["restore"] = encode(options.restore)
+    return data
+
+
+def _encode_prepare(options: PrepareOptions) -> dict[str, t.Any]:
+    """Return the options for the state ``prepared`` of the module ``restore``."""
+    data: dict[str, t.Any] = {
+        "name": options.name,
+        "peer_urls": list(options.peer_urls),
+        "rehearse": options.rehearse,
+        "quota": options.quota_bytes,
+        "initial_cluster": options.initial_cluster,
+        "token": options.token,
+        "bump": options.revision_bump,
+        "former_ids": list(options.former_ids),
+        "branches": list(options.branches),
+        "former_end": list(options.former_end),
+        "succession": encode(options.succession),
+    }
+    if options.has_history_file:
+        data["former_ids_file"] = ""
+    if isinstance(options.snapshot, SnapshotOnHost):
+        data["snapshot"] = options.snapshot.path
+    elif isinstance(options.snapshot, KeptSnapshot):
+        data["keep"] = True
+    elif isinstance(options.snapshot, SnapshotSize):
+        data["size"] = options.snapshot.size_bytes
+    return data
+
+
+def _encode_restore_keys(options: RestoreKeysOptions) -> dict[str, t.Any]:
+    """Return the options for the module ``restore_keys``."""
+    data: dict[str, t.Any] = {
+        "prefixes": list(options.prefixes),
+        "overwrite": options.overwrite,
+        "delete": options.delete,
+        "expired": options.expired,
+    }
+    source = options.source
+    if isinstance(source, SnapshotOnHost):
+        data["snapshot"] = source.path
+    elif isinstance(source, ArchivedMoment):
+        data.update(moment=str(source.moment), path=source.directory, cluster=source.cluster)
+    return data

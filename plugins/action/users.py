@@ -26,7 +26,7 @@ class ActionModule(Action):
         Only the users that the plan names are passed on. If ``enabled`` is ``None``, authentication stays as it is.
         """
         plan = variables[arguments["plan"]]
-        member, planned = plan["member"], set(plan["user_names"])
+        member, planned = plan["member"], set(plan["tasks"]["manage_users"]["options"]["names"])
         options = {name: member[name] for name in _CONNECTION if name in member}
         options.update({name: arguments[name] for name in ("user", "password", "new_password") if arguments[name]})
         if arguments["enabled"] is not None:

@@ -58,6 +58,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.validation.validate_cluster import check_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.planned_cluster import (
+    collect_members,
+    list_other_voters_client_urls,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,
@@ -65,10 +69,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
     PlanOptions,
     Step,
     plan,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import (
-    collect_members,
-    list_other_voters_client_urls,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls import Timing, generate_step_calls
 from ansible_collections.quorum.etcd.tests.integration.support import eventually, free_port, release, write_runner

@@ -2,11 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Describe the changes of a cluster's backup schedule in the user's terms, with their consequences."""
+"""Plan the tasks for backups, and describe the changes of a schedule in the user's terms, with their consequences."""
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ...module_utils._core.backup_schedule import (
@@ -25,8 +24,8 @@ from ...module_utils._core.duration import format_duration
 from ...module_utils._core.model import ObservedHost
 from .._desired.backup import render_schedule_files, timer_environment, timer_options
 from .._desired.variables import MemberSpec
-from .._inputs.cluster import Cluster
-from .._planner.plan import RESTORE, SWITCHOVER, HostPlan
+from .._inputs.planned_cluster import HostTask, PlannedCluster
+from .._planner.plan import CONVERGE, RESTORE, SWITCHOVER
 from .._planner.planned_changes import PlannedChange
 from .schedule_tasks import find_default_obstacle, must_install_restic, plan_schedule, takes_backups
 
@@ -43,45 +42,74 @@ class _Difference(t.NamedTuple):
     warning: str = ""
 
 
-def list_restic_installations(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> t.Iterator[PlannedChange]:
-    """Yield a change for each host that installs restic."""
-    for host in _with_next_round(cluster, hosts):
-        if host.restic:
-            yield PlannedChange("restic-install", "restic", (host.desired.host,), "", verb="install")
+def plan_restic(planned: PlannedCluster) -> t.Iterator[HostTask]:
+    """Yield a task for each host that lacks restic, and needs it for one of its steps or for its schedule."""
+    for spec, observed, host in planned.list_hosts():
+        schedules = planned.cluster.operation == CONVERGE and spec.host in host.members
+        if must_install_restic(spec, observed, host.own_steps, schedules=schedules):
+            yield HostTask(spec.host, {}, (_make_restic_change(spec.host),), ("install restic on {}",))
 
 
-def list_backup_changes(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> t.Iterator[PlannedChange]:
-    """Yield at least one change for each host whose plan writes or removes its schedule."""
-    plans = {host.desired.host: host for host in _with_next_round(cluster, hosts) if host.schedule}
-    changing = [spec for spec in cluster.specs if spec.host in plans]
-    expiring = _count_expiring_snapshots(changing, cluster.observed)
+def forecast_restic(planned: PlannedCluster) -> t.Iterator[PlannedChange]:
+    """Yield the installations of restic for the schedules of the next round."""
+    for spec in _list_hosts_of_next_round(planned):
+        if must_install_restic(spec, planned.cluster.observed[spec.host], (), schedules=True):
+            yield _make_restic_change(spec.host)
+
+
+def _make_restic_change(host: str) -> PlannedChange:
+    return PlannedChange("restic-install", "restic", (host,), "", verb="install")
+
+
+def plan_schedules(planned: PlannedCluster) -> t.Iterator[HostTask]:
+    """Yield a task for each member whose schedule must be written or removed."""
+    members = [(spec, observed, host) for spec, observed, host in planned.list_hosts() if spec.host in host.members]
+    schedules = {spec.host: plan_schedule(spec, observed, host.own_steps) for spec, observed, host in members}
+    changing = [spec for spec, _observed, _host in members if schedules[spec.host]]
+    changes = list(_list_schedule_changes(planned, changing))
     for spec in changing:
-        installed = cluster.observed[spec.host].schedule
+        options = schedules[spec.host]
+        phrase = f"{'update' if options['every'] else 'remove'} the backup schedule on {{}}"
+        # If setting a new password fails, the timers must keep the previous password.
+        required_hosts = tuple(first.host for first in planned.staying[:1] if spec.auth_new_password)
+        own_changes = tuple(change for change in changes if spec.host in change.hosts)
+        yield HostTask(spec.host, options, own_changes, (phrase,), required_hosts)
+
+
+def forecast_schedule_changes(planned: PlannedCluster) -> t.Iterator[PlannedChange]:
+    """Yield the changes of the schedules in the next round."""
+    observed = planned.cluster.observed
+    changing = [spec for spec in _list_hosts_of_next_round(planned) if plan_schedule(spec, observed[spec.host], ())]
+    return _list_schedule_changes(planned, changing)
+
+
+def _list_hosts_of_next_round(planned: PlannedCluster) -> list[MemberSpec]:
+    """Return the members whose backups a restore or a switchover leaves to its next round.
+
+    A failover leaves the lost data center alone.
+    """
+    cluster = planned.cluster
+    if cluster.operation not in (RESTORE, SWITCHOVER) or not planned.has_remaining_steps:
+        return []
+    members = (spec for spec in cluster.specs if spec.host not in planned.plan.proxies)
+    return [spec for spec in members if not (cluster.fails_over and spec.stands_by)]
+
+
+def _list_schedule_changes(planned: PlannedCluster, changing: t.Sequence[MemberSpec]) -> t.Iterator[PlannedChange]:
+    """Yield at least one change for each of the hosts whose schedules are written or removed."""
+    observed = planned.cluster.observed
+    expiring = _count_expiring_snapshots(changing, observed)
+    replaced = {step.host for turn in planned.plan.turns for step in turn.steps if step.decommission}
+    for spec in changing:
+        installed = observed[spec.host].schedule
         if installed is None:
             differences = [_describe_start(spec)]
-        elif not takes_backups(spec, cluster.observed[spec.host]):
-            differences = [_describe_end(spec, cluster.observed[spec.host], installed)]
+        elif not takes_backups(spec, observed[spec.host]):
+            differences = [_describe_end(spec, observed[spec.host], installed)]
         else:
-            is_replaced = any(own is not None and own.step.decommission for own in plans[spec.host].steps)
-            differences = _describe_update(spec, installed, expiring, is_replaced=is_replaced)
+            differences = _describe_update(spec, installed, expiring, is_replaced=spec.host in replaced)
         for code, description, warning in differences:
             yield PlannedChange(code, _SUBJECT, (spec.host,), description, warning=warning)
-
-
-def _with_next_round(cluster: Cluster, hosts: t.Sequence[HostPlan]) -> t.Iterator[HostPlan]:
-    """Yield the hosts' plans with the tasks for backups that a restore or a switchover leaves to its next round.
-
-    Check mode never reaches that round, but must show its changes. A failover leaves the lost data center alone.
-    """
-    has_next_round = cluster.operation in (RESTORE, SWITCHOVER) and any(host.again for host in hosts)
-    specs = {spec.host: spec for spec in cluster.specs}
-    for host in hosts:
-        spec, observed = specs[host.desired.host], cluster.observed[host.desired.host]
-        if has_next_round and spec.host in host.members and not (cluster.fails_over and spec.stands_by):
-            restic = host.restic or must_install_restic(spec, observed, (), schedules=True)
-            yield dataclasses.replace(host, schedule=plan_schedule(spec, observed, ()), restic=restic)
-        else:
-            yield host
 
 
 def _describe_desired_schedule(spec: MemberSpec) -> ObservedSchedule:

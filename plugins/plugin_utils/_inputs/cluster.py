@@ -41,6 +41,7 @@ class Cluster(t.NamedTuple):
     :ivar copy_directories: the sorted directories for snapshot copies of all observed hosts. A backup writes to only
         one directory, which depends on the order of the hosts, so a restore reads all directories.
     :ivar targets: what etcd_remove_members refers to according to the run's previous plan.
+    :ivar first_kind: the kind of the run's first plan, from round 1 on.
     :ivar earlier_work: the work of the run's previous plans.
     :ivar discovery_sources: for a discovery service with a firewall, the only hosts that its ports are opened to.
     :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
@@ -62,6 +63,7 @@ class Cluster(t.NamedTuple):
     has_copied_cas: bool = False
     copy_directories: tuple[str, ...] = ()
     targets: RemovalTargets = RemovalTargets()
+    first_kind: str = ""
     earlier_work: tuple[Work, ...] = ()
     discovery_sources: DiscoverySources | None = None
     records: ClusterRecords | None = None

@@ -428,6 +428,33 @@ class HostStep:
 
 
 @dataclasses.dataclass(frozen=True)
+class NextRound:
+    """Why a run plans a cluster again, see ``_run/rounds.py``. The last plan has no ``reason``.
+
+    :ivar required_hosts: the hosts that must not have failed.
+    """
+
+    reason: str = ""
+    required_hosts: tuple[str, ...] = ()
+
+
+REMAINING_STEPS, MARKED_MEMBERS = "remaining steps", "marked members"
+
+
+@dataclasses.dataclass(frozen=True)
+class TaskCall:
+    """What the role needs to run one of a host's tasks.
+
+    :ivar required_hosts: the hosts that must not have failed.
+    :ivar yields_to_next_round: whether the task is skipped if the cluster is planned again.
+    """
+
+    options: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    required_hosts: tuple[str, ...] = ()
+    yields_to_next_round: bool = False
+
+
+@dataclasses.dataclass(frozen=True)
 class HostPlan:
     """One host's part of its cluster's plan. The role reads it as ``__etcd_plan``, and each turn decodes it.
 
@@ -436,35 +463,17 @@ class HostPlan:
     :ivar members: the hosts of the cluster's members in this run.
     :ivar length: the number of turns.
     :ivar round: how many plans this run has made for the cluster before.
-    :ivar again: the hosts that must not fail for the cluster to be planned again. Empty if no further plan is needed.
-    :ivar undone: the message with which the host fails after its work, if the run leaves other work undone.
+    :ivar next_round: whether and when the cluster is planned again.
     :ivar steps: the host's step in each turn, or ``None`` for a turn without a step.
+    :ivar tasks: the host's tasks besides the turns, by their names in ``_run/tasks.py``.
     :ivar server: the options of the module ``server`` that are the same in all turns.
     :ivar member: the options of the module ``member`` that are the same in all turns.
     :ivar operation: the options of the module that carries out a backup, a restore or a defragmentation.
     :ivar local: the directory for a backup, or the file for a restore, on the controller.
     :ivar upgrade: the cluster's minor version and the release of the next step, in an upgrade over several versions;
         otherwise empty.
-    :ivar releases: the releases that the host lacks and must install.
-    :ivar prepares_bridge: whether the host tests Podman's bridge network, and installs packages if the test fails.
     :ivar installs_dnspython: whether the host installs dnspython to verify the SRV records before a bootstrap.
-    :ivar closed_ports: the ports to open in the firewall.
-    :ivar new_peers: the peer URLs, by host, whose reachability must be verified.
-    :ivar peer_proof: the further options of the module ``peer_ports`` for these URLs.
-    :ivar listen_at: the addresses and ports, as ``HOST:PORT``, at which the other hosts test this member's peer URL.
-    :ivar takes_over_ports: whether a listener takes over these ports if the host's server exits.
-    :ivar new_log_dir: the directory that will hold the WAL of a new member.
-    :ivar proxy: whether the host's proxy must be started or changed.
-    :ivar proxy_variables: the derived values for the role ``proxy``. Empty for a member.
     :ivar has_proxy: whether the host runs a proxy now, which must stop before a member starts there.
-    :ivar users: whether this host changes the cluster's authentication or users.
-    :ivar user_names: the users in ``etcd_users`` that this host changes, or may have to change.
-    :ivar users_through: the host through which the cluster's users are managed.
-    :ivar access_marker: the options of the module ``access_marker``, if this host needs a new marker. Its key
-        ``missed`` has the options for a marker that the host needs even if this run reduces no access.
-    :ivar ends_watches: whether the cluster is planned again after its users have changed, to restart marked members.
-    :ivar schedule: the options of the backup timer, if the timer must be written or removed.
-    :ivar restic: whether the host must install restic.
     :ivar expected: the members that SRV records should contain.
     :ivar certificate_files: the options of the module ``certificate_files`` that are the same in all turns.
     :ivar certificates: the certificates to issue for the host.
@@ -481,33 +490,16 @@ class HostPlan:
     members: tuple[str, ...] = ()
     length: int = 0
     round: int = 0
-    again: tuple[str, ...] = ()
-    undone: str = ""
+    next_round: NextRound = NextRound()
     steps: tuple[HostStep | None, ...] = ()
+    tasks: dict[str, TaskCall] = dataclasses.field(default_factory=dict)
     server: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     member: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     operation: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     local: str = ""
     upgrade: tuple[str, ...] = ()
-    releases: tuple[dict[str, t.Any], ...] = ()
-    prepares_bridge: bool = False
     installs_dnspython: bool = False
-    closed_ports: dict[str, t.Any] = dataclasses.field(default_factory=dict)
-    new_peers: dict[str, str] = dataclasses.field(default_factory=dict)
-    peer_proof: dict[str, t.Any] = dataclasses.field(default_factory=dict)
-    listen_at: tuple[str, ...] = ()
-    takes_over_ports: bool = False
-    new_log_dir: str = ""
-    proxy: bool = False
     has_proxy: bool = False
-    proxy_variables: dict[str, t.Any] = dataclasses.field(default_factory=dict)
-    users: bool = False
-    user_names: tuple[str, ...] = ()
-    users_through: str = ""
-    access_marker: dict[str, t.Any] = dataclasses.field(default_factory=dict)
-    ends_watches: bool = False
-    schedule: dict[str, t.Any] = dataclasses.field(default_factory=dict)
-    restic: bool = False
     expected: tuple[dict[str, t.Any], ...] = ()
     certificate_files: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     certificates: tuple[str, ...] = ()
@@ -516,14 +508,19 @@ class HostPlan:
     spec: dict[str, t.Any] = dataclasses.field(default_factory=dict)
 
     @property
+    def own_steps(self) -> list[Step]:
+        """The host's steps, without the turns in which it has none."""
+        return [own.step for own in self.steps if own is not None]
+
+    @property
     def keys_with_release(self) -> dict[str, t.Any]:
         """The options with which the module ``release`` creates the keys of a new member, or an empty dictionary.
 
         The certificates keep their own turn, so that no server starts until all hosts have accepted the same CAs.
         """
         options = self.certificate_files
-        gets_certificates = any(own is not None and own.step.action == CERTIFY for own in self.steps)
-        if not (gets_certificates and self.releases and options.get("first")) or options.get("replace_keys"):
+        gets_certificates = any(step.action == CERTIFY for step in self.own_steps)
+        if not (gets_certificates and "install" in self.tasks and options.get("first")) or options.get("replace_keys"):
             return {}
         if self.desired.deployment in CONTAINER_ENGINES or self.spec["install"] != "release":
             return {}

@@ -11,13 +11,13 @@ import typing as t
 
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.model import decode, encode
-from .plan import RESTORE, HostPlan, RemovalTargets, Step
+from .plan import MARKED_MEMBERS, RESTORE, HostPlan, NextRound, RemovalTargets, Step
 from .step_options import PrepareOptions, StartWithoutWaiting
 from .titles import step_phrase
 
-# The stages of a plan, in order. The turns are the stages from 0 on.
-FIREWALL, PREPARATION, RESTIC = -3, -2, -1
-PROXY, MARKER, USERS, SECOND_MARKER, SCHEDULE, END = range(1_000_000, 1_000_006)
+AFTER_TURNS = 1_000_000
+"""The first stage after the turns. The turns are the stages from 0 on, and earlier tasks have negative stages."""
+
 # What is known about a member.
 HEALTHY, NOT_HEALTHY, STOPPED, UNKNOWN, REMOVED = "healthy", "not healthy", "stopped", "unknown", "removed"
 
@@ -31,6 +31,8 @@ class Work:
     :ivar removes: the absent host, or the member without a host, that the work removes from the cluster.
     :ivar removed_id: the ID of the member that the work removes, on any host.
     :ivar gives_vote: whether the host's member becomes a voter.
+    :ivar task: the name of the task, unless the work is a step of a turn.
+    :ivar required_hosts: the hosts after whose failure the task is skipped.
     """
 
     phrase: str
@@ -40,6 +42,8 @@ class Work:
     removes: str = ""
     removed_id: str = ""
     gives_vote: bool = False
+    task: str = ""
+    required_hosts: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -49,8 +53,6 @@ class PlanRecord:
     :ivar kind: the kind of the run's first plan.
     :ivar earlier: the work of the run's earlier plans, all of which is done.
     :ivar nonces: the nonces of the observations for the latest plan.
-    :ivar continues: whether the cluster is to be planned again.
-    :ivar ends_watches: whether all stages of this plan are done before the next plan, which restarts members.
     :ivar source: a description of the source of a restore.
     :ivar members: the lines of the table of members, for the end of a successful run.
     :ivar ca_files_advice: what to do with the CA files that the run has changed.
@@ -70,8 +72,7 @@ class PlanRecord:
     work: tuple[Work, ...] = ()
     earlier: tuple[Work, ...] = ()
     nonces: tuple[str, ...] = ()
-    continues: bool = False
-    ends_watches: bool = False
+    next_round: NextRound = dataclasses.field(default_factory=NextRound)
     source: str = ""
     members: tuple[str, ...] = ()
     ca_files_advice: str = ""
@@ -88,12 +89,8 @@ class PlanRecord:
     @property
     def work_before_next_plan(self) -> tuple[Work, ...]:
         """The work that is done once the cluster is observed again. Stages after the turns usually wait."""
-        return (*self.earlier, *(work for work in self.work if work.stage < PROXY or self.ends_watches))
-
-
-def list_work(plans: t.Sequence[HostPlan]) -> tuple[Work, ...]:
-    """Return the work of a cluster's hosts in the order of its stages."""
-    return tuple(sorted((work for plan in plans for work in _list_host_work(plan)), key=lambda work: work.stage))
+        runs_all_stages = self.next_round.reason == MARKED_MEMBERS
+        return (*self.earlier, *(work for work in self.work if work.stage < AFTER_TURNS or runs_all_stages))
 
 
 def list_restored_peer_urls(plans: t.Sequence[HostPlan]) -> tuple[str, ...]:
@@ -108,30 +105,13 @@ def is_known_replacement(plans: t.Sequence[HostPlan]) -> bool:
     return any(isinstance(each, PrepareOptions) and each.succession.replaces_any_cluster() for each in options)
 
 
-def _list_host_work(plan: HostPlan) -> t.Iterator[Work]:
-    host = plan.desired.host
-    if plan.closed_ports:
-        yield Work("open the ports on {}", host, FIREWALL)
-    for release in plan.releases:
-        yield Work(f"install etcd {release['version']} on {{}}", host, PREPARATION)
-    if plan.prepares_bridge:
-        yield Work("prepare the bridge network on {}", host, PREPARATION)
-    if plan.restic:
-        yield Work("install restic on {}", host, RESTIC)
+def list_turn_work(plan: HostPlan) -> t.Iterator[Work]:
+    """Yield the work of a host's steps."""
     for number, own in enumerate(plan.steps):
         if own is not None:
-            step = own.step
+            step, host = own.step, plan.desired.host
             gives_vote = step.promote or step.add == "voter" or step.action == RESTORE
             yield Work(step_phrase(step), host, number, _find_effect(step), step.removed_label, step.remove, gives_vote)
-    if plan.proxy:
-        yield Work("run a proxy on {}", host, PROXY)
-    if plan.access_marker:
-        yield Work("record on {} whether read access is reduced", host, MARKER)
-    if plan.users:
-        yield Work("update authentication and users", host, USERS)
-    if plan.schedule:
-        verb = "update" if plan.schedule["every"] else "remove"
-        yield Work(f"{verb} the backup schedule on {{}}", host, SCHEDULE)
 
 
 def _find_effect(step: Step) -> str:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Open the ports of the discovery service, which has no TLS, only to the hosts that need them."""
+"""Plan which ports the firewalls open. The discovery service has no TLS, so only the hosts that need it get access."""
 
 from __future__ import annotations
 
@@ -13,8 +13,11 @@ from ...module_utils._core.model import ObservedHost
 from .._ansible.hosts import VariablesOf
 from .._ansible.inventory_addresses import list_inventory_addresses
 from .._desired.variables import MemberSpec, Specs, listen_address
-from .._inputs.cluster import DiscoverySources
+from .._inputs.cluster import Cluster, DiscoverySources
+from .._inputs.planned_cluster import HostTask, PlannedCluster
 from .._inputs.site_hosts import DISCOVERY_GROUP, MEMBERS_GROUP
+from .._planner.plan import Plan
+from .._planner.planned_changes import PlannedChange
 
 
 def find_discovery_sources(
@@ -31,6 +34,47 @@ def find_discovery_sources(
     for spec in specs:
         service[spec.host] += [spec.address] if parse_ip(spec.address) else []
     return DiscoverySources(service, list_inventory_addresses(map(str, groups.get(MEMBERS_GROUP, ())), variables_of))
+
+
+def plan_opening_ports(planned: PlannedCluster) -> t.Iterator[HostTask]:
+    """Yield a task for each host whose firewall blocks a port of etcd."""
+    for spec in planned.cluster.specs:
+        closed = _find_closed_ports(spec, planned.cluster, planned.plan)
+        if closed:
+            change = PlannedChange("firewall-open", "firewall", (spec.host,), _describe_opening(closed))
+            yield HostTask(spec.host, closed, (change,), ("open the ports on {}",))
+
+
+def _find_closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[str, t.Any]:
+    """Return the etcd ports that the firewall blocks, such as ``{"firewall": "ufw", "ports": [2380]}``.
+
+    A discovery service has ``rules`` instead of ``ports``, each with a ``port`` and a ``source``.
+    """
+    firewall = cluster.observed[spec.host].firewall
+    if firewall is None:
+        return {}
+    addresses = {spec.address, listen_address(spec), *spec.dns_record_addresses}
+    if spec.bootstrap == "dns" and not addresses.intersection(cluster.observed[spec.host].system.addresses):
+        addresses.add(cluster.observed[spec.host].system.default_address)  # behind a NAT gateway
+    zone = next((zone for zone in firewall.zones if addresses.intersection(zone.addresses)), None)
+    place = {"firewall": firewall.name, **({"zone": zone.name} if zone else {})}
+    if cluster.discovery_sources is not None:
+        rules = list_missing_rules(spec, cluster.observed[spec.host], place.get("zone", ""), cluster.discovery_sources)
+        return {**place, "rules": rules} if rules else {}
+    needed = (spec.client_port,) if spec.host in cluster_plan.proxies else (spec.client_port, spec.peer_port)
+    ports = [port for port in needed if port in (zone or firewall).closed]
+    return {**place, "ports": ports} if ports else {}
+
+
+def _describe_opening(closed: t.Mapping[str, t.Any]) -> str:
+    sources: dict[int, list[str]] = {port: [] for port in closed.get("ports", ())}
+    for rule in closed.get("rules", ()):
+        sources.setdefault(rule["port"], []).append(rule["source"])
+    ports = " and ".join(
+        f"{port}/tcp" + (f" to {', '.join(addresses)}" if addresses else "") for port, addresses in sources.items()
+    )
+    zone = f" in the zone {closed['zone']}" if closed.get("zone") else ""
+    return f"{closed['firewall']} opens {ports}{zone}"
 
 
 def list_missing_rules(

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import posixpath
 import typing as t
 
 from ...module_utils._core.address import bracketed, unreachable_reason, url_host
@@ -15,8 +16,9 @@ from ...module_utils._core.model import Desired, Member, ObservedHost
 from ...module_utils._core.settings.listen_addresses import listen_addresses
 from ...module_utils._dns.names.usage import names_in_urls
 from .._desired.variables import MemberSpec
+from .._inputs.planned_cluster import HostTask, PlannedCluster
 from .._planner.changes.connections import renews_resolver, uses_host_resolver
-from .._planner.plan import RESTORE, HostPlan, Plan, Step
+from .._planner.plan import RESTORE, Plan, Step
 from .._planner.step_options import SwitchoverOptions
 
 # With more voters, the quorum holds while a member's new peer URL is taken back.
@@ -170,18 +172,42 @@ class PeerProof:
         return spec.host not in self.plan.proxies and not spec.is_leaving
 
 
-def with_tests_for_check_mode(plan: HostPlan) -> HostPlan:
-    """Return a host's plan without the connection tests that need a change, which check mode does not make.
+def plan_listeners(planned: PlannedCluster) -> t.Iterator[HostTask]:
+    """Yield a task for each host on which a listener stands in for the server, except in check mode."""
+    proof = _prepare_proof(planned)
+    for spec in () if planned.check_mode else planned.cluster.specs:
+        addresses = proof.listen_at(spec)
+        if addresses:
+            yield HostTask(spec.host, {"addresses": list(addresses), "take_over": proof.takes_over_ports(spec)})
+
+
+def plan_port_tests(planned: PlannedCluster) -> t.Iterator[HostTask]:
+    """Yield a task for each host that tests new peer URLs, or the disk of its new member."""
+    proof = _prepare_proof(planned)
+    for spec, _observed, host in planned.list_hosts():
+        tests = {**proof.module_options(spec), "peers": proof.urls_to_test(spec)}
+        if planned.check_mode:
+            tests = _without_tests_that_need_changes(tests, spec, planned.plan)
+        is_new = any(step.starts_new_member for step in host.own_steps)
+        log_dir = posixpath.join(spec.procfile_dir, host.desired.places.configured[-1]) if is_new else ""
+        if tests["peers"] or log_dir:
+            yield HostTask(spec.host, {**tests, "log_dir": log_dir})
+
+
+def _prepare_proof(planned: PlannedCluster) -> PeerProof:
+    cluster, members = planned.cluster, planned.members
+    return PeerProof(planned.plan, cluster.specs, cluster.observed, members.desired, members.listed)
+
+
+def _without_tests_that_need_changes(tests: t.Mapping[str, t.Any], spec: MemberSpec, plan: Plan) -> dict[str, t.Any]:
+    """Return the options of ``peer_ports`` for check mode.
 
     The ports that the run would open are still closed, its DNS records are missing, and nothing listens at a new port.
     """
-    lacks_records = bool(plan.spec["dns_hosts"])
-    if plan.spec["firewall"] or (plan.kind == RESTORE and lacks_records):
-        return dataclasses.replace(plan, new_peers={}, peer_proof={}, listen_at=())
-    resolves = bool(plan.peer_proof.get("resolves")) and not lacks_records
-    return dataclasses.replace(
-        plan, peer_proof={**plan.peer_proof, "resolves": resolves, "listening": []}, listen_at=()
-    )
+    lacks_records = bool(spec.dns_hosts)
+    if spec.firewall or (plan.kind == RESTORE and lacks_records):
+        return {"peers": {}}
+    return {**tests, "resolves": bool(tests.get("resolves")) and not lacks_records, "listening": []}
 
 
 def introduces_url(step: Step) -> bool:

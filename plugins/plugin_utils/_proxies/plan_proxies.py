@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compare the desired and the observed proxy of a host."""
+"""Plan the proxies of a cluster, by comparing each desired proxy with the observed proxy."""
 
 from __future__ import annotations
 
@@ -12,27 +12,30 @@ import typing as t
 
 from ...module_utils._core.choices import CONTAINER_ENGINES
 from ...module_utils._core.model import Change, ObservedHost, ObservedProxy
-from .._planner.plan import DESTROY, HostPlan
+from .._inputs.planned_cluster import HostTask, PlannedCluster, list_other_voters_client_urls, login_options
+from .._planner.plan import DESTROY, HostPlan, TaskCall
 from .._planner.plan_data import encode_host_plan
 from .._planner.planned_changes import PlannedChange
+from .proxy_variables import derive_proxy_variables
 
-# Takes a host and its plan as plain data, and returns the unit of the host's proxy, or ``None`` if that is unknown.
-RenderUnit = t.Callable[[str, t.Mapping[str, t.Any]], t.Optional[str]]
+RUN_PROXY = "run_proxy"
 
 _TLS_WARNING = "TLS for the clients of the proxy goes off: their data crosses the network unencrypted."
 
 
-def plan_proxies(
-    hosts: t.Iterable[HostPlan], observed: t.Mapping[str, ObservedHost], render_unit: RenderUnit
-) -> tuple[list[HostPlan], list[PlannedChange]]:
-    """Return the hosts' plans with ``proxy`` set only where a proxy must change, and these changes."""
-    plans, changes = [], []
-    for plan in hosts:
-        host = plan.desired.host
-        own = [*_compare_proxy(plan, observed[host], render_unit(host, encode_host_plan(plan)))] if plan.proxy else []
-        plans.append(dataclasses.replace(plan, proxy=bool(own)))
-        changes += own
-    return plans, changes
+def plan_proxies(planned: PlannedCluster) -> t.Iterator[HostTask]:
+    """Yield a task for each host whose proxy must be started or changed."""
+    for spec, observed, host in planned.list_hosts():
+        if spec.host in planned.plan.proxies:
+            member_urls = list_other_voters_client_urls(
+                host.desired, planned.plan, planned.cluster, planned.members, leaving=spec.remove
+            )
+            options = derive_proxy_variables(spec, host.desired, member_urls, login_options(spec, host.desired))
+            with_task = dataclasses.replace(host, tasks={RUN_PROXY: TaskCall(options)})
+            unit = planned.render_proxy_unit(spec.host, encode_host_plan(with_task))
+            changes = tuple(_compare_proxy(host, observed, unit))
+            if changes:
+                yield HostTask(spec.host, options, changes, ("run a proxy on {}",))
 
 
 def _compare_proxy(plan: HostPlan, observed: ObservedHost, unit: str | None) -> t.Iterator[PlannedChange]:
@@ -65,8 +68,7 @@ def _compare_proxy(plan: HostPlan, observed: ObservedHost, unit: str | None) -> 
 
 def list_proxy_removals(plan: HostPlan) -> t.Iterator[PlannedChange]:
     """Yield the removal of the host's proxy, if one of the host's steps removes it."""
-    steps = [own.step for own in plan.steps if own is not None]
-    if plan.has_proxy and any(step.starts_new_member or step.action == DESTROY for step in steps):
+    if plan.has_proxy and any(step.starts_new_member or step.action == DESTROY for step in plan.own_steps):
         yield PlannedChange("proxy-remove", "proxy", (plan.desired.host,), "", verb="remove")
 
 

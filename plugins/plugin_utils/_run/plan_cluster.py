@@ -51,6 +51,7 @@ from .._inputs.consents import refuse_disputed_consents, without_objected_permis
 from .._inputs.gather_clusters import Evaluate, gather_cluster, read_spec
 from .._inputs.incomplete_variables import check_unread_variables, note_unread_entries, refuse_unread_variables
 from .._inputs.plan_options import plan_options
+from .._inputs.planned_cluster import PlannedCluster, RenderUnit, collect_members
 from .._inputs.site_hosts import DISCOVERY_GROUP
 from .._planner.differences import with_readable_differences
 from .._planner.pending_restore import find_unused_restores
@@ -61,25 +62,25 @@ from .._planner.plan import (
     DESTROY,
     FAILOVER,
     RESTORE,
+    RESTORE_KEYS,
     SWITCHOVER,
     USAGE,
     AbsentHost,
-    HostPlan,
     Plan,
     Source,
     with_certificates,
 )
 from .._planner.plan_data import encode_host_plan
 from .._planner.planned_changes import PlannedChange
-from .._planner.planned_work import PlanRecord, is_known_replacement, list_restored_peer_urls, list_work
+from .._planner.planned_work import PlanRecord, is_known_replacement, list_restored_peer_urls
 from .._planner.planner import plan, plan_text
+from .._planner.protection import list_fencing_changes, list_protection_changes
 from .._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from .._planner.step_changes import list_step_changes
 from .._planner.text import format_members
 from .._planner.upgrade_steps import plan_upgrade_steps
 from .._ports.firewall import find_discovery_sources, note_hosts_without_address
-from .._ports.peer_proof import with_tests_for_check_mode
-from .._proxies.plan_proxies import RenderUnit, plan_proxies
+from .._proxies.plan_proxies import list_proxy_removals
 from .._tls.directory import Directory
 from .._tls.prepare_tls import (
     CaAdvice,
@@ -94,22 +95,15 @@ from .._tls.prepare_tls import (
 )
 from .._tls.secure import Secured, with_connections
 from .._tls.trust_changes import DesiredCas
-from .._users.end_watches import note_unreached_watches, with_users_and_markers
+from .._users.end_watches import note_unreached_watches
 from .._users.open_access import note_unenforced_permissions, refuse_open_access
 from .._users.plan_users import note_restored_password, note_unread_users
 from .client_notes import list_client_notes
-from .list_changes import PlannedCluster, list_changes
+from .installations import list_bootstrap_installations
 from .lost_clusters import update_record, with_record
-from .split_by_host import (
-    build_host_plan,
-    collect_members,
-    is_idle,
-    is_install_only,
-    runs_on_all_hosts_at_once,
-    without_turns,
-    without_users_and_schedule,
-)
-from .undone_work import with_undone_work
+from .rounds import choose_next_round, list_hosts_before_remaining_steps
+from .split_by_host import build_host_plan, is_install_only, runs_on_all_hosts_at_once
+from .tasks import is_idle, list_changes, list_host_plans, list_work, plan_tasks
 
 _NO_CA_ADVICE = CaAdvice()
 
@@ -192,7 +186,9 @@ def plan_cluster(name: str, run: Run, rounds: int = 0) -> ClusterPlan:
         name, run.hosts, run.errors.get(name, ()), run.evaluate, operation=operation, rounds=rounds
     )
     previous = run.records.get(name, PlanRecord())
-    cluster = cluster._replace(targets=previous.targets, earlier_work=previous.work_before_next_plan)
+    cluster = cluster._replace(
+        targets=previous.targets, first_kind=previous.kind, earlier_work=previous.work_before_next_plan
+    )
     if not cluster.specs:
         raise_if_invalid(cluster, cluster.errors)
     consents = HostConsents(run.variables["hostvars"], run.variables_of)
@@ -293,11 +289,12 @@ def _plan_operation(cluster: Cluster, run: Run) -> ClusterPlan:
     notes += note_remaining_copies(cluster)
     cluster = cluster._replace(specs=specs)
     hosts = [build_host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
-    hosts = list(map(without_users_and_schedule, hosts))
-    changes = list_changes(PlannedCluster(cluster, cluster_plan, hosts))
+    operation = RESTORE_KEYS if cluster.operation == RESTORE else cluster.operation
+    with_tasks = plan_tasks(PlannedCluster(cluster, cluster_plan, members, hosts), operation)
+    changes = list_changes(with_tasks, list_effects_of_turns(with_tasks, DesiredCas()))
     text = plan_text(cluster_plan, notes, changes) if cluster.operation != USAGE else ""
     changes += tuple(list_step_changes(cluster_plan, running, cluster.observed))
-    return _make_cluster_plan(cluster, text, hosts, changes)
+    return _make_cluster_plan(with_tasks, text, changes)
 
 
 def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: OpenDirectory) -> ClusterPlan:
@@ -361,19 +358,24 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     at_once = runs_on_all_hosts_at_once(run.variables, throttle=run.throttle)
     members = collect_members(cluster, desired)
     hosts = [build_host_plan(own, cluster_plan, cluster, members, at_once=at_once, secured=secured) for own in desired]
-    if run.check_mode:
-        hosts = list(map(with_tests_for_check_mode, hosts))
     if install_only:
-        hosts = list(map(without_turns, hosts))
-    elif run.operation != CONVERGE and not cluster.round:
-        hosts = list(map(without_users_and_schedule, hosts))  # left to the later rounds
-    hosts = with_users_and_markers(
-        hosts, cluster, cluster_plan, run.records, now.timestamp(), install_only=install_only
+        hosts = [dataclasses.replace(host, length=0, steps=(), installs_dnspython=False) for host in hosts]
+    has_later_stages = bool(cluster.later) or secured.unfinished or secured.needed.unfinished
+    required_hosts = list_hosts_before_remaining_steps(cluster_plan, cluster, unfinished=has_later_stages)
+    with_turns = PlannedCluster(
+        cluster,
+        cluster_plan,
+        members,
+        hosts,
+        has_later_stages=has_later_stages,
+        has_remaining_steps=bool(required_hosts) and not install_only,
+        check_mode=run.check_mode,
+        now=now.timestamp(),
+        render_proxy_unit=run.render_proxy_unit,
     )
-    hosts = with_undone_work(hosts, cluster, cluster_plan, secured)
-    hosts, proxy_changes = plan_proxies(hosts, cluster.observed, run.render_proxy_unit)
+    with_tasks = plan_tasks(with_turns, cluster.operation, install_only=install_only)
     cas = DesiredCas(secured.trusts, now if run.check_mode else None)
-    changes = list_changes(PlannedCluster(cluster, cluster_plan, hosts, cas, proxy_changes))
+    changes = list_changes(with_tasks, list_effects_of_turns(with_tasks, cas))
     shown = with_readable_differences(
         cluster_plan, desired, cluster.observed, cas.name_files(desired, cluster.observed)
     )
@@ -382,16 +384,28 @@ def _plan_with_desired_settings(cluster: Cluster, run: Run, open_directory: Open
     is_printed = shown.turns or changes or notes or not continues
     text = plan_text(shown, notes, changes, diff=run.diff, continues=continues) if is_printed else ""
     if install_only:
-        planned = _make_cluster_plan(cluster, text, hosts, changes, proxies=cluster_plan.proxies, ca_advice=ca_advice)
+        planned = _make_cluster_plan(with_tasks, text, changes, ca_advice=ca_advice)
         return _with_noted_findings(planned, cluster_plan)
     table = _format_remaining_members(cluster, cluster_plan, desired) if run.operation == CONVERGE else []
     changes += tuple(list_step_changes(shown, desired, cluster.observed))
-    planned = _make_cluster_plan(
-        cluster, text, hosts, changes, table, proxies=cluster_plan.proxies, ca_advice=ca_advice
-    )
+    planned = _make_cluster_plan(with_tasks, text, changes, table, ca_advice=ca_advice)
     planned = planned._replace(record=dataclasses.replace(planned.record, lacks_consent=cluster_plan.lacks_consent))
     tls_warnings = () if "tls-setting-ineffective" in accepted else warn_of_ineffective_tls_settings(cluster)
     return _with_noted_findings(planned._replace(warnings=tls_warnings), cluster_plan)
+
+
+def list_effects_of_turns(planned: PlannedCluster, cas: DesiredCas) -> t.Iterator[PlannedChange]:
+    """Yield what the steps change besides their members' settings."""
+    observed = planned.cluster.observed
+    for host in planned.hosts:
+        yield from list_bootstrap_installations(host)
+    for host in (host for host in planned.hosts if any(step.starts for step in host.own_steps)):
+        yield from list_protection_changes(host.desired, observed[host.desired.host])
+        yield from cas.list_changes(host.desired, observed)
+    for host in (host for host in planned.hosts if any(step.writes_configuration for step in host.own_steps)):
+        yield from list_fencing_changes(host.desired, observed[host.desired.host])
+    for host in planned.hosts:
+        yield from list_proxy_removals(host)
 
 
 def _with_noted_findings(planned: ClusterPlan, cluster_plan: Plan) -> ClusterPlan:
@@ -520,19 +534,19 @@ def _format_remaining_members(cluster: Cluster, cluster_plan: Plan, desired: t.S
 
 
 def _make_cluster_plan(
-    cluster: Cluster,
+    planned: PlannedCluster,
     text: str,
-    hosts: t.Sequence[HostPlan],
     changes: tuple[PlannedChange, ...],
     table: t.Sequence[str] = (),
     *,
-    proxies: t.Container[str] = (),
     ca_advice: CaAdvice = _NO_CA_ADVICE,
 ) -> ClusterPlan:
     """Return the ``ClusterPlan`` with the text, the encoded parts of hosts that are not idle, and all client URLs.
 
     :param table: the table of members for the summary of the run.
     """
+    cluster, next_round = planned.cluster, choose_next_round(planned)
+    hosts = list_host_plans(planned, next_round)
     parts = {
         plan.desired.host: {**encode_host_plan(plan), "nonce": cluster.observed[plan.desired.host].nonce}
         for plan in hosts
@@ -540,10 +554,9 @@ def _make_cluster_plan(
     }
     record = PlanRecord(
         kind=hosts[0].kind,
-        work=list_work(hosts),
+        work=list_work(planned),
         nonces=tuple(observed.nonce for observed in cluster.observed.values()),
-        continues=bool(hosts[0].again) or hosts[0].ends_watches,
-        ends_watches=hosts[0].ends_watches and not hosts[0].again,
+        next_round=next_round,
         source=_describe_source(cluster.source),
         members=tuple(table),
         ca_files_advice=ca_advice.files,
@@ -557,7 +570,7 @@ def _make_cluster_plan(
     )
     client_urls = {plan.desired.host: list(plan.desired.client_urls) for plan in hosts}
     endpoints = {
-        spec.host: dataclasses.asdict(PlannedHost.from_spec(spec, is_proxy=spec.host in proxies))
+        spec.host: dataclasses.asdict(PlannedHost.from_spec(spec, is_proxy=spec.host in planned.plan.proxies))
         for spec in cluster.specs
         if cluster.operation == CONVERGE
     }

@@ -28,7 +28,7 @@ from .._planner.refusals import refusal_headline
 from .._planner.text import plan_text
 from .installations import list_client_installations
 from .plan_cluster import Run, plan_cluster
-from .split_by_host import list_task_files
+from .tasks import list_task_files
 from .users_fallback import choose_users_fallback
 
 # The files in the role's directory tasks/plan with which a run can continue. All but the first are preparations.

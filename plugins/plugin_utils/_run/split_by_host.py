@@ -7,30 +7,25 @@
 from __future__ import annotations
 
 import dataclasses
-import posixpath
 import typing as t
 
-from ...module_utils._client.login_security import choose_member_urls
-from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._core.address import parse_url, unreachable_reason, url_host
-from ...module_utils._core.model import Desired, Member, ObservedHost, encode
+from ...module_utils._core.address import parse_url
+from ...module_utils._core.model import Desired, ObservedHost, encode
 from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.settings.server_settings import ServerSettings, url_schemes
 from ...module_utils._core.version import Version
 from .._ansible.inventory_dir import existing_path
-from .._backups.schedule_tasks import must_install_restic, plan_schedule
 from .._desired.host_addresses import expected_addresses
-from .._desired.member import client_tls_options, desired_release
-from .._desired.packages import may_lack_bridge_packages
+from .._desired.member import client_tls_options
 from .._desired.server_options import instance_options, server_options
 from .._desired.spec_fields import cluster_values
-from .._desired.variables import MemberSpec, connect_options, listen_address
+from .._desired.variables import MemberSpec
 from .._inputs.cluster import Cluster
+from .._inputs.planned_cluster import Members, list_other_voters_client_urls, login_options
 from .._planner.plan import (
     BACKUP,
     CERTIFY,
-    CONVERGE,
     DEFRAGMENT,
     DESTROY,
     RESTORE,
@@ -42,55 +37,12 @@ from .._planner.plan import (
     Plan,
     Step,
 )
-from .._planner.plan_data import decode_host_step
 from .._planner.step_options import StartAfterReconnecting
-from .._planner.titles import join_phrases, step_phrase
-from .._ports.firewall import list_missing_rules
-from .._ports.peer_proof import PeerProof, introduces_url
-from .._proxies.proxy_variables import derive_proxy_variables
+from .._ports.peer_proof import introduces_url
 from .._tls.cluster import NeededCertificates
 from .._tls.secure import Secured, certificate_files_options
 
-# A run plans a cluster in rounds, counted from 0. Rotating a CA takes four rounds, and an upgrade from 3.4 takes three.
-_LAST_ROUND = 7
-_LAST_ROUND_AFTER_COLD_START = 2
-# After a plan of these kinds, the cluster has a quorum and is planned again.
-_KINDS_PLANNED_AGAIN = ("cold-start", "certificates", RESTORE, SWITCHOVER)
-# The role's task files in their order, each with the fields of a host's plan that make the file necessary.
-_TASKS = {
-    "open_ports": ("closed_ports",),
-    "verify_ports": ("new_peers", "new_log_dir"),
-    "install": ("releases",),
-    "prepare_bridge": ("prepares_bridge",),
-    "install_restic": ("restic",),
-    "turn": (),
-    "run_proxy": ("proxy",),
-    "manage_users": ("users", "access_marker"),
-    "schedule_backups": ("schedule",),
-    "report_undone_work": ("undone",),
-}
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
-
-
-class Members(t.NamedTuple):
-    """What the plans of all hosts need to know about the members of their cluster.
-
-    :param desired: the desired members, by host.
-    :param listed: the members that servers with a quorum list.
-    """
-
-    desired: t.Mapping[str, Desired]
-    listed: tuple[Member, ...]
-
-    def peer_url(self, host: str) -> str:
-        """Return the first desired peer URL of a host's member."""
-        return self.desired[host].peer_urls[0]
-
-
-def collect_members(cluster: Cluster, desired: t.Iterable[Desired]) -> Members:
-    """Combine the desired members of a cluster with the members that its servers with a quorum list."""
-    listed = listed_members(cluster.observed.values(), with_quorum=True)
-    return Members({member.host: member for member in desired}, listed)
 
 
 def build_host_plan(
@@ -102,7 +54,7 @@ def build_host_plan(
     at_once: bool,
     secured: Secured = _NO_TLS_CHANGES,
 ) -> HostPlan:
-    """Return what a host needs of its cluster's plan.
+    """Return what a host needs for its turns, and the values that its other tasks share.
 
     :param desired: the host's member. In an operation such as a backup, this is the server as it runs.
     :param at_once: whether tasks run on all hosts of the play at the same time.
@@ -114,20 +66,12 @@ def build_host_plan(
         for number in range(len(cluster_plan.turns))
     ]
     own_steps = [own.step for own in steps if own is not None]
-    login = {**client_tls_options(desired), **connect_options(vars(spec))}
+    login = login_options(spec, desired)
     others = list_other_voters_client_urls(desired, cluster_plan, cluster, members)
     observed = cluster.observed[desired.host]
     local = observed.local
     runs_proxy = desired.host in cluster_plan.proxies
-    proxied = (
-        list_other_voters_client_urls(desired, cluster_plan, cluster, members, leaving=spec.remove)
-        if runs_proxy
-        else []
-    )
     staying = [spec for spec in cluster.specs if spec.host not in cluster_plan.proxies and not spec.is_leaving]
-    first_member = next((spec.host for spec in staying), "")  # a member that is not removed
-    replaces = _has_wrong_version(desired, cluster_plan)
-    proof = PeerProof(cluster_plan, cluster.specs, cluster.observed, members.desired, members.listed)
     fields = encode(spec)
     return HostPlan(
         members=tuple(everyone),
@@ -135,20 +79,11 @@ def build_host_plan(
         kind=cluster_plan.kind,
         length=len(cluster_plan.turns),
         round=cluster.round,
-        again=hosts_needed_for_next_round(cluster_plan, cluster, unfinished=_has_later_stages(cluster, secured)),
         steps=tuple(steps),
         upgrade=_find_upgrade_step(cluster),
-        releases=tuple(list_releases_to_install(desired, cluster_plan, cluster, replaces=replaces)),
-        prepares_bridge=any(step.starts for step in own_steps) and may_lack_bridge_packages(spec, observed),
         installs_dnspython=_installs_dnspython(spec, observed, own_steps),
         # The settings are in the desired environment, and the task that manages users needs them unmasked.
         spec={name: value for name, value in fields.items() if name not in ("settings", "users")},
-        closed_ports=closed_ports(spec, cluster, cluster_plan),
-        new_peers=proof.urls_to_test(spec),
-        peer_proof=proof.module_options(spec),
-        listen_at=proof.listen_at(spec),
-        takes_over_ports=proof.takes_over_ports(spec),
-        new_log_dir=find_new_wal_dir(spec, desired, cluster_plan),
         desired=desired,
         etcdctl=etcdctl_environment(desired, login, others),
         peers=tuple(others),
@@ -172,14 +107,6 @@ def build_host_plan(
         },
         **(certificate_options(spec, desired, cluster, secured.needed) if spec.connections.files else {}),
         **_operation_fields(cluster_plan.kind, spec, desired, cluster, members, login, others),
-        proxy=runs_proxy,
-        users=spec.manages_users and desired.host == first_member,
-        users_through=first_member,
-        schedule={} if runs_proxy else plan_schedule(spec, observed, own_steps),
-        restic=must_install_restic(
-            spec, observed, own_steps, schedules=cluster.operation == CONVERGE and not runs_proxy
-        ),
-        proxy_variables=derive_proxy_variables(spec, desired, proxied, login) if runs_proxy else {},
         has_proxy=observed.files.proxy,
         expected=tuple(
             {
@@ -206,16 +133,6 @@ def _tls_options_until_restart(desired: Desired, observed: ObservedHost) -> dict
     return client_tls_options(dataclasses.replace(desired, environment=environment, unit=unit, client_urls=urls))
 
 
-def _has_wrong_version(desired: Desired, cluster_plan: Plan) -> bool:
-    """Return whether any step of the host lists a change with the key ``version``.
-
-    The planner lists that change if a server runs another version than the name of its release directory says, or if an
-    adoption changes the version.
-    """
-    steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
-    return any(change.key == "version" for step in steps for change in step.changes)
-
-
 def _find_upgrade_step(cluster: Cluster) -> tuple[str, ...]:
     """Return the lowest observed minor version and this plan's highest desired version, in an upgrade in steps.
 
@@ -228,26 +145,6 @@ def _find_upgrade_step(cluster: Cluster) -> tuple[str, ...]:
     if not versions or min(versions) >= desired:
         return ()
     return min(versions).line, str(desired)
-
-
-def list_releases_to_install(
-    desired: Desired, cluster_plan: Plan, cluster: Cluster, *, replaces: bool
-) -> t.Iterator[dict[str, t.Any]]:
-    """Yield ``version``, ``release`` (a path or an image) and ``sources`` for each release that the host must install.
-
-    :param replaces: whether the installed release must be replaced, because its version does not match its name.
-    """
-    if desired.host in cluster_plan.proxies:
-        return
-    present = {(item.path, item.version) for item in cluster.observed[desired.host].releases if item.trusted}
-    starts = any(step.starts for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host)
-    for number, specs in enumerate((cluster.specs, *cluster.later)):
-        spec = {spec.host: spec for spec in specs}[desired.host]
-        path = desired_release(spec) if number else desired.release
-        if (number or starts) and ((path, spec.version) not in present or (replaces and not number)):
-            # Sources may contain the version.
-            sources = list(spec.image_sources if spec.runs_in_container else spec.release_sources)
-            yield {"version": spec.version, "release": path, "sources": sources}
 
 
 def _operation_fields(
@@ -311,35 +208,6 @@ def _installs_dnspython(spec: MemberSpec, observed: ObservedHost, steps: t.Itera
     return bootstraps_by_dns and observed.system.uid == 0 and "dnspython" in spec.packages
 
 
-def closed_ports(spec: MemberSpec, cluster: Cluster, cluster_plan: Plan) -> dict[str, t.Any]:
-    """Return the etcd ports that the firewall blocks, such as ``{"firewall": "ufw", "ports": [2380]}``.
-
-    A discovery service has ``rules`` instead of ``ports``, each with a ``port`` and a ``source``.
-    """
-    firewall = cluster.observed[spec.host].firewall
-    if firewall is None:
-        return {}
-    addresses = {spec.address, listen_address(spec), *spec.dns_record_addresses}
-    if spec.bootstrap == "dns" and not addresses.intersection(cluster.observed[spec.host].system.addresses):
-        addresses.add(cluster.observed[spec.host].system.default_address)  # behind a NAT gateway
-    zone = next((zone for zone in firewall.zones if addresses.intersection(zone.addresses)), None)
-    place = {"firewall": firewall.name, **({"zone": zone.name} if zone else {})}
-    if cluster.discovery_sources is not None:
-        rules = list_missing_rules(spec, cluster.observed[spec.host], place.get("zone", ""), cluster.discovery_sources)
-        return {**place, "rules": rules} if rules else {}
-    needed = (spec.client_port,) if spec.host in cluster_plan.proxies else (spec.client_port, spec.peer_port)
-    ports = [port for port in needed if port in (zone or firewall).closed]
-    return {**place, "ports": ports} if ports else {}
-
-
-def find_new_wal_dir(spec: MemberSpec, desired: Desired, cluster_plan: Plan) -> str:
-    """Return the WAL directory, or else the data directory, of a member that starts for the first time; else ``""``."""
-    steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
-    if not any(step.starts_new_member for step in steps):
-        return ""
-    return posixpath.join(spec.procfile_dir, desired.places.configured[-1])
-
-
 def certificate_options(
     spec: MemberSpec, desired: Desired, cluster: Cluster, needs: NeededCertificates
 ) -> dict[str, t.Any]:
@@ -369,103 +237,6 @@ def is_install_only(variables: t.Mapping[str, t.Any]) -> bool:
     All tasks of the role have that tag.
     """
     return "install" in variables.get("ansible_run_tags", ())
-
-
-def without_turns(plan: HostPlan) -> HostPlan:
-    """Return a host's plan for ``--tags install``, which keeps the releases to install."""
-    return dataclasses.replace(
-        without_users_and_schedule(plan),
-        length=0,
-        steps=(),
-        again=(),
-        proxy=False,
-        restic=False,
-        closed_ports={},
-        new_peers={},
-        listen_at=(),
-        new_log_dir="",
-    )
-
-
-def without_users_and_schedule(plan: HostPlan) -> HostPlan:
-    """Return a host's plan without user management, and without changes to the backup timer."""
-    return dataclasses.replace(plan, users=False, user_names=(), schedule={})
-
-
-def is_idle(plan: HostPlan) -> bool:
-    """Return whether the cluster's plan has no turn, no further round follows, and the host has no other task."""
-    has_tasks = plan.releases or plan.closed_ports or plan.proxy or plan.users or plan.schedule or plan.again
-    return not (plan.length or plan.restic or plan.prepares_bridge or plan.ends_watches or plan.undone or has_tasks)
-
-
-def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[dict[str, t.Any]]:
-    """Yield the role's task files that carry out these host plans, in order, such as ``{"tasks": "install"}``.
-
-    Ansible runs the includes of a loop in the order of the hosts, not of the loop. So all hosts include the same files,
-    and skip the tasks that they do not need.
-
-    :param parts: the hosts' plans, as ``encode_host_plan`` returns them.
-    """
-    for file, fields in _TASKS.items():
-        if file == "turn":
-            turns = max((part["length"] for part in parts), default=0)
-            for number in range(turns):
-                title = _make_turn_title(parts, number) + (f" ({number + 1} of {turns})" if turns > 1 else "")
-                yield {"tasks": _choose_turn_task_file(parts, number), "turn": number, "title": title}
-        elif file == "verify_ports" and any(part.get("listen_at") for part in parts):
-            yield {"tasks": "prove_peer_urls"}
-        elif any(part.get(field) for part in parts for field in fields):
-            yield {"tasks": file}
-
-
-def _make_turn_title(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
-    """Return the task name for the turn with index ``number`` in the encoded host plans, such as ``Restart etcd2``."""
-    host_steps = (decode_host_step(step) for part in parts for step in part["steps"][number : number + 1])
-    title = join_phrases((step_phrase(own.step), own.step.host) for own in host_steps if own is not None)
-    return title[:1].upper() + title[1:]
-
-
-def _choose_turn_task_file(parts: t.Collection[t.Mapping[str, t.Any]], number: int) -> str:
-    """Return the name of the task file for the turn with index ``number`` in the encoded host plans ``parts``."""
-    acting = [part for part in parts if number < len(part["steps"]) and part["steps"][number]]
-    if any(part["steps"][number]["bootstrap_method"] for part in acting):
-        return "bootstrap"
-    waits = any(part["steps"][number]["simultaneous"] or part["kind"] in (RESTORE, RESTORE_KEYS) for part in acting)
-    return "turn_together" if waits else "turn"
-
-
-def _has_later_stages(cluster: Cluster, secured: Secured) -> bool:
-    """Return whether an upgrade or a TLS change needs another plan."""
-    return bool(cluster.later) or secured.unfinished or secured.needed.unfinished
-
-
-def is_partial(cluster_plan: Plan, cluster: Cluster, secured: Secured) -> bool:
-    """Return whether the plan's turns prepare steps that only a further plan can have."""
-    return bool(cluster_plan.turns) and (
-        _has_later_stages(cluster, secured) or cluster_plan.kind in _KINDS_PLANNED_AGAIN
-    )
-
-
-def hosts_needed_for_next_round(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
-    """Return the hosts that must succeed before the cluster is planned again, or ``()`` if this plan is the last.
-
-    ``_LAST_ROUND_AFTER_COLD_START`` keeps a run from restarting a cluster that loses its quorum again after each cold
-    start.
-
-    :param unfinished: whether an upgrade or a TLS change needs another plan.
-    """
-    if cluster.operation == SWITCHOVER and not (cluster_plan.turns or cluster.round):
-        # An earlier run may have ended before the old voters became standbys.
-        return tuple(spec.host for spec in cluster.specs)
-    if cluster.fails_over and cluster_plan.kind != RESTORE:
-        # An earlier run may have ended before the new primary had its backup schedule.
-        return tuple(spec.host for spec in cluster.specs if not spec.stands_by)
-    # A new cluster starts without its standby members.
-    unfinished |= cluster_plan.kind in ("bootstrap", "resume") and any(spec.stands_by for spec in cluster.specs)
-    again = (unfinished and cluster.round < _LAST_ROUND) or (
-        cluster_plan.kind in _KINDS_PLANNED_AGAIN and cluster.round < _LAST_ROUND_AFTER_COLD_START
-    )
-    return tuple(sorted({step.host for turn in cluster_plan.turns for step in turn.steps})) if again else ()
 
 
 def make_host_step(
@@ -527,34 +298,3 @@ def etcdctl_environment(desired: Desired, login: t.Mapping[str, str], others: t.
         # The server's certificate is self-signed.
         variables.update(ETCDCTL_INSECURE_TRANSPORT="false", ETCDCTL_INSECURE_SKIP_TLS_VERIFY="true")
     return {**variables, **{FILE_VARIABLES[option]: path for option, path in login.items()}}
-
-
-def list_other_voters_client_urls(
-    desired: Desired, cluster_plan: Plan, cluster: Cluster, members: Members, *, leaving: t.Container[str] = ()
-) -> list[str]:
-    """Return the client URLs of the other voters without duplicates: first the desired URLs, then the listed URLs.
-
-    The member list also covers the voters on absent hosts.
-
-    :param leaving: the names of members to leave out. A listed member may also be given by its ID.
-    """
-    alone = len({spec.machine for spec in cluster.specs}) <= 1
-    desired_urls = [
-        url
-        for spec in cluster.specs
-        if spec.host not in (desired.host, *cluster_plan.proxies) and spec.name not in leaving and not spec.stands_by
-        for url in members.desired[spec.host].client_urls
-    ]
-    task_urls = [*desired.client_urls, *desired_urls]
-    names = {*(spec.name for spec in cluster.specs), *(host.name for host in cluster.absent)}
-    ids = {observed.data.member_id for observed in cluster.observed.values()}
-    listed = [
-        url
-        for member in members.listed
-        if not member.is_learner and member.name not in leaving and member.id not in leaving
-        for url in choose_member_urls(
-            member.client_urls, task_urls, is_in_inventory=member.name in names or member.id in ids
-        )
-    ]
-    usable = [url for url in listed if not unreachable_reason(url_host(url), alone=alone)]
-    return [url for url in dict.fromkeys([*desired_urls, *usable]) if url not in desired.client_urls]

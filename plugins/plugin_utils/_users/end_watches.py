@@ -11,18 +11,17 @@ reports that it has reduced no access, the previous markers are put back, and th
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members, tolerates_restart
 from .._desired.spec_fields import cluster_values
 from .._inputs.cluster import Cluster
+from .._inputs.planned_cluster import HostTask, PlannedCluster
 from .._planner.clients.open_watches import ENDS_WATCHES, find_missed_marker, has_old_watches
-from .._planner.plan import CONVERGE, HostPlan, Plan
+from .._planner.plan import CONVERGE
 from .._planner.planned_changes import PlannedChange
-from .._planner.planned_work import MARKER, PlanRecord
 from .._planner.users import AccessReduction
-from .plan_users import find_access_reduction, find_accounts, with_planned_users
+from .plan_users import MARK_MEMBERS, find_access_reduction, find_accounts, has_marked_members
 
 _NEW_CLUSTER_KINDS = ("bootstrap", "resume")
 _NEEDS_DOWNTIME = (
@@ -30,39 +29,32 @@ _NEEDS_DOWNTIME = (
 )
 
 
-def with_users_and_markers(
-    hosts: t.Sequence[HostPlan],
-    cluster: Cluster,
-    cluster_plan: Plan,
-    records: t.Mapping[str, PlanRecord],
-    now: float,
-    *,
-    install_only: bool,
-) -> list[HostPlan]:
-    """Return the hosts' plans with only the users that change, and with the markers that the members need.
+def plan_markers(planned: PlannedCluster) -> t.Iterator[HostTask]:
+    """Yield a task for each member that must be marked before the users change, or that has missed a marker.
 
-    :param records: by cluster name, the record of the run's previous plan.
-    :param now: the controller's Unix time.
+    The option ``missed`` has the marker that the host needs even if this run reduces no access.
     """
-    earlier = records.get(cluster.name, PlanRecord()) if cluster.round else PlanRecord()
-    if any(work.stage == MARKER for work in earlier.work_before_next_plan):  # the run has changed the users already
-        return [dataclasses.replace(host, users=False, user_names=()) for host in hosts]
-    hosts = with_planned_users(hosts, cluster, cluster_plan)
-    is_new = (earlier.kind or cluster_plan.kind) in _NEW_CLUSTER_KINDS
-    if is_new or cluster.operation != CONVERGE or install_only:
-        return list(hosts)
-    if any(host.again for host in hosts) and find_accounts(cluster, cluster_plan) is None:
-        return list(hosts)  # the next plan decides, because it can read the users
-    staying = [spec.host for spec in cluster.specs if not spec.is_leaving and spec.host not in cluster_plan.proxies]
-    missed = _find_missed_markers(cluster, staying)
-    may_reduce = find_access_reduction(cluster, cluster_plan, hosts) is not None
-    first = dict.fromkeys(staying, _make_marker(cluster, now)) if may_reduce else missed
-    markers = {host: {**marker, "missed": missed.get(host, {})} for host, marker in first.items()}
-    if not markers:
-        return list(hosts)
-    return [
-        dataclasses.replace(host, access_marker=markers.get(host.desired.host, {}), ends_watches=True) for host in hosts
-    ]
+    cluster = planned.cluster
+    if has_marked_members(cluster) or (cluster.first_kind or planned.plan.kind) in _NEW_CLUSTER_KINDS:
+        return
+    if planned.has_remaining_steps and find_accounts(cluster, planned.plan) is None:
+        return  # the next plan decides, because it can read the users
+    staying = [spec.host for spec in planned.staying]
+    missed, reduction = _find_missed_markers(cluster, staying), find_access_reduction(planned)
+    markers = missed if reduction is None else dict.fromkeys(staying, _make_marker(cluster, planned.now))
+    for host, marker in markers.items():
+        options = {**marker, "missed": missed.get(host, {}), "users_host": staying[0]}
+        phrases = ("record on {} whether read access is reduced",)
+        yield HostTask(host, options, phrases=phrases, required_hosts=(staying[0],))
+
+
+def plan_final_markers(planned: PlannedCluster) -> t.Iterator[HostTask]:
+    """Yield a task for each marked member, which renews or puts back its marker once the users have changed."""
+    markers = planned.tasks[MARK_MEMBERS]
+    reduction = (find_access_reduction(planned) if markers else None) or AccessReduction(is_certain=False)
+    for task in markers:
+        changes = _list_marker_changes(planned.cluster, task.host, reduction, has_missed=bool(task.options["missed"]))
+        yield HostTask(task.host, task.options, tuple(changes))
 
 
 def _make_marker(cluster: Cluster, now: float) -> dict[str, t.Any]:
@@ -89,22 +81,20 @@ def note_unreached_watches(cluster: Cluster) -> t.Iterator[str]:
         yield f"clients that have lost access may still be served by {absent}, until a run includes all members"
 
 
-def list_marker_changes(cluster: Cluster, cluster_plan: Plan, hosts: t.Sequence[HostPlan]) -> t.Iterator[PlannedChange]:
-    """Yield the markers, and the restarts that the next plan of this run will have."""
+def _list_marker_changes(
+    cluster: Cluster, host: str, reduction: AccessReduction, *, has_missed: bool
+) -> t.Iterator[PlannedChange]:
+    """Yield a host's marker, and the restart that the next plan of this run will have."""
     members = listed_members(cluster.observed.values())
-    allows_downtime = cluster_values(cluster.specs).allow_downtime
-    reduction = find_access_reduction(cluster, cluster_plan, hosts) or AccessReduction(is_certain=False)
-    for plan in (plan for plan in hosts if plan.access_marker):
-        host = plan.desired.host
-        is_certain = reduction.is_certain or bool(plan.access_marker["missed"])
-        purpose = _describe_marker(cluster, reduction.replaced_logins, is_certain=is_certain)
-        if allows_downtime or tolerates_restart(members, cluster.observed[host].member_id):
-            yield PlannedChange("server-files", "marker", (host,), purpose, is_certain)
-            condition = "if the quorum allows it" if is_certain else "only if read access is reduced"
-            description = f"afterwards, one at a time and {condition}, {ENDS_WATCHES}"
-            yield PlannedChange("server-restart", "etcd", (host,), description, certain=False, verb="restart")
-        else:
-            yield PlannedChange("server-files", "marker", (host,), f"{purpose}; {_NEEDS_DOWNTIME}", is_certain)
+    is_certain = reduction.is_certain or has_missed
+    purpose = _describe_marker(cluster, reduction.replaced_logins, is_certain=is_certain)
+    if cluster_values(cluster.specs).allow_downtime or tolerates_restart(members, cluster.observed[host].member_id):
+        yield PlannedChange("server-files", "marker", (host,), purpose, is_certain)
+        condition = "if the quorum allows it" if is_certain else "only if read access is reduced"
+        description = f"afterwards, one at a time and {condition}, {ENDS_WATCHES}"
+        yield PlannedChange("server-restart", "etcd", (host,), description, certain=False, verb="restart")
+    else:
+        yield PlannedChange("server-files", "marker", (host,), f"{purpose}; {_NEEDS_DOWNTIME}", is_certain)
 
 
 def _describe_marker(cluster: Cluster, replaced_logins: t.Sequence[str], *, is_certain: bool) -> str:

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import typing as t
 
 from ...module_utils._core.accounts import ObservedAccounts
@@ -14,36 +13,44 @@ from .._desired.spec_fields import cluster_values
 from .._desired.users import build_auth_request
 from .._desired.variables import observed_cluster_id
 from .._inputs.cluster import Cluster
-from .._planner.plan import RESTORE, HostPlan, Plan
+from .._inputs.planned_cluster import HostTask, PlannedCluster
+from .._planner.plan import RESTORE, Plan
 from .._planner.planned_changes import PlannedChange
 from .._planner.users import AccessReduction, UsersPlan, empty_accounts, plan_users
 
-
-def with_planned_users(hosts: t.Sequence[HostPlan], cluster: Cluster, cluster_plan: Plan) -> list[HostPlan]:
-    """Return the hosts' plans, in which a host only manages users if something may change, and only those users."""
-    if not any(host.users for host in hosts):
-        return list(hosts)
-    planned = _plan_cluster_users(cluster, cluster_plan)
-    return [
-        dataclasses.replace(host, users=bool(planned.changes), user_names=planned.names) if host.users else host
-        for host in hosts
-    ]
+MARK_MEMBERS = "mark_members"
 
 
-def list_user_changes(cluster: Cluster, cluster_plan: Plan, hosts: t.Sequence[HostPlan]) -> tuple[PlannedChange, ...]:
-    """Return the changes of authentication and users that follow the turns of this plan.
+def plan_user_changes(planned: PlannedCluster) -> t.Iterator[HostTask]:
+    """Yield a task for the cluster's first member if its authentication or users may change."""
+    users = _plan_managed_users(planned)
+    if users is not None and users.changes:
+        options = {"names": list(users.names)}
+        yield HostTask(planned.staying[0].host, options, users.changes, ("update authentication and users",))
 
-    A restore brings back the users of its backup, and corrects them in a round that check mode never reaches.
-    """
-    follows_later = cluster.operation == RESTORE and any(host.again for host in hosts)
-    if follows_later or any(host.users for host in hosts):
-        return _plan_cluster_users(cluster, cluster_plan).changes
+
+def forecast_user_changes(planned: PlannedCluster) -> tuple[PlannedChange, ...]:
+    """Return the corrections of the users that a restore brings back from its backup."""
+    if planned.cluster.operation == RESTORE and planned.has_remaining_steps:
+        return _plan_cluster_users(planned.cluster, planned.plan).changes
     return ()
 
 
-def find_access_reduction(cluster: Cluster, cluster_plan: Plan, hosts: t.Sequence[HostPlan]) -> AccessReduction | None:
-    """Return the loss of read access that the hosts' task for users may cause, if there is any."""
-    return _plan_cluster_users(cluster, cluster_plan).reduction if any(host.users for host in hosts) else None
+def find_access_reduction(planned: PlannedCluster) -> AccessReduction | None:
+    """Return the loss of read access that the task for users may cause, if there is any."""
+    users = _plan_managed_users(planned)
+    return users.reduction if users is not None and users.changes else None
+
+
+def has_marked_members(cluster: Cluster) -> bool:
+    """Return whether an earlier round has marked the members, and so has already changed the users."""
+    return any(work.task == MARK_MEMBERS for work in cluster.earlier_work)
+
+
+def _plan_managed_users(planned: PlannedCluster) -> UsersPlan | None:
+    if has_marked_members(planned.cluster) or not any(spec.manages_users for spec in planned.staying[:1]):
+        return None
+    return _plan_cluster_users(planned.cluster, planned.plan)
 
 
 def note_unread_users(cluster: Cluster, cluster_plan: Plan) -> list[str]:

@@ -132,10 +132,15 @@ __etcd_in_container: "{{ etcd_deployment in ['docker', 'podman'] }}"
 __etcd_takes_its_name: "{{ __etcd_plan.spec.service == 'etcd' and __etcd_plan.spec.deployment == 'systemd' }}"
 __etcd_made_plans: >-
   {{ __etcd_plans | default(undef(hint='There is no plan. Run without --start-at-task and --step.')) }}
-# Whether the cluster is planned again after this plan. It is not if a required host has failed, or in check mode.
+# Whether the cluster is planned again after this plan. plugin_utils/_run/rounds.py explains the rounds.
 __etcd_plans_again: >-
-  {{ __etcd_plan.again | length > 0 and __etcd_plan.again | difference(ansible_play_hosts) | length == 0
+  {{ __etcd_plan.next_round.reason != '' and __etcd_plan.next_round.required_hosts is subset(ansible_play_hosts)
   and not ansible_check_mode }}
+# The names of the host's tasks that may run now. plugin_utils/_run/tasks.py describes the tasks.
+__etcd_due_tasks: >-
+  {{ __etcd_plan.tasks | dict2items | selectattr('value.required_hosts', 'subset', ansible_play_hosts)
+  | rejectattr('value.yields_to_next_round', 'in', [true] if __etcd_plans_again else [])
+  | map(attribute='key') | list }}
 # The proxy's unit. quorum.etcd.plan evaluates this variable together with the variables of the role proxy.
 __etcd_proxy_unit: "{{ lookup('ansible.builtin.template', role_path ~ '/../proxy/templates/systemd.j2') }}"
 # Converted variables for tasks that run without a plan.

@@ -15,17 +15,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Re
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, decode, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, Plan, PlanOptions, Step
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_work import (
-    PlanRecord,
-    continue_records,
-    list_work,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_work import PlanRecord, continue_records
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.collect import collect_summaries
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.rounds import find_members_left_down
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import make_host_step
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.undone_work import find_members_left_down
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import list_work
 from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls import Result, Timing
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import Failed, Host, Run, World
 

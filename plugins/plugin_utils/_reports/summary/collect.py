@@ -233,7 +233,7 @@ def _read_record(cluster: str, hosts: Hosts) -> PlanRecord:
     record = decode(PlanRecord, _read_latest_plans(hosts).get("records", {}).get(cluster, {}))
     if record.restored_peer_urls and any(map(has_found_replacement, hosts.values())):
         record = dataclasses.replace(record, replaces_cluster=True)
-    return PlanRecord() if _is_observed_again(record, hosts) and not record.continues else record
+    return PlanRecord() if _is_observed_again(record, hosts) and not record.next_round.reason else record
 
 
 def _is_observed_again(record: PlanRecord, hosts: Hosts) -> bool:

@@ -16,9 +16,10 @@ from ..._ansible.output import playbook_command
 from ..._dns.changes import DNS_PLAN, decode_changes
 from ..._dns.view import has_turns, read_report
 from ..._planner.plan import CONVERGE, FAILOVER, Step
-from ..._planner.planned_work import PREPARATION, Work
+from ..._planner.planned_work import Work
 from ..._planner.step_options import VerifyOptions
 from ..._planner.titles import name_hosts, step_phrase
+from ..._run.tasks import STAGES
 from .collect import Variables, collect_summaries, list_failures, read_play_hosts
 from .failures import find_failed_result, read_failure
 from .judge import ClusterState, Failure
@@ -127,7 +128,7 @@ def _summarize_dns(position: str, operation: str, variables: Variables, *, check
     """Return the changes to DNS, and the failures of the DNS hosts and of the play's hosts."""
     plan = variables.get(DNS_PLAN) or {}
     work = tuple(
-        Work(phrase, host, PREPARATION)
+        Work(phrase, host, STAGES["install"])
         for code, phrase in _PHRASES.items()
         for change in decode_changes(plan)
         if change.code == code and change.certain

@@ -15,20 +15,8 @@ import typing as t
 from ....module_utils._core.errors import OUTAGE_REMEDY
 from ..._ansible.hosts import OBSERVED
 from ..._dns.changes import DNS_PLAN
-from ..._planner.planned_work import (
-    END,
-    FIREWALL,
-    HEALTHY,
-    MARKER,
-    NOT_HEALTHY,
-    PREPARATION,
-    PROXY,
-    RESTIC,
-    SCHEDULE,
-    SECOND_MARKER,
-    UNKNOWN,
-    USERS,
-)
+from ..._planner.planned_work import HEALTHY, NOT_HEALTHY, UNKNOWN
+from ..._run.tasks import STAGES, TASKS
 from ..._turn.reports import RELEASE_RESULT, TURN_RESULT
 from .judge import Failure
 
@@ -40,15 +28,6 @@ _INVALID_VARIABLE = "variable-invalid"
 _PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
 _TURN_RESULTS = (TURN_RESULT, "__etcd_waited", "__etcd_awaited_quorum")
 _TOKEN_REMOVAL = "__etcd_removed_token"  # also runs after a failed start
-_STAGES = {
-    "__etcd_opened_ports": FIREWALL,
-    "__proxy_": PROXY,
-    "__etcd_first_marker": MARKER,
-    "__etcd_managed_users": USERS,
-    "__etcd_second_marker": SECOND_MARKER,
-    "__etcd_scheduled": SCHEDULE,
-    "__etcd_undone": END,
-}
 
 
 def read_failure(host: str, host_variables: Result) -> Failure:
@@ -108,15 +87,16 @@ def _find_stage(name: str, result: Result, host_variables: Result) -> int | None
     """Return the stage of the plan whose task has registered a failed result under this name."""
     if name in _TURN_RESULTS:
         return int(result["turn"]) if "turn" in result else None
-    for prefix, stage in _STAGES.items():
-        if name.startswith(prefix):
-            return stage
+    for task in TASKS:
+        if task.result and name.startswith(task.result):
+            return STAGES[task.name]
     plan = host_variables.get("__etcd_plan") or {}
     actions = [step.get("action") for step in plan.get("steps", ())]
     if "bootstrap" in actions and "__etcd_reached_bootstrap" in host_variables:
         turn = actions.index("bootstrap")
         return turn + 1 if name == _TOKEN_REMOVAL else turn
-    return RESTIC if plan.get("restic") and "__etcd_reached_restic" in host_variables else PREPARATION
+    is_installing_restic = "install_restic" in plan.get("tasks", ()) and "__etcd_reached_restic" in host_variables
+    return STAGES["install_restic" if is_installing_restic else "install"]
 
 
 def _find_server_state(name: str, result: Result) -> str:

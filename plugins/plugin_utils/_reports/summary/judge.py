@@ -79,17 +79,19 @@ class ClusterState:
 
 
 def judge_progress(work: t.Iterable[Work], failures: t.Iterable[Failure]) -> Progress:
-    """Divide the work of a plan. A host does all of its work until it fails, and none afterwards."""
+    """Divide the work of a plan. A host does its work until it fails, or until a host that the work requires has."""
     stages = {failure.host: failure.stage for failure in failures}
     done, not_done, unknown = [], [], []
     for each in work:
-        stage = stages.get(each.host, each.stage + 1)
-        if stage is None:
-            unknown.append(each)
-        elif each.stage < stage:
-            done.append(each)
-        else:
+        own_stage = stages.get(each.host, each.stage + 1)
+        required_stages = [stages[host] for host in each.required_hosts if host in stages]
+        has_failed = own_stage is not None and own_stage <= each.stage
+        if has_failed or any(stage is not None and stage < each.stage for stage in required_stages):
             not_done.append(each)
+        elif own_stage is None or None in required_stages:
+            unknown.append(each)
+        else:
+            done.append(each)
     return Progress(tuple(done), tuple(not_done), tuple(unknown))
 
 

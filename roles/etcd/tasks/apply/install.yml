@@ -6,7 +6,7 @@
 # all the releases it needs before the first restart.
 - name: Install the release
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/{{ __etcd_installs[__etcd_plan.spec.deployment] }}.yml"
-  loop: "{{ __etcd_plan.releases }}"
+  loop: "{{ __etcd_plan.tasks.install.options.releases if 'install' in __etcd_due_tasks else [] }}"
   loop_control:
     loop_var: __etcd_installed
     label: "{{ __etcd_installed.version }}"

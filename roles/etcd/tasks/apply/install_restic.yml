@@ -5,4 +5,4 @@
 - name: Install restic
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/restic.yml"
   register: __etcd_reached_restic  # for the summary
-  when: __etcd_plan.restic
+  when: "'install_restic' in __etcd_due_tasks"

@@ -6,13 +6,10 @@
 - name: Mark the members before read access is reduced
   quorum.etcd.access_marker:
     config_dir: "{{ __etcd_plan.desired.config_dir }}"
-    users_changed_at: "{{ __etcd_plan.access_marker.users_changed_at }}"
-    member_ids: "{{ __etcd_plan.access_marker.member_ids }}"
+    users_changed_at: "{{ __etcd_plan.tasks.mark_members.options.users_changed_at }}"
+    member_ids: "{{ __etcd_plan.tasks.mark_members.options.member_ids }}"
   register: __etcd_first_marker
-  when:
-    - __etcd_plan.access_marker | length > 0
-    - __etcd_plan.users_through in ansible_play_hosts
-    - not __etcd_plans_again
+  when: "'mark_members' in __etcd_due_tasks"
 
 - name: Manage authentication and users, and update the markers
   block:
@@ -27,8 +24,7 @@
         new_password: "{{ etcd_auth_new_password | default(omit, true) }}"
       register: __etcd_managed_users
       when:
-        - __etcd_plan.users
-        - not __etcd_plans_again
+        - "'manage_users' in __etcd_due_tasks"
         # In check mode, a cluster that is new or down does not answer, and a new member has no certificates yet.
         - >-
           not ansible_check_mode
@@ -54,8 +50,9 @@
         - __etcd_first_marker.replacement is defined
         - __etcd_final_marker | length == 0
   vars:
+    __etcd_marker: "{{ __etcd_plan.tasks.update_markers.options }}"
     # Without an answer, as after a lost connection, access may have been reduced.
     __etcd_final_marker: >-
-      {{ __etcd_plan.access_marker
-      if hostvars[__etcd_plan.users_through]['__etcd_managed_users']['access_reduced'] | default(true)
-      else __etcd_plan.access_marker.missed }}
+      {{ __etcd_marker
+      if hostvars[__etcd_marker.users_host]['__etcd_managed_users']['access_reduced'] | default(true)
+      else __etcd_marker.missed }}

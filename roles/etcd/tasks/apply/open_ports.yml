@@ -5,5 +5,7 @@
 # The host reports the name of its firewall, so the name must not become part of a path.
 - name: Open the ports in the firewall
   ansible.builtin.include_tasks:
-    file: "{{ role_path }}/tasks/install/{{ 'ufw' if __etcd_plan.closed_ports.firewall == 'ufw' else 'firewalld' }}.yml"
-  when: __etcd_plan.closed_ports | length > 0
+    file: "{{ role_path }}/tasks/install/{{ 'ufw' if __etcd_closed.firewall == 'ufw' else 'firewalld' }}.yml"
+  vars:
+    __etcd_closed: "{{ __etcd_plan.tasks.open_ports.options }}"
+  when: "'open_ports' in __etcd_due_tasks"

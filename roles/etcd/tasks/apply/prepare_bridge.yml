@@ -11,7 +11,7 @@
   register: __etcd_bridge_test
   changed_when: false
   failed_when: false
-  when: __etcd_plan.prepares_bridge
+  when: "'prepare_bridge' in __etcd_due_tasks"
 
 - name: Install the packages for the bridge network
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/install/engine.yml"

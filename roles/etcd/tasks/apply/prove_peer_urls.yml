@@ -7,18 +7,18 @@
   block:
     - name: Listen at the new ports
       quorum.etcd.peer_listener:
-        addresses: "{{ __etcd_plan.listen_at }}"
+        addresses: "{{ __etcd_plan.tasks.prove_peer_urls.options.addresses }}"
         lifetime: "{{ 120 + __etcd_plan.spec.dns_timeout }}"
-        take_over: "{{ __etcd_plan.takes_over_ports }}"
+        take_over: "{{ __etcd_plan.tasks.prove_peer_urls.options.take_over }}"
       register: __etcd_listener
-      when: __etcd_plan.listen_at | length > 0
+      when: "'prove_peer_urls' in __etcd_due_tasks"
 
     - name: Verify that the members reach each other
       ansible.builtin.import_tasks: verify_ports.yml
   always:
     - name: Stop listening at the new ports
       quorum.etcd.peer_listener:
-        addresses: "{{ __etcd_plan.listen_at }}"
+        addresses: "{{ __etcd_plan.tasks.prove_peer_urls.options.addresses }}"
         state: stopped
       register: __etcd_stopped_listener
       when: __etcd_listener.pid | default(0) > 0

@@ -5,6 +5,6 @@
 # Runs after all other work of the run's last plan, so that the failure keeps no member from starting.
 - name: Fail because work is left undone
   ansible.builtin.fail:
-    msg: "{{ __etcd_plan.undone }}"
+    msg: "{{ __etcd_plan.tasks.report_undone_work.options.message }}"
   register: __etcd_undone
-  when: __etcd_plan.undone | length > 0
+  when: "'report_undone_work' in __etcd_due_tasks"

@@ -5,11 +5,11 @@
 - name: Open the ports in ufw
   community.general.ufw:
     rule: allow
-    port: "{{ __etcd_plan.closed_ports.ports | join(',') }}"
+    port: "{{ __etcd_closed.ports | join(',') }}"
     proto: tcp
     comment: etcd
   register: __etcd_opened_ports
-  when: __etcd_plan.closed_ports.ports is defined
+  when: __etcd_closed.ports is defined
 
 - name: Open the ports in ufw to the inventory's hosts
   community.general.ufw:
@@ -19,6 +19,6 @@
     from_ip: "{{ __etcd_rule.source }}"
     comment: etcd
   register: __etcd_opened_ports_to_hosts
-  loop: "{{ __etcd_plan.closed_ports.rules | default([]) }}"
+  loop: "{{ __etcd_closed.rules | default([]) }}"
   loop_control:
     loop_var: __etcd_rule

@@ -31,14 +31,9 @@
       vars:
         __etcd_step: "{{ __etcd_plan.steps[__etcd_next.turn] | default({}, true) }}"
 
-# A cold start and a restore omit the steps that need a quorum. An upgrade over several versions and a change of TLS
-# have stages, each of which must be observed before the next stage is planned. The restarts that end open watches
-# follow the change of users.
 - name: Plan the remaining steps
   ansible.builtin.include_tasks: "{{ role_path }}/tasks/converge.yml"
   vars:
     __etcd_again: true
     __etcd_completed_preparations: []
-  when: >-
-    __etcd_plans_again
-    or (__etcd_plan.ends_watches and __etcd_plan.members is subset(ansible_play_hosts) and not ansible_check_mode)
+  when: __etcd_plans_again

@@ -44,6 +44,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.gather_cluster
     gather_cluster,
     warn_of_skipped_clusters,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.planned_cluster import (
+    Members,
+    collect_members,
+    list_other_voters_client_urls,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import decode_host_plan, encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
@@ -52,19 +57,15 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run import plan_cluster, plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import (
-    Members,
     build_host_plan,
-    collect_members,
     etcdctl_environment,
-    is_idle,
     is_install_only,
-    list_other_voters_client_urls,
-    list_task_files,
     make_host_step,
     runs_on_all_hosts_at_once,
     without_turns,
     without_users_and_schedule,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import is_idle, list_task_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import prepare_tls as _secured_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (

@@ -34,10 +34,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import
     timer_options,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.planned_cluster import PlannedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.list_changes import PlannedCluster, list_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import without_users_and_schedule
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import list_changes
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import only_host_plan
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec

@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.planned_cluster import collect_members
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import build_host_plan, collect_members
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import build_host_plan
 
 
 def only_host_plan(cluster_plan: Plan, cluster: Cluster) -> HostPlan:

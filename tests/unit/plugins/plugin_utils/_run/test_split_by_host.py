@@ -14,6 +14,10 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.planned_cluster import (
+    Members,
+    list_other_voters_client_urls,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     BACKUP,
     DEFRAGMENT,
@@ -26,12 +30,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import (
-    Members,
-    etcdctl_environment,
-    is_idle,
-    list_other_voters_client_urls,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import etcdctl_environment
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import is_idle
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import only_host_plan
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._turn.step_samples import OPTIONS
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run

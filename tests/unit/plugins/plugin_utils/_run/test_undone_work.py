@@ -21,11 +21,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_work 
     Work,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import is_idle, list_task_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.undone_work import (
-    find_members_left_down,
-    with_undone_work,
-)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.rounds import find_members_left_down
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import is_idle, list_task_files
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.undone_work import with_undone_work
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.cluster import NeededCertificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.secure import Secured
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (

@@ -6,3 +6,6 @@ bugfixes:
   - >-
     etcd role - the summary no longer lists work as done that the run has skipped because another host had failed, such
     as the backup schedules after a failed change of the password.
+  - >-
+    etcd role - a run whose first plan is refused no longer changes the controller's directories. It could create or
+    rotate the CAs although it said that nothing was changed.

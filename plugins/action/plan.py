@@ -27,8 +27,8 @@ from ..plugin_utils._reports.findings.planned_remedies import PlannedMember, Pla
 from ..plugin_utils._reports.protection import Protection, assess_clusters, encode_protection, format_protection
 from ..plugin_utils._reports.remaining_watches import assess_remaining_watches
 from ..plugin_utils._reports.status.collect import CaAccess
-from ..plugin_utils._run.plan_cluster import Run
 from ..plugin_utils._run.plan_run import APPLY, evaluate_spec_again, fail_all_hosts, plan_run
+from ..plugin_utils._run.read import Run
 from ..plugin_utils._tls.directory import Directory, open_ca_directory
 
 

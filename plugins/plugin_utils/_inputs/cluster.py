@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
-from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.errors import InvalidInput, Problem
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.text import escape_unprintable
 from .._controller_state.cluster_records import ClusterRecords
@@ -17,7 +17,7 @@ from .._controller_state.ownership_evidence import NamedCluster
 from .._desired.variables import MemberSpec
 from .._planner.plan import CONVERGE, AbsentHost, Plan, RemovalTargets, Source
 from .._planner.planned_work import Work
-from .._planner.refusals import refusal_headline
+from .._planner.refusals import PlanRefused, refusal_headline
 
 
 class DiscoverySources(t.NamedTuple):
@@ -40,6 +40,7 @@ class Cluster(t.NamedTuple):
     :ivar has_copied_cas: whether this plan copies the CAs from a directory that another cluster shares.
     :ivar copy_directories: the sorted directories for snapshot copies of all observed hosts. A backup writes to only
         one directory, which depends on the order of the hosts, so a restore reads all directories.
+    :ivar existing_fetch_dir: where ``backup_fetch_dir`` is now, which may be its legacy path.
     :ivar targets: what etcd_remove_members refers to according to the run's previous plan.
     :ivar first_kind: the kind of the run's first plan, from round 1 on.
     :ivar earlier_work: the work of the run's previous plans.
@@ -62,6 +63,7 @@ class Cluster(t.NamedTuple):
     fails_over: bool = False
     has_copied_cas: bool = False
     copy_directories: tuple[str, ...] = ()
+    existing_fetch_dir: str = ""
     targets: RemovalTargets = RemovalTargets()
     first_kind: str = ""
     earlier_work: tuple[Work, ...] = ()
@@ -70,17 +72,25 @@ class Cluster(t.NamedTuple):
     lost_cluster: str = ""
 
 
-def raise_if_invalid(cluster: Cluster, errors: t.Sequence[ValidationError]) -> None:
-    """Raise ``InvalidInput`` with all these errors in a cluster's variables. Do nothing if there are no errors."""
+def refuse(cluster: Cluster, findings: t.Iterable[Problem | ValidationError]) -> None:
+    """End the planning of a cluster if its checks have found anything, with all reasons at once.
+
+    :raises InvalidInput: variables are invalid.
+    :raises PlanRefused: the checks have only found refusals.
+    """
+    found = list(findings)
+    headline = refusal_headline(cluster.name, again=cluster.round > 0)
+    errors = [each for each in found if isinstance(each, ValidationError)]
     if errors:
         count = "1 error" if len(errors) == 1 else f"{len(errors)} errors"
         listed = "\n".join(f"  * {error}" for error in errors)
-        kept = refusal_headline(cluster.name, again=cluster.round > 0)
         refusals = [
             {"code": "variable-invalid", "subject": error.subject, "reason": error.problem, "remedy": error.remedy}
             for error in errors
         ]
-        raise InvalidInput(f"{kept}, {count} in the variables:\n{listed}", refusals=refusals)
+        raise InvalidInput(f"{headline}, {count} in the variables:\n{listed}", refusals=refusals)
+    if found:
+        raise PlanRefused(headline, tuple(dict.fromkeys(each for each in found if isinstance(each, Problem))))
 
 
 def is_fully_observed(cluster: Cluster) -> bool:

@@ -20,7 +20,7 @@ from .._desired.tls import next_change
 from .._desired.validation.agreement import make_disagreement_error
 from .._desired.variables import MemberSpec
 from .._planner.plan import CONVERGE, DESTROY, RESTORE, SWITCHOVER
-from .cluster import Cluster, raise_if_invalid
+from .cluster import Cluster, refuse
 
 
 def refuse_disputed_consents(cluster: Cluster, consents: HostConsents) -> None:
@@ -29,7 +29,7 @@ def refuse_disputed_consents(cluster: Cluster, consents: HostConsents) -> None:
         return
     errors = list(_check_consents(cluster, consents))
     if errors:
-        raise_if_invalid(cluster, [*cluster.errors, *errors])
+        refuse(cluster, [*cluster.errors, *errors])
 
 
 def without_objected_permissions(cluster: Cluster, consents: HostConsents) -> Cluster:

@@ -14,9 +14,9 @@ from ...module_utils._core.errors import Problem
 from .._ansible.hosts import PlayHost, VariablesOf
 from .._ansible.task_variables import TaskVariables
 from .._ansible.unread_variables import UnreadEntry, find_differing_variables
-from .._planner.plan import CONVERGE, Plan
-from .._planner.refusals import Refusals, make_refusal
-from .cluster import Cluster, is_recovery
+from .._planner.plan import CONVERGE
+from .._planner.refusals import make_refusal
+from .cluster import Cluster
 
 
 def check_unread_variables(
@@ -38,14 +38,6 @@ def check_unread_variables(
     return [
         make_refusal("variables-unread", file, names=", ".join(sorted(names))) for file, names in names_by_file.items()
     ]
-
-
-def refuse_unread_variables(cluster: Cluster, cluster_plan: Plan, problems: t.Iterable[Problem]) -> None:
-    """Raise ``PlanRefused`` with the result of ``check_unread_variables``, unless the plan recovers a member."""
-    if not is_recovery(cluster, cluster_plan):
-        refusals = Refusals(cluster.name)
-        refusals.extend(problems)
-        refusals.raise_if_any()
 
 
 def note_unread_entries(entries: t.Iterable[UnreadEntry]) -> list[str]:

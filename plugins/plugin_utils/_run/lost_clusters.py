@@ -26,7 +26,7 @@ from .._desired.variables import MemberSpec, Specs
 from .._inputs.cluster import Cluster, is_fully_observed
 from .._inputs.gather_clusters import read_spec, with_shared_directories
 from .._planner.plan import CONVERGE
-from .._tls.prepare_tls import OpenDirectory
+from .._tls.own_directory import OpenDirectory
 
 
 def with_record(

@@ -15,7 +15,6 @@ from ...module_utils._core.model import decode, encode
 from ...module_utils._machine.bugs import describe_bug
 from .._ansible.compat import mark_unsafe, raw_variables
 from .._ansible.hosts import OBSERVED, PlayHost
-from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_sources, move_out_of_inventory
 from .._ansible.short_failures import refer_to_first_host
 from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.errors import make_fatal_error
@@ -27,7 +26,9 @@ from .._planner.planned_work import PlanRecord
 from .._planner.refusals import refusal_headline
 from .._planner.text import plan_text
 from .installations import list_client_installations
-from .plan_cluster import Run, plan_cluster
+from .plan_cluster import plan_cluster
+from .read import Run
+from .rounds import count_rounds
 from .tasks import list_task_files
 from .users_fallback import choose_users_fallback
 
@@ -65,7 +66,7 @@ def plan_run(
     }
     if INSTALL_CLIENT not in completed_preparations and any(host.client_missing for host in run.hosts):
         return {**postponed, "next": INSTALL_CLIENT, **_announce_clients(clusters)}
-    rounds = _count_rounds(clusters, previous)
+    rounds = count_rounds(clusters, previous)
     run = run._replace(records=_read_records(previous))
     fallbacks = {
         host: fallback
@@ -75,7 +76,8 @@ def plan_run(
     }
     if fallbacks:
         return {**postponed, "next": READ_USERS, "users_fallbacks": fallbacks}
-    texts, warnings = _update_controller_directories(run)
+    texts: list[str] = []
+    warnings: list[str] = []
     if not any(rounds.values()) and run.operation in (CONVERGE, DESTROY):
         warnings += warn_of_skipped_clusters(run.hosts, destroys=run.operation == DESTROY)
     parts = refuse_unlisted_hosts(run.hosts, run.variables)
@@ -153,39 +155,10 @@ def _group_by_cluster(run: Run) -> dict[str, list[PlayHost]]:
     return clusters
 
 
-def _count_rounds(
-    clusters: t.Mapping[str, t.Sequence[PlayHost]], previous: t.Mapping[str, t.Any] | None
-) -> dict[str, int]:
-    """Return the number of earlier plans for each cluster that is to be planned now."""
-    if previous is None:
-        return dict.fromkeys(clusters, 0)
-    counts = {name: count_previous_plans(members, previous["hosts"]) for name, members in clusters.items()}
-    return {name: count for name, count in counts.items() if count is not None}
-
-
 def _read_records(previous: t.Mapping[str, t.Any] | None) -> dict[str, PlanRecord]:
     """Return the records of the run's earlier plans, by cluster name."""
     records = previous.get("records", {}) if previous is not None else {}
     return {name: decode(PlanRecord, record) for name, record in records.items()}
-
-
-def _update_controller_directories(run: Run) -> tuple[list[str], list[str]]:
-    """Keep the TLS and backup directories on the controller out of the inventory, and earlier snapshots out of git.
-
-    Return the notes and the warnings for the user. Check mode changes nothing.
-    """
-    directories = controller_directories(run.hosts)
-    notes, warnings = move_out_of_inventory(directories, inventory_sources(run.variables), check_mode=run.check_mode)
-    for directory, variable in directories.items():
-        if variable == "etcd_backup_fetch_dir" and not run.check_mode:
-            ignore_earlier_snapshots_in_git(directory)
-    return notes, warnings
-
-
-def controller_directories(hosts: t.Iterable[PlayHost]) -> dict[str, str]:
-    """Map each TLS or backup directory that the hosts use on the controller to the name of its variable."""
-    specs, names = [host.spec for host in hosts if host.spec], ("tls_dir", "backup_fetch_dir")
-    return {str(spec[name]): f"etcd_{name}" for spec in specs for name in names if spec.get(name)}
 
 
 def refuse_unlisted_hosts(hosts: t.Iterable[PlayHost], variables: t.Mapping[str, t.Any]) -> Parts:
@@ -196,20 +169,6 @@ def refuse_unlisted_hosts(hosts: t.Iterable[PlayHost], variables: t.Mapping[str,
         for host in map(str, variables["ansible_play_batch"])
         if host not in known and (raw_variables(hostvars, host).get(OBSERVED) or {}).get("spec")
     }
-
-
-def count_previous_plans(members: t.Iterable[PlayHost], former: Parts) -> int | None:
-    """Return how many plans this run has already made for a cluster, which is at least 1.
-
-    Return ``None`` if there is no earlier plan, or if no member has been observed again since the last plan.
-
-    :param former: each inventory host's part of the last plan. Hosts without a part do not count as observed again.
-    """
-    for member in members:
-        part = former.get(member.known.host)
-        if part and member.observed is not None and member.observed.nonce != part.get("nonce"):
-            return int(part["round"]) + 1
-    return None
 
 
 def refusal_results(cluster: str, members: t.Sequence[PlayHost], error: Exception, *, again: bool) -> Parts:

@@ -25,6 +25,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.model import ObservedHost
+from .._ansible.hosts import PlayHost
 from .._inputs.cluster import Cluster
 from .._inputs.planned_cluster import HostTask, PlannedCluster
 from .._planner.hosts.roster import IS_EXCLUDED, IS_IN_OTHER_BATCH
@@ -120,3 +121,27 @@ def _describe_partial_plan(last_plan: Plan, plan_count: int) -> str:
         f"The run stops after {plan_count} plans, because the last plan still had to {work} "
         f"({steps[0].host}: {steps[0].reason}). The steps that depend on this work were not planned."
     )
+
+
+def count_rounds(
+    clusters: t.Mapping[str, t.Sequence[PlayHost]], previous: t.Mapping[str, t.Any] | None
+) -> dict[str, int]:
+    """Return the number of earlier plans for each cluster that is to be planned now."""
+    if previous is None:
+        return dict.fromkeys(clusters, 0)
+    counts = {name: count_previous_plans(members, previous["hosts"]) for name, members in clusters.items()}
+    return {name: count for name, count in counts.items() if count is not None}
+
+
+def count_previous_plans(members: t.Iterable[PlayHost], former: t.Mapping[str, t.Mapping[str, t.Any]]) -> int | None:
+    """Return how many plans this run has already made for a cluster, which is at least 1.
+
+    Return ``None`` if there is no earlier plan, or if no member has been observed again since the last plan.
+
+    :param former: each inventory host's part of the last plan. Hosts without a part do not count as observed again.
+    """
+    for member in members:
+        part = former.get(member.known.host)
+        if part and member.observed is not None and member.observed.nonce != part.get("nonce"):
+            return int(part["round"]) + 1
+    return None

@@ -15,7 +15,6 @@ from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.settings.server_settings import ServerSettings, url_schemes
 from ...module_utils._core.version import Version
-from .._ansible.inventory_dir import existing_path
 from .._desired.host_addresses import expected_addresses
 from .._desired.member import client_tls_options
 from .._desired.server_options import instance_options, server_options
@@ -174,7 +173,7 @@ def _operation_fields(
         }
         return {
             "operation": {name: value for name, value in options.items() if value},
-            "local": existing_path(spec.backup_fetch_dir),
+            "local": cluster.existing_fetch_dir,
         }
     if kind == DEFRAGMENT:
         own = [observed.local.endpoint] if observed.local is not None else []
@@ -221,22 +220,6 @@ def certificate_options(
         "certificate_names": tuple(sorted(needs.names[desired.host].signed)) if desired.host in needs.leaves else (),
         "revoked": needs.revocation_lists.get(desired.host),
     }
-
-
-def runs_on_all_hosts_at_once(variables: t.Mapping[str, t.Any], *, throttle: int) -> bool:
-    """Return whether tasks run on all hosts of the play at the same time, given ``forks`` and ``throttle``.
-
-    Any ``throttle`` other than 0 makes the result false, even if it exceeds the number of hosts.
-    """
-    return not throttle and len(variables["ansible_play_hosts_all"]) <= int(variables.get("ansible_forks", 1))
-
-
-def is_install_only(variables: t.Mapping[str, t.Any]) -> bool:
-    """Return whether ``install`` is among the run's ``--tags``, even with other tags.
-
-    All tasks of the role have that tag.
-    """
-    return "install" in variables.get("ansible_run_tags", ())
 
 
 def make_host_step(

@@ -17,8 +17,7 @@ from .._desired.tls import server_environment
 from .._desired.variables import observed_cluster_id
 from .._inputs.gather_clusters import read_spec
 from .._planner.plan import CONVERGE, FAILOVER
-from .plan_cluster import Run, without_lost_datacenter
-from .split_by_host import is_install_only
+from .read import Run, is_install_only, without_lost_datacenter
 
 
 def choose_users_fallback(members: t.Sequence[PlayHost], run: Run, rounds: int) -> dict[str, dict[str, t.Any]]:

@@ -50,10 +50,13 @@ def preview_key_protection(directory: Directory) -> list[str]:
     return []
 
 
-def warn_of_ci_job(directory: Directory, environment: t.Mapping[str, str]) -> list[str]:
-    """Return a warning if a run that changes the CA directory is a CI job."""
-    if all(is_off(environment.get(name)) for name in _CI_VARIABLES):
-        return []
+def is_ci_job(environment: t.Mapping[str, str]) -> bool:
+    """Return whether the environment variables belong to a job of a CI system."""
+    return not all(is_off(environment.get(name)) for name in _CI_VARIABLES)
+
+
+def warn_of_ci_job(directory: Directory) -> list[str]:
+    """Return the warning for a CI job that changes the CA directory."""
     keeps = "commits and pushes" if directory.encrypts else "saves"
     warning = (
         f"THIS CI JOB CHANGES THE CA FILES in {directory.path}. Unless that directory outlasts the job, or the job "

@@ -14,9 +14,8 @@ import typing as t
 from ...module_utils._core.errors import Problem, Refused
 from .._desired.serial_numbers import parse_serial_numbers
 from .._desired.spec_fields import cluster_values, is_discovery_service
-from .._inputs.cluster import Cluster, is_fully_observed
+from .._inputs.cluster import Cluster, is_fully_observed, refuse
 from .._planner.plan import CONVERGE
-from .._planner.refusals import Refusals
 from . import revocation
 from .directory import CLIENTS, Directory
 from .lockout import check_lockout
@@ -33,17 +32,14 @@ def plan_client_access(secured: Secured, cluster: Cluster, directory: Directory,
     listed, on_hosts = _list_requested_revocations(cluster), revocation.list_hosts_revocations(cluster.observed)
     recorded = read_revocations(directory) if secured.trusts else frozenset()
     secured = revocation.with_revocation_list(secured, cluster.observed, listed | recorded | on_hosts)
-    refusals = Refusals(cluster.name, again=cluster.round > 0)
-    if listed:
-        refusals.extend(revocation.check_list_takes_effect(secured.specs))
+    refusals = list(revocation.check_list_takes_effect(secured.specs)) if listed else []
     added = listed - recorded - on_hosts
     if secured.trusts and added:
         cross_signed = directory.read(f"{CLIENTS}-cross.crt") or ""
-        refusals.extend(revocation.check_serial_numbers(added, secured, cluster.observed, cross_signed))
+        refusals += revocation.check_serial_numbers(added, secured, cluster.observed, cross_signed)
         if cluster.operation == CONVERGE:  # to a restore on empty hosts, earlier revocations can look new
-            refusals.extend(revocation.check_peer_port(added, secured))
-    refusals.extend(_check_consents(secured, cluster, directory, now))
-    refusals.raise_if_any()
+            refusals += revocation.check_peer_port(added, secured)
+    refuse(cluster, [*refusals, *_check_consents(secured, cluster, directory, now)])
     if secured.needed.revocation_lists and secured.update is None:
         directory.authority(CLIENTS, now)  # fail before the first change
     if secured.client_ca.dropped:  # the next observation shows which clients the members reject

@@ -55,6 +55,7 @@ _STAGING_NAME = ".new"
 STAGING_PATTERN = f"{_STAGING_NAME}*"
 _KEY_NAMES = tuple(f"{kind}.key" for kind in KINDS)
 _FILES = (("", ".crt"), ("", ".key"), ("", "-cross.crt"), ("previous-", ".crt"))
+CA_FILES = tuple(f"{prefix}{kind}{ending}" for kind in KINDS for prefix, ending in _FILES)
 _CERTIFICATE_SUFFIXES = (".crt", ".pem", ".cer", ".der", ".p7b")
 _SUBJECTS = {CLIENTS: "clients", PEERS: "peers"}
 
@@ -149,7 +150,7 @@ class Directory:
     @property
     def path(self) -> str:
         """The directory's current location. Another run may move ``DIR/pki/NAME`` to ``DIR/.etcd/pki/NAME``."""
-        return existing_path(self._path)
+        return self._path if self._given else existing_path(self._path)
 
     @property
     def is_given(self) -> bool:
@@ -176,12 +177,17 @@ class Directory:
             return not self._given
         return _mount_point(self.path) not in ("/", _mount_point(os.getcwd()))
 
+    @property
+    def is_writable(self) -> bool:
+        """Whether the directory is missing, or this user may change it."""
+        return not os.path.exists(self.path) or os.access(self.path, os.W_OK)
+
     def trusts(self) -> Trusts | None:
         """Return the CAs that servers should trust, by kind, or ``None`` if the client CA or the peer CA is missing.
 
         :raises InvalidInput: a file cannot be used.
         """
-        return self._read_consistently(self._trusts)
+        return self.read_consistently(self._trusts)
 
     def _trusts(self) -> Trusts | None:
         """Read the CAs that servers should trust, by kind, or return ``None`` if either CA is missing.
@@ -203,7 +209,7 @@ class Directory:
 
         :raises InvalidInput: the client CA is missing, or a file cannot be used.
         """
-        own, previous = self._read_consistently(lambda: self._read_current_and_previous(CLIENTS))
+        own, previous = self.read_consistently(lambda: self._read_current_and_previous(CLIENTS))
         if not own:
             raise make_fatal_error("etcd_tls_dir/missing", file=self._display_name(f"{CLIENTS}.crt"))
         return (*own, *previous)
@@ -221,7 +227,7 @@ class Directory:
         :param kind: ``CLIENTS`` or ``PEERS``.
         :raises InvalidInput: a file is missing or cannot be used.
         """
-        return self._read_consistently(lambda: self._authority(kind, now))
+        return self.read_consistently(lambda: self._authority(kind, now))
 
     def _authority(self, kind: str, now: dt.datetime) -> certificates.SigningCA:
         """Load the client CA or the peer CA with its key and chain, including any cross-signed certificate.
@@ -262,15 +268,14 @@ class Directory:
 
         :raises InvalidInput: a file cannot be used, or no vault identity is chosen for a new key.
         """
-        return self._read_consistently(lambda: self._preview(update, now))
+        return self.read_consistently(lambda: self._preview(update, now))
 
     def _preview(self, update: Update, now: dt.datetime) -> Directory:
         """Return an in-memory copy of the CA files with an update applied.
 
         Unlike ``preview``, this does not guard against concurrent updates.
         """
-        names = [f"{prefix}{kind}{ending}" for kind in KINDS for prefix, ending in _FILES]
-        texts = {name: self.read(name) for name in names}
+        texts = {name: self.read(name) for name in CA_FILES}
         accepted = "".join(map(certificates.to_pem, self._read_accepted_cas()))
         after = {**texts, "accepted": accepted, **self._changed_texts(update, now)}
         return Directory(self.path, self._vault, {name: text for name, text in after.items() if text})
@@ -287,6 +292,13 @@ class Directory:
             texts = self._changed_texts(update, now)
             self._write(texts)
         return bool(texts)
+
+    def require_lasting_files(self) -> None:
+        """Raise ``Refused`` if the CAs are in memory, or if written files would not outlast the run."""
+        if self._given:
+            raise make_fatal_error("etcd_tls_authorities", Refused)
+        if not self.is_kept:
+            raise make_fatal_error("etcd_tls_dir/lost", Refused, path=self.path)
 
     def has_plaintext_keys(self) -> bool:
         """Return whether the directory has a file with a CA key that is not encrypted."""
@@ -315,7 +327,7 @@ class Directory:
         return {name: text for name in names for text in [self.read(name)] if text}
 
     def _is_encrypted(self, name: str) -> bool:
-        return is_vault_data(self._read_bytes(name) or b"")
+        return is_vault_data(self.read_bytes(name) or b"")
 
     def has_keys_to_ignore(self) -> bool:
         """Return whether the directory has plaintext CA keys that its ``.gitignore`` lacks."""
@@ -380,7 +392,7 @@ class Directory:
 
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
-        if self._read_bytes(name) == text.encode():
+        if self.read_bytes(name) == text.encode():
             return False
         with self._locked():
             path = os.path.join(self.path, name)
@@ -393,7 +405,7 @@ class Directory:
 
         :raises Refused: the directory cannot be written, or its files would not outlast the run.
         """
-        if self._read_bytes(name) is not None:
+        if self.read_bytes(name) is not None:
             with self._locked(), contextlib.suppress(FileNotFoundError):
                 os.unlink(os.path.join(self.path, name))
 
@@ -423,7 +435,7 @@ class Directory:
 
     def _convert_to_pem(self, name: str) -> str:
         """Return a certificate file as plain PEM, or an empty string if the file is already PEM or is encrypted."""
-        text = (self._read_bytes(name) or b"").decode("utf-8", errors="replace")
+        text = (self.read_bytes(name) or b"").decode("utf-8", errors="replace")
         if is_pem(text) or is_vault_data(text):
             return ""
         return "".join(map(certificates.to_pem, self._parse_certificates(name, self.read(name) or "")))
@@ -508,7 +520,12 @@ class Directory:
         return {f"{kind}.crt": own, f"{kind}.key": key}
 
     def _encrypt(self, text: str) -> str:
-        """Encrypt a key with the vault identity that ``ansible-vault encrypt`` would use.
+        """Encrypt a key with the result of ``choose_vault_identity``."""
+        chosen = self.choose_vault_identity()
+        return str(self._vault.encrypt(text, dict(reversed(self._vault.secrets))[chosen], vault_id=chosen).decode())
+
+    def choose_vault_identity(self) -> str:
+        """Return the vault identity that ``ansible-vault encrypt`` would use.
 
         :raises InvalidInput: the run has no vault identity, has several and none is chosen, or lacks the chosen
             identity.
@@ -522,7 +539,7 @@ class Directory:
                 remedy="Name one of them in ANSIBLE_VAULT_ENCRYPT_IDENTITY, or as vault_encrypt_identity in "
                 "ansible.cfg.",
             )
-        return str(self._vault.encrypt(text, secrets[chosen], vault_id=chosen).decode())
+        return str(chosen)
 
     def _write(self, texts: t.Mapping[str, str | None]) -> None:
         """Write all of these files or none, and remove each file whose content is empty. The caller holds the lock."""
@@ -553,7 +570,7 @@ class Directory:
         os.rmdir(new)
         sync(self.path)  # a new CA must be on disk before any host receives a certificate from it
 
-    def _read_consistently(self, read: t.Callable[[], T]) -> T:
+    def read_consistently(self, read: t.Callable[[], T]) -> T:
         """Call ``read`` and return its result, and retry if the files changed during the call.
 
         Another process, such as the worker of another host, may update the directory at any time. ``InvalidInput`` from
@@ -596,10 +613,7 @@ class Directory:
         :raises Refused: the CAs are in memory, the directory cannot be written, or its files would not outlast the run.
             An ``OSError`` inside the context is converted too.
         """
-        if self._given:
-            raise make_fatal_error("etcd_tls_authorities", Refused)
-        if not self.is_kept:
-            raise make_fatal_error("etcd_tls_dir/lost", Refused, path=self.path)
+        self.require_lasting_files()
         try:
             with contextlib.ExitStack() as stack:
                 path = stack.enter_context(locked_against_move(self._path))
@@ -623,7 +637,7 @@ class Directory:
 
         :raises InvalidInput: the file cannot be read or decrypted.
         """
-        data = self._read_bytes(name)
+        data = self.read_bytes(name)
         if not data:
             return None
         try:
@@ -636,14 +650,14 @@ class Directory:
 
         :raises InvalidInput: the file cannot be read.
         """
-        return bool(self._read_bytes(name))
+        return bool(self.read_bytes(name))
 
     def is_locked(self, name: str) -> bool:
         """Return whether a file is encrypted, and none of the run's vault passwords decrypts it.
 
         :raises InvalidInput: the file cannot be read.
         """
-        data = self._read_bytes(name)
+        data = self.read_bytes(name)
         try:
             if data and is_vault_data(data):
                 self._vault.decrypt(data)
@@ -651,7 +665,7 @@ class Directory:
             return True
         return False
 
-    def _read_bytes(self, name: str) -> bytes | None:
+    def read_bytes(self, name: str) -> bytes | None:
         """Return a file's raw bytes, without decryption, or ``None`` if the file is missing.
 
         :raises InvalidInput: the file cannot be read.

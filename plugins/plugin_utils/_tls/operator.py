@@ -26,8 +26,8 @@ OPERATOR_NAME = "operator"
 _IGNORED_IN_GIT = (f"{OPERATOR_NAME}.*", ENVIRONMENT, STAGING_PATTERN)
 
 
-def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.datetime) -> bool:
-    """Write a client certificate and ``etcdctl.env`` next to the CAs, and return whether ``etcdctl.env`` is new.
+def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.datetime) -> None:
+    """Write a client certificate and ``etcdctl.env`` next to the CAs.
 
     The certificate is skipped silently if this run cannot sign. The key is not encrypted, because etcdctl must read it,
     so ``.gitignore`` keeps it out of the repository. Each clone of the repository gets its own certificate in the first
@@ -39,7 +39,6 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
     :param urls: the members' client URLs. Only the https URLs are written.
     :raises Refused: a file must change, but the directory cannot be written or its files would not outlast the run.
     """
-    first = directory.read(ENVIRONMENT) is None
     trust = (directory.trusts() or {})[CLIENTS]
     with contextlib.suppress(InvalidInput):
         present, key = directory.read(f"{OPERATOR_NAME}.crt"), directory.read(f"{OPERATOR_NAME}.key")
@@ -63,7 +62,6 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
         "ETCDCTL_KEY": f"{parent}/{OPERATOR_NAME}.key",
     }
     directory.write(ENVIRONMENT, "".join(f"export {name}={shlex.quote(text)}\n" for name, text in environment.items()))
-    return first
 
 
 def _is_revoked(text: str, directory: Directory) -> bool:

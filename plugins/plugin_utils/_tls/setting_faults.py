@@ -18,7 +18,7 @@ from .._desired.settings.settings import effective_value, format_value
 from .._desired.tls import is_managed, server_environment
 from .._desired.tls_settings import TlsSettingFault, describe_faults, serves_managed_tls
 from .._desired.variables import MemberSpec
-from .._inputs.cluster import Cluster, raise_if_invalid
+from .._inputs.cluster import Cluster, refuse
 from .._planner.plan import RESTORE
 
 
@@ -29,7 +29,7 @@ def without_new_faults(cluster: Cluster, faults: t.Sequence[TlsSettingFault]) ->
     """
     new_faults = list(_find_new_faults(cluster, faults))
     if cluster.operation != RESTORE and not cluster.round:
-        raise_if_invalid(cluster, describe_faults(new_faults))
+        refuse(cluster, describe_faults(new_faults))
     # A setting that cannot take effect does no harm, and may belong to other settings, such as its key.
     harmful = [fault for fault in new_faults if not fault.is_ineffective]
     specs = tuple(_without_settings(spec, harmful) for spec in cluster.specs)

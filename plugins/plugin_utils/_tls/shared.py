@@ -19,13 +19,11 @@ import typing as t
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.identity import Identity
 from .._controller_state.ownership import (
-    assign_directory,
     directory_of_copy,
     find_cluster_directory,
     is_default_directory,
     read_directory,
     read_owner,
-    render_owner,
     unused_sibling_directory,
 )
 from .._controller_state.ownership_evidence import NamedCluster, belongs_to_other_inventory
@@ -53,12 +51,16 @@ class ClusterCADirectory(t.NamedTuple):
     :ivar replaces: another cluster has the same CA, so this cluster must rotate its CAs.
     :ivar note: a message about the consequences for applications, and about what the user still has to do.
     :ivar is_copied: the CAs are copied from a shared directory in this run.
+    :ivar copy_target: where the CAs in ``path`` must be copied before the cluster uses them.
+    :ivar is_assigned: the user has named the directory, whose record must name the cluster.
     """
 
     path: str
     replaces: bool = False
     note: str = ""
     is_copied: bool = False
+    copy_target: str = ""
+    is_assigned: bool = False
 
 
 def find_ca_directory(
@@ -70,11 +72,11 @@ def find_ca_directory(
     is_certified: t.Callable[[t.Sequence[x509.Certificate]], bool],
     restored: Identity | None = None,
     is_copy: bool = False,
-    check_mode: bool,
+    copied_to: str = "",
 ) -> ClusterCADirectory:
     """Return the CA directory of a cluster, whether it must rotate a shared CA, and a note about its applications.
 
-    Nothing is written in check mode.
+    Nothing is written.
 
     :param path: the directory that ``etcd_tls_dir`` names.
     :param accepted: the contents of the CA files with which the members verify clients.
@@ -82,8 +84,8 @@ def find_ca_directory(
         address.
     :param restored: the cluster whose snapshot is being restored, if any.
     :param is_copy: whether the run restores a copy, which gets its own CAs unless the user names a directory.
+    :param copied_to: the ``copy_target`` of an earlier result, once the CAs are there.
     :raises InvalidInput: the owner of a directory is uncertain.
-    :raises Refused: the copy cannot be written.
     """
     directory = open_directory(path)
     if directory.is_given:
@@ -94,9 +96,9 @@ def find_ca_directory(
     known_to_members = [certificate for text in accepted for certificate in certificates.read_certificates(text)]
     owner = read_owner(path) if is_default_directory(path, cluster) else None
     if directory.is_chosen and not (owner and belongs_to_other_inventory(cluster, read_directory(path))):
-        if not check_mode:
-            assign_directory(path, cluster)
-        return ClusterCADirectory(path, note="" if _client_trust(open_directory(path)) else note_on(path))
+        return ClusterCADirectory(
+            path, note="" if _client_trust(open_directory(path)) else note_on(path), is_assigned=True
+        )
     chosen = _client_trust(open_directory(path)) if directory.is_chosen else None
     if chosen is not None:
         known_to_members = [chosen.authority]
@@ -120,14 +122,18 @@ def find_ca_directory(
 
     if is_copy and not directory.is_chosen and not cluster.ids:
         return ClusterCADirectory(directory_of_copy(path, cluster, is_used, restored))
-    target, shared = find_cluster_directory(path, cluster, accepts, restored=restored, is_used=is_used, signs=True)
+    target, shared = (
+        (copied_to, path)
+        if copied_to
+        else find_cluster_directory(path, cluster, accepts, restored=restored, is_used=is_used, signs=True)
+    )
     if target == path:
         return ClusterCADirectory(path, note=note_on(path))
-    if shared and not check_mode:
-        open_directory(shared).copy_to(target, render_owner(cluster))
-    own = path if shared and check_mode else target
+    own = path if shared and not copied_to else target
     replaces, note = _check_shared_ca(own, path, owner, target, open_directory)
-    return ClusterCADirectory(own, replaces, note or note_on(own), is_copied=bool(shared))
+    return ClusterCADirectory(
+        own, replaces, note or note_on(own), is_copied=bool(shared), copy_target="" if own == target else target
+    )
 
 
 def _check_shared_ca(
@@ -138,7 +144,7 @@ def _check_shared_ca(
     :param own: the directory from which this cluster's CAs are read.
     :param path: the default directory, which belongs to the other cluster.
     :param owner: the other cluster, for the note, or ``None`` if ``path`` has no record.
-    :param target: this cluster's directory, which may not exist yet in check mode.
+    :param target: this cluster's directory, which may not exist yet.
     """
     present, theirs = (_client_trust(open_directory(each)) for each in (own, path))
     if theirs is None or not certificates.is_generated(theirs.authority):

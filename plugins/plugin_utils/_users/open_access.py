@@ -8,34 +8,35 @@ from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._core.errors import Problem
 from ...module_utils._core.model import Desired
 from ...module_utils._core.settings.exposure import list_open_peer_urls
 from .._desired.spec_fields import cluster_values
 from .._desired.users import list_present_users
 from .._inputs.cluster import Cluster, is_recovery
 from .._planner.plan import Plan
-from .._planner.refusals import Refusals
+from .._planner.refusals import make_refusal
 from .plan_users import find_accounts
 
 
-def refuse_open_access(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence[Desired]) -> None:
-    """Raise ``PlanRefused`` if the plan leaves access open that the inventory does not explicitly leave open.
+def check_open_access(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence[Desired]) -> t.Iterator[Problem]:
+    """Yield a refusal if the plan leaves access open that the inventory does not explicitly leave open.
 
     A plan that recovers a cluster or a member is never refused.
     """
     if is_recovery(cluster, cluster_plan):
         return
-    refusals = Refusals(cluster.name)
     if _has_unenforced_permissions(cluster, cluster_plan):
         is_new = cluster_plan.kind == "bootstrap"
-        refusals.add("permissions-not-enforced/new" if is_new else "permissions-not-enforced/running", cluster.name)
+        yield make_refusal(
+            "permissions-not-enforced/new" if is_new else "permissions-not-enforced/running", cluster.name
+        )
     plain_peers = _list_unintended_plain_peers(cluster, cluster_plan, desired)
     if plain_peers:
-        refusals.add("peer-port-open", ", ".join(plain_peers))
+        yield make_refusal("peer-port-open", ", ".join(plain_peers))
     sharing_proxies = _list_proxies_with_shared_cache(cluster, cluster_plan)
     if sharing_proxies:
-        refusals.add("proxy-shares-cache", ", ".join(sharing_proxies))
-    refusals.raise_if_any()
+        yield make_refusal("proxy-shares-cache", ", ".join(sharing_proxies))
 
 
 def note_unenforced_permissions(cluster: Cluster, cluster_plan: Plan) -> t.Iterator[str]:

@@ -20,7 +20,7 @@ PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
 PREFIX = "ansible_collections.quorum.etcd.plugins."
 
 SUBJECTS = tuple(
-    f"plugin_utils/{name}" for name in ("_backups", "_tls", "_users", "_proxies", "_ports", "_dns", "_turn")
+    f"plugin_utils/{name}" for name in ("_tls", "_backups", "_users", "_proxies", "_ports", "_dns", "_turn")
 )
 PACKAGES = (
     "module_utils/_core",

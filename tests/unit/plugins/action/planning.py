@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs import gather_clusters
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import Run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import Run
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import UNIT, World, make_desired, run
 
 HOSTS = ["etcd1", "etcd2", "etcd3"]

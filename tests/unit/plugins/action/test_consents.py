@@ -30,7 +30,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variable
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.field_marks import Consent
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.spec_fields import cluster_values, fields_with
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import PlanOptions
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import ClusterPlan, plan_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decision import Decision
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.reboot_hosts import (
     RebootRequest,
     plan_host_reboots,
@@ -131,7 +132,7 @@ class Inventory:
 
     def plan(
         self, order: t.Sequence[str] = (), absent: t.Mapping[str, Fields] | None = None, **own: Fields
-    ) -> ClusterPlan:
+    ) -> Decision:
         """Plan the operation with these fields of single hosts, and with the variables of the ``absent`` hosts."""
         hosts = order or self.hosts
         present = [host for host in hosts if host not in (absent or {})]

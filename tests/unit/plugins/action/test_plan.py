@@ -56,12 +56,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals impo
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import RestoreOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run import plan_cluster, plan_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import is_install_only, runs_on_all_hosts_at_once
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import (
     build_host_plan,
     etcdctl_environment,
-    is_install_only,
     make_host_step,
-    runs_on_all_hosts_at_once,
     without_turns,
     without_users_and_schedule,
 )

@@ -22,8 +22,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Source
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._users.plan_users import (
     list_user_changes,
     note_restored_password,

@@ -9,13 +9,14 @@ from __future__ import annotations
 import typing as t
 from unittest import mock
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import ClusterPlan, plan_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decision import Decision
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_cluster
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning
 
 KNOWN_HOSTS = ["etcd1", "etcd2"]
 
 
-def plan_without_last_host(**spec: t.Any) -> ClusterPlan:
+def plan_without_last_host(**spec: t.Any) -> Decision:
     hostvars = planning.hostvars(planning.observe(planning.world(formed=True)), **dict.fromkeys(KNOWN_HOSTS, spec))
     del hostvars["etcd3"]
     variables = planning.variables(hostvars, active=KNOWN_HOSTS, everyone=KNOWN_HOSTS, batch=KNOWN_HOSTS)

@@ -19,8 +19,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import In
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership import record_first_start
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decision import Decision
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.lost_clusters import record_destruction
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import ClusterPlan, Run, plan_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning
 
@@ -73,7 +75,7 @@ class Project:
         run = planning.run_of(hosts, {**variables, "groups": {}, "playbook_dir": "/"})
         return run._replace(open_directory=lambda _host, path: Directory(path, is_chosen=self.is_tls_dir_chosen))
 
-    def plan(self, observed: t.Mapping[str, ObservedHost] | None = None, *, check_mode: bool = False) -> ClusterPlan:
+    def plan(self, observed: t.Mapping[str, ObservedHost] | None = None, *, check_mode: bool = False) -> Decision:
         return plan_cluster("etcd", self.make_run(observed)._replace(check_mode=check_mode))
 
     def create(self, cluster_id: str = "c1") -> None:

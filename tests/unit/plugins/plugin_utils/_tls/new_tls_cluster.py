@@ -11,12 +11,13 @@ from pathlib import Path
 
 from ansible.parsing.vault import VaultLib
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import ClusterPlan, plan_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decision import Decision
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning
 
 
-def plan_new_cluster(path: Path, vault: VaultLib | None = None, *, check_mode: bool = False) -> ClusterPlan:
+def plan_new_cluster(path: Path, vault: VaultLib | None = None, *, check_mode: bool = False) -> Decision:
     observed = {
         host: dataclasses.replace(state, clock=0.0) for host, state in planning.observe(planning.world()).items()
     }

@@ -40,7 +40,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import 
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.evidence import TrustedFile, is_certified, majority_cas
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import write_operator_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.prepare_tls import with_own_ca_directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.own_directory import with_own_ca_directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.secure import certificate_files_options
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.foreign_certificates import (

@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.protection im
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.prepare_tls import with_tls_mode_of_restore
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.own_directory import with_tls_mode_of_restore
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import HOSTS, observe, run_in_check_mode, world
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._backups.described_snapshot import write_snapshot
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.cluster import tr
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import CLIENTS, Directory, open_ca_directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.evidence import is_certified
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import write_operator_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.prepare_tls import with_own_ca_directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.own_directory import with_own_ca_directory
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.secured_cluster import NOW, Cluster
 

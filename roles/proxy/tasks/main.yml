@@ -68,6 +68,7 @@
     service: "{{ proxy_service }}"
     authorities: "{{ __proxy_revocations.authorities | default([]) }}"
     serial_numbers: "{{ __proxy_revocations.serial_numbers | default([]) }}"
+  register: __proxy_task
   when:
     - __proxy_is_own_play | bool
     - __proxy_checks_clients | bool or __proxy_task is changed
@@ -76,4 +77,5 @@
   ansible.builtin.file:
     path: "{{ __proxy_revocations_dir }}"
     state: absent
+  register: __proxy_task
   when: proxy_state == 'absent'

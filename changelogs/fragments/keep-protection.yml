@@ -19,7 +19,7 @@ breaking_changes:
   - etcd - a run that turns TLS off or makes it optional is refused with ``tls-would-go-off`` while ``etcd_tls`` is
     unset. To turn off TLS with your own certificates, or to add an ``http`` URL on the network, pass
     ``-e etcd_tls=false`` to that run.
-  - site - a run is refused with ``variables-unread`` if ``group_vars`` or ``host_vars`` that Ansible does not read, next
-    to an importing playbook or in the working directory, would change a variable of the role. Such a run only printed a
-    note. Move the files next to the inventory and review the plan with ``--check``, or delete these variables from the
-    files.
+  - site - a run is refused with ``variables-unread`` if ``group_vars`` or ``host_vars`` that Ansible does not read,
+    next to an importing playbook or in the working directory, would change a variable of the role. Such a run only
+    printed a note. Move the files next to the inventory and review the plan with ``--check``, or delete these variables
+    from the files.

@@ -377,9 +377,9 @@ Variables:
   variables-unread:
     page: |
       A file in `group_vars` or `host_vars` would change a variable of the role, but Ansible does not read the file. It
-      is next to a playbook that [imports `quorum.etcd.site`](../../roles/etcd/README.md#use-the-role-in-your-own-playbook),
-      or in the working directory, and the inventory is elsewhere. A value that cannot be evaluated only counts if
-      nothing else sets the variable.
+      is in the working directory, or next to a playbook that
+      [imports `quorum.etcd.site`](../../roles/etcd/README.md#use-the-role-in-your-own-playbook), and the inventory is
+      elsewhere. A value that cannot be evaluated only counts if nothing else sets the variable.
 
       Only `quorum.etcd.site` is refused, and not if it starts stopped members. Other runs print a note. So do runs
       that cannot decrypt the file, or whose working directory is world-writable.

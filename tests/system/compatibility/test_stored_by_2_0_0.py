@@ -14,7 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.installer import VERSION
 from ansible_collections.quorum.etcd.tests.system.compatibility.hand_over import create, hand_over
-from ansible_collections.quorum.etcd.tests.system.harness import LAB, ROOT, Cluster, Host, MakeCluster, eventually
+from ansible_collections.quorum.etcd.tests.system.harness import APT, LAB, ROOT, Cluster, Host, MakeCluster, eventually
 from ansible_collections.quorum.etcd.tests.system.steps import CONTAINERS, STORAGE
 from ansible_collections.quorum.etcd.tests.system.stored_snapshots import (
     SHORTEST_RETENTION,
@@ -72,6 +72,7 @@ def use_containers(cluster: Cluster, engine: str, versions: t.Iterable[str]) -> 
     if engine == "podman":
         host.write("/etc/containers/storage.conf", STORAGE)
         host.write("/etc/containers/containers.conf", CONTAINERS)
+        host.run(f"{APT} runc")
     for version in versions:
         archive = ROOT / ".cache" / "mirror" / f"{host.lab}.tar"
         subprocess.run([LAB / "image", "save", version, archive, f"localhost/etcd:v{version}"], check=True)

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import functools
 import pkgutil
 import posixpath
 import re
@@ -192,6 +193,7 @@ _PROCFILE = (
 _NO_LOG_DIR = re.compile(r"/+$|/(dev|proc)(/|$)")
 
 
+@functools.cache
 def read_template(file: str) -> str:
     """Read a template from ``units/``, with its ``str.format`` placeholders unfilled."""
     return t.cast("bytes", pkgutil.get_data(__package__, f"units/{file}")).decode()

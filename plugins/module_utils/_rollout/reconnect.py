@@ -83,7 +83,9 @@ def _temporary_server(
     settings = {name: value for name, value in own.items() if not name.startswith(_DROPPED_SETTINGS)}
     settings.update(ETCD_UNSAFE_NO_FSYNC="false", ETCD_LOG_LEVEL="error", HTTP_PROXY=relay.url, HTTPS_PROXY=relay.url)
     data_dir = settings.pop("ETCD_DATA_DIR")
-    return run_temporary_server(programs, data_dir, owner=owner, connected=True, leaderless=0, **settings)
+    return run_temporary_server(
+        programs, data_dir, owner=owner, connected=True, leaderless=0, budgeted=False, **settings
+    )
 
 
 def _wait_for_quorum(server: TemporaryServer, former: t.Iterable[str], waiting: Waiting) -> None:

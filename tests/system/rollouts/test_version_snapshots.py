@@ -30,7 +30,8 @@ def find_snapshots_before_upgrade(cluster: Cluster) -> list[tuple[str, str]]:
 
 def test_a_member_without_a_schedule_expires_the_snapshot_in_a_later_run(make_cluster: MakeCluster) -> None:
     procfile = {"etcd_deployment": "procfile", "etcd_procfile_dir": "/srv/app", "etcd_procfile_runner": "/srv/runner"}
-    cluster = make_cluster(1, rolled_out=False, etcd_version=ETCD_3_5, etcd_address="127.0.0.1", **procfile)
+    cluster = make_cluster(1, rolled_out=False, etcd_version=ETCD_3_5, etcd_address="127.0.0.1")
+    cluster.variables.update(procfile)
     host, directory = cluster.hosts["etcd1"], "/srv/app/backups"
     host.write("/srv/runner", RUNNER)
     host.run("chmod +x /srv/runner")

@@ -164,6 +164,7 @@ def test_dnsmasq_names_the_families_that_it_supports() -> None:
 # What units may have that the systemd 239 of Red Hat 8 does not know, with its first version. 239 ignores the hardening
 # and takes Type=exec for simple. A proxy with certificates needs LoadCredential, as its page says.
 NEWER = {
+    "OOMPolicy": 243,
     "ProtectClock": 245,
     "ProtectHostname": 242,
     "ProtectKernelLogs": 244,

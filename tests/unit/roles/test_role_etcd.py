@@ -24,12 +24,14 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_template
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit as unit_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, Plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._proxies.proxy_variables import derive_proxy_variables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import APPLY, INSTALL_CLIENT, READ_USERS
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import _TASKS
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import TASKS
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import observe, world
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import plan_hosts
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 from ansible_collections.quorum.etcd.tests.unit.support.compat import load_templates, trust_as_template
@@ -105,7 +107,12 @@ def proxy_variable(name: str, scheme: str = "http", server_cert: str = "", **giv
     spec = dataclasses.replace(roles.member_spec(**given), connections=connections)
     derived = derive_proxy_variables(spec, desired_member(spec), [], {"ca_path": "/tls/ca.crt"})
     (include,) = load_templates(ROLE / "tasks" / "apply" / "run_proxy.yml")
-    return value_of(name, **include["vars"], __etcd_plan={"proxy_variables": derived}, proxy_server_cert=server_cert)
+    return value_of(
+        name,
+        **include["vars"],
+        __etcd_plan={"tasks": {"run_proxy": {"options": derived}}},
+        proxy_server_cert=server_cert,
+    )
 
 
 @pytest.mark.parametrize(
@@ -294,7 +301,7 @@ def test_the_parent_of_a_separate_log_directory_is_writable(settings: dict[str, 
     ],
 )
 def test_directories_of_log_files_are_created_and_writable(outputs: t.Any, directories: list[str]) -> None:
-    lines = unit_of("systemd", log_outputs=outputs)
+    lines = unit_of("systemd", {"etcd_fencing": False}, log_outputs=outputs)
     assert "ReadWritePaths=" + " ".join(["/var/lib/etcd"] + [f"-{path}" for path in directories]) in lines
     assert [line.rpartition("; ")[2] for line in lines if line.startswith("ExecStartPre=+/bin/sh -c ")] == [
         f"test -e {path} || exec install -d -m 0700 -o etcd -g db {path}'" for path in directories
@@ -481,8 +488,10 @@ def test_timers_get_no_password_that_was_not_set(password: str, failed: list[str
     hosts = ["a", "b", "c"]
     given: dict[str, t.Any] = {"ansible_play_hosts_all": hosts}
     given["ansible_play_hosts"] = [host for host in hosts if host not in failed]
-    plan = roles.plan_of(etcd_auth_new_password=password)
-    given["__etcd_plan"] = {**plan, "schedule": {"every": "1h"}, "users_through": "a", "again": []}
+    spec = roles.member_spec(etcd_auth_new_password=password)
+    specs = tuple(dataclasses.replace(spec, host=host) for host in hosts)
+    cluster = Cluster("etcd", specs, dict.fromkeys(hosts, observe(world())["etcd1"]), (), ())
+    given["__etcd_plan"] = plan_hosts(cluster, Plan("etcd", "nothing"))["c"]
     assert is_done(task, given) == schedules
 
 
@@ -498,7 +507,8 @@ def test_check_mode_contacts_no_members_whose_ports_are_closed(action: str, rehe
 def is_done(task: t.Mapping[str, t.Any], given: dict[str, t.Any]) -> bool:
     """Return whether the ``when`` conditions of a task are met."""
     templar = Templar(DataLoader(), roles.variables("etcd", **given))
-    results = [templar.template(trust_as_template(f"{{{{ {condition} }}}}")) for condition in task["when"]]
+    conditions = [task["when"]] if isinstance(task["when"], str) else task["when"]
+    results = [templar.template(trust_as_template(f"{{{{ {condition} }}}}")) for condition in conditions]
     assert {type(result) for result in results} == {bool}, "ansible-core refuses any other since 2.19"
     return all(results)
 
@@ -534,7 +544,7 @@ def test_files_are_included_by_paths_that_need_no_results() -> None:
 def test_each_file_that_a_plan_names_exists() -> None:
     continuations = {APPLY, INSTALL_CLIENT, READ_USERS, "repeat_skipped"}
     assert {path.stem for path in (ROLE / "tasks" / "plan").iterdir()} == continuations
-    planned = {*_TASKS, "turn_together", "bootstrap", "prove_peer_urls"}
+    planned = {*(task.file or task.name for task in TASKS), "turn", "turn_together", "bootstrap"}
     assert {path.stem for path in (ROLE / "tasks" / "apply").iterdir()} == planned
 
 

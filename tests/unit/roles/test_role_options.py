@@ -17,9 +17,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens impo
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.server_options import server_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, Plan, TaskCall
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._ports.peer_proof import with_tests_for_check_mode
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ports.peer_proof import _without_tests_that_need_changes
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     act,
@@ -78,19 +78,12 @@ def test_a_dry_run_does_not_expect_the_listeners_or_records_of_a_real_run(
     check_mode: bool, kind: str, given: dict[str, t.Any], expected: tuple[list[str], bool, list[str]]
 ) -> None:
     spec = roles.member_spec(**given)
-    plan = HostPlan(
-        desired_member(spec),
-        kind=kind,
-        spec=vars(spec),
-        new_peers={"etcd1": "http://etcd1:2380"},
-        peer_proof={"resolves": True, "listening": ["etcd1", "failed"]},
-        listen_at=("192.0.2.1:2380",),
-    )
+    tests = {"peers": {"etcd1": "http://etcd1:2380"}, "resolves": True, "listening": ["etcd1", "failed"]}
     if check_mode:
-        plan = with_tests_for_check_mode(plan)
+        tests = _without_tests_that_need_changes(tests, spec, Plan("etcd", kind))
+    plan = HostPlan(desired_member(spec), tasks={"verify_ports": TaskCall({**tests, "log_dir": ""})})
     options = port_test_options(encode_host_plan(plan))
     assert (list(options["peers"]), options["resolves"], options["listening"]) == expected
-    assert bool(plan.listen_at) is not check_mode
 
 
 def port_test_options(plan: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

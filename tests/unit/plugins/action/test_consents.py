@@ -154,7 +154,9 @@ class Inventory:
         except QuorumError:
             return set()
         effects = {f"downtime={part.get('operation', {}).get('allow_downtime')}" for part in parts}
-        effects |= {f"new password={part['spec']['auth_new_password']}" for part in parts if part["users"]}
+        effects |= {
+            f"new password={part['spec']['auth_new_password']}" for part in parts if "manage_users" in part["tasks"]
+        }
         return effects.union(*(_list_choices(step) for part in parts for step in part["steps"] if step))
 
 

@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import 
     ObservedUser,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import REMAINING_STEPS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.remaining_watches import assess_remaining_watches
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
@@ -30,6 +31,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     run_of,
     world,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import task_options
 
 Result = t.Dict[str, t.Any]
 
@@ -46,7 +48,8 @@ def plan(observed: t.Mapping[str, ObservedHost], spec: Result, previous: Result 
 
 
 def list_markers(result: Result) -> dict[str, Result]:
-    return {host: part["access_marker"] for host, part in result["hosts"].items() if part["access_marker"]}
+    markers = {host: task_options(part, "mark_members") for host, part in result["hosts"].items()}
+    return {host: marker for host, marker in markers.items() if marker}
 
 
 def with_internal(observed: t.Mapping[str, ObservedHost], hosts: t.Container[str], **facts: t.Any) -> dict[str, t.Any]:
@@ -105,7 +108,7 @@ def test_a_cold_start_announces_no_restart_before_the_users_are_read() -> None:
     for host in stopped.hosts:
         stopped.stop(host)
     result = plan(observe(stopped), UNCHANGED)
-    assert result["hosts"]["etcd1"]["again"]
+    assert result["hosts"]["etcd1"]["next_round"]["reason"] == REMAINING_STEPS
     assert not list_markers(result)
     assert "server-restart" not in [change["code"] for change in result["changes"]]
 
@@ -114,7 +117,7 @@ def test_a_new_cluster_is_not_marked_in_any_round() -> None:
     first = plan(observe(world()), UNCHANGED)
     without_authentication = observe_with_accounts(dataclasses.replace(ACCOUNTS, enabled=False))
     second = plan(with_internal(without_authentication, ()), UNCHANGED, first)
-    assert second["hosts"]["etcd1"]["users"]
+    assert "manage_users" in second["hosts"]["etcd1"]["tasks"]
     assert not list_markers(first)
     assert not list_markers(second)
 
@@ -124,7 +127,7 @@ def test_the_next_plan_restarts_the_members_and_leaves_the_users_alone() -> None
     marked = with_internal(observed, HOSTS, access_marker=ObservedAccessMarker(is_newer_than_process=True))
     result = plan(marked, REMOVED, plan(observed, REMOVED))
     assert [task["tasks"] for task in result["tasks"]] == ["turn"] * 3
-    assert not any(part["ends_watches"] for part in result["hosts"].values())
+    assert not any(part["next_round"]["reason"] for part in result["hosts"].values())
 
     hosts = run_in_check_mode(marked, REMOVED).hosts
     assert not assess_remaining_watches(hosts, result)

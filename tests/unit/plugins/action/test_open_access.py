@@ -14,11 +14,12 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import ObservedAccounts, ObservedUser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.firewall_rules import FirewallRule
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFirewall, ObservedHost
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, ObservedFirewall, ObservedHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster, refuse
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._users.open_access import refuse_open_access
+from ansible_collections.quorum.etcd.plugins.plugin_utils._users.open_access import check_open_access
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     gather,
@@ -27,11 +28,16 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     run_in_check_mode,
     world,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import task_options
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 
 READER = {"users": {"app": {"certificate": True, "read": ["/app/*"]}}}
 ROOT_LOGIN = {"auth_user": "root", "auth_password": "***"}
 OFF = ObservedAccounts(enabled=False, users=(ObservedUser("root"), ObservedUser("app")))
+
+
+def refuse_open_access(cluster: Cluster, cluster_plan: Plan, desired: t.Sequence[Desired]) -> None:
+    refuse(cluster, check_open_access(cluster, cluster_plan, desired))
 
 
 def plan(observed: t.Mapping[str, ObservedHost], spec: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -64,7 +70,7 @@ def test_users_need_a_decision_about_authentication(spec: dict[str, t.Any], code
 
 @pytest.mark.parametrize("accounts", [dataclasses.replace(OFF, enabled=True), ObservedAccounts(problem="down"), None])
 def test_users_are_not_refused_if_authentication_may_be_on(accounts: ObservedAccounts | None) -> None:
-    assert plan(observe_with_accounts(accounts), {**READER, **ROOT_LOGIN})["hosts"]["etcd1"]["users"]
+    assert "manage_users" in plan(observe_with_accounts(accounts), {**READER, **ROOT_LOGIN})["hosts"]["etcd1"]["tasks"]
 
 
 @pytest.mark.parametrize("stopped", [["etcd3"], HOSTS])
@@ -157,12 +163,14 @@ def plan_discovery_service(*rules: FirewallRule, **members: dict[str, t.Any]) ->
 
 
 def list_new_rules(result: t.Mapping[str, t.Any]) -> list[tuple[int, str]]:
-    return [(rule["port"], rule["source"]) for rule in result["hosts"]["etcd1"]["closed_ports"].get("rules", ())]
+    return [
+        (rule["port"], rule["source"]) for rule in task_options(result["hosts"]["etcd1"], "open_ports").get("rules", ())
+    ]
 
 
 def test_the_discovery_service_is_only_opened_to_the_hosts_that_need_it() -> None:
     result = plan_discovery_service(member={"ansible_host": "192.0.2.1", "etcd_address": "10.0.1.1"})
-    assert "ports" not in result["hosts"]["etcd1"]["closed_ports"]
+    assert "ports" not in task_options(result["hosts"]["etcd1"], "open_ports")
     assert list_new_rules(result) == [
         *((2379, source) for source in ("10.0.0.2", "10.0.0.3", "10.0.1.1", "192.0.2.1")),
         *((2380, source) for source in ("10.0.0.2", "10.0.0.3")),

@@ -31,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedFirewall,
     ObservedHost,
     ObservedZone,
+    ValidationError,
     encode,
 )
 from ansible_collections.quorum.etcd.plugins.modules.member import argument_spec as member_spec
@@ -39,7 +40,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._backups import restore_source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import client_tls_options, desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster, refuse
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.gather_clusters import (
     gather_cluster,
     warn_of_skipped_clusters,
@@ -49,24 +50,20 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.planned_cluste
     collect_members,
     list_other_voters_client_urls,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import decode_host_plan, encode_host_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan, TaskCall
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, refusal_headline
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import RestoreOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collect import build_cluster_statuses
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run import plan_cluster, plan_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run import plan_cluster, plan_run, read
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decide import decide
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decision import ClusterInput, Decision
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.notes import count_voters_after_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import is_install_only, runs_on_all_hosts_at_once
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import (
-    build_host_plan,
-    etcdctl_environment,
-    make_host_step,
-    without_turns,
-    without_users_and_schedule,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import is_idle, list_task_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import prepare_tls as _secured_plan
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import etcdctl_environment, make_host_step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import TASKS, is_idle, list_task_files
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     Factless,
@@ -83,6 +80,12 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     world,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import (
+    plan_hosts,
+    plan_turns,
+    task_options,
+)
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.new_tls_cluster import plan_new_cluster
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
@@ -111,39 +114,38 @@ def test_a_plan_that_schedules_backups_warns_of_v2_keys(every: str) -> None:
     assert ("v2 keys" in text) == bool(every)
 
 
+def apply_check(check: t.Callable[..., t.Iterable[ValidationError]], cluster: Cluster, *arguments: t.Any) -> None:
+    refuse(cluster, check(cluster, *arguments))
+
+
 def test_an_unreachable_proxy_is_not_counted_as_a_voter() -> None:
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)))))
     specs = tuple(dataclasses.replace(spec, bootstrap="discovery", discovery_size=3) for spec in cluster.specs)
     proxy = AbsentHost("etcd4", "etcd4", "is unreachable")
-    assert plan_cluster.count_voters_after_run(cluster._replace(specs=specs, absent=(proxy,))) == 3
+    assert count_voters_after_run(cluster._replace(specs=specs, absent=(proxy,))) == 3
 
 
 def test_a_member_that_is_removed_is_not_counted() -> None:
     """Two members are worth a note, and three that are about to be two."""
     specs = {host: {"remove": ["etcd3"]} for host in HOSTS}
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)), **specs)))
-    assert plan_cluster.count_voters_after_run(cluster) == 2
+    assert count_voters_after_run(cluster) == 2
     away = [
         AbsentHost("etcd4", "etcd4", "is unreachable", "ams"),
         AbsentHost("etcd5", "etcd5", "is unreachable", "fra"),
     ]
     sides = [dataclasses.replace(spec, datacenter="fra") for spec in cluster.specs]
     sides[2] = dataclasses.replace(sides[2], datacenter="ams", stands_by=True)
-    assert plan_cluster.count_voters_after_run(cluster._replace(specs=tuple(sides), absent=tuple(away))) == 3, (
-        "it has no vote"
-    )
+    assert count_voters_after_run(cluster._replace(specs=tuple(sides), absent=tuple(away))) == 3, "it has no vote"
 
 
-def test_keys_in_clear_text_are_encrypted_with_a_note(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    now = dt.datetime.now(dt.timezone.utc)
-    Directory(str(tmp_path)).apply(Update("etcd"), now)
-    monkeypatch.setattr(_secured_plan, "claim", lambda *_arguments, **_options: None)
-    cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)))))
-    directory = Directory(str(tmp_path), VaultLib([("default", VaultSecret(b"secret"))]))
-    desired = [desired_member(member) for member in cluster.specs]
-    notes = [list(_secured_plan.update_operator_files(directory, cluster, desired, now)) for _run in range(2)]
-    assert mentions(notes[0][0], str(tmp_path), "encrypted")
-    assert notes[1] == []
+def test_keys_in_clear_text_are_encrypted_with_a_note(tmp_path: Path) -> None:
+    plan_new_cluster(tmp_path)
+    vault = VaultLib([("default", VaultSecret(b"secret"))])
+    first, second = (plan_new_cluster(tmp_path, vault).text for _run in range(2))
+    assert mentions(first, str(tmp_path), "now encrypted")
+    assert "encrypted" not in second
+    assert not Directory(str(tmp_path), vault).has_plaintext_keys()
 
 
 def test_a_host_that_failed_before_the_role_counts_as_absent() -> None:
@@ -243,7 +245,7 @@ def test_a_failover_takes_the_data_of_the_cluster_that_is_named(
     """It is refused where hosts have data of several clusters, and says to name one. Backups would be late."""
     taken = mock.Mock(side_effect=InvalidInput("known"))
     monkeypatch.setattr(restore_source, "find_source", taken)
-    monkeypatch.setattr(plan_cluster, "check_failover", lambda _specs: ())
+    monkeypatch.setattr(read, "check_failover", lambda _specs: ())
     known = variables(hostvars(observe(world()), **{host: {"restore": restore} for host in HOSTS}))
     with pytest.raises(InvalidInput, match="known"):
         plan_cluster.plan_cluster("etcd", run_of(HOSTS, known, operation="failover"))
@@ -266,18 +268,18 @@ def test_a_snapshot_is_restored_to_one_cluster(own: dict[str, t.Any], everyone: 
     known = variables(theirs, active=everyone, everyone=everyone, batch=everyone)
     cluster, made = gather("etcd1", HOSTS, known), run_of(HOSTS, known)
     if not subject:
-        plan_cluster.refuse_restore_of_several(cluster, made)
+        apply_check(read._check_single_restore, cluster, made)
         return
     with pytest.raises(InvalidInput, match=f"{subject}: .* restore b, etcd"):
-        plan_cluster.refuse_restore_of_several(cluster, made)
+        apply_check(read._check_single_restore, cluster, made)
 
     def limit() -> None:
         selected = ["etcd1", "etcd3"]
         limited = variables(theirs, active=selected, everyone=selected, batch=selected)
-        plan_cluster.refuse_restore_of_several(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited))
+        apply_check(read._check_single_restore, gather("etcd1", HOSTS, limited), run_of(HOSTS, limited))
 
     tried(
-        lambda: plan_cluster.refuse_restore_of_several(cluster, made),
+        lambda: apply_check(read._check_single_restore, cluster, made),
         limit,
         mentions=["--limit", "etcd1,etcd3"],
     )
@@ -290,14 +292,15 @@ def test_the_consent_to_complete_a_restore_applies_to_one_cluster() -> None:
         observed[host] = dataclasses.replace(each, data=data, process=None, local=None)
     own = {"allow_data_loss": True}
     known = variables(hostvars(observed, etcd1=own, etcd2={**own, "cluster": "b"}, etcd3=own))
+    site = run_of(HOSTS, {**known, "groups": {}, "playbook_dir": "/"})._replace(open_directory=mock.MagicMock())
     with pytest.raises(InvalidInput, match="--limit etcd1,etcd3"):
-        plan_cluster.plan_cluster("etcd", run_of(HOSTS, known))
+        plan_cluster.plan_cluster("etcd", site)
 
 
 def test_destroying_an_unknown_cluster_is_refused() -> None:
     def destroy(name: str) -> None:
         known = variables(hostvars(observe(world(formed=True)), **{host: {"destroy": [name]} for host in HOSTS}))
-        plan_cluster.refuse_unknown_clusters(gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts)
+        apply_check(read._check_destroyed_names, gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts)
 
     tried(lambda: destroy("ectd"), lambda: destroy("etcd"))
 
@@ -324,7 +327,7 @@ def test_a_timer_of_another_tool_is_reported_before_anything_changes() -> None:
     cluster = gather("etcd1", HOSTS, variables(theirs))
     now = dt.datetime.now(dt.timezone.utc)
     with pytest.raises(InvalidInput, match=r"etcd1: etcd_backup_every: .*/etc/systemd/system/etcd-backup\.timer"):
-        plan_cluster.plan_with_tls(cluster, pytest.fail, now, (), check_mode=True)
+        plan_turns(cluster, Directory(""), now)
 
 
 def restoring(prefixes: t.Any) -> Cluster:
@@ -337,11 +340,11 @@ def restoring(prefixes: t.Any) -> Cluster:
 def test_an_empty_prefix_of_keys_to_restore_is_refused(prefixes: t.Any) -> None:
     """As with -e etcd_restore_keys=$PREFIX, where the shell has no such variable."""
     with pytest.raises(InvalidInput, match=r"etcd_restore_keys: is empty"):
-        plan_cluster.refuse_empty_keys(restoring(prefixes))
+        apply_check(read._check_key_prefixes, restoring(prefixes))
     tried(
-        lambda: plan_cluster.refuse_empty_keys(restoring(prefixes)),
-        lambda: plan_cluster.refuse_empty_keys(restoring("/app/")),
-        lambda: plan_cluster.refuse_empty_keys(restoring(None)),
+        lambda: apply_check(read._check_key_prefixes, restoring(prefixes)),
+        lambda: apply_check(read._check_key_prefixes, restoring("/app/")),
+        lambda: apply_check(read._check_key_prefixes, restoring(None)),
         mentions=["/app/"],
     )
 
@@ -354,19 +357,19 @@ def test_a_name_in_two_clusters_means_the_member_of_one(field: str, other: str) 
     known = variables(theirs)
     cluster, everyone = gather("etcd1", HOSTS, known), run_of(HOSTS, known).hosts
     if not other:
-        plan_cluster.refuse_ambiguous_member_names(cluster, everyone)
+        apply_check(read._check_member_names, cluster, everyone)
         return
     with pytest.raises(InvalidInput, match=f"etcd_{field}_members: etcd1 is a member of .* etcd and b.*--limit etcd1"):
-        plan_cluster.refuse_ambiguous_member_names(cluster, everyone)
+        apply_check(read._check_member_names, cluster, everyone)
 
     def limit() -> None:
         selected = ["etcd1", "etcd3"]
         theirs["etcd2"] = {"etcd_cluster_name": "b", "etcd_name": "etcd1"}
         limited = variables(theirs, active=selected, everyone=selected, batch=selected)
-        plan_cluster.refuse_ambiguous_member_names(gather("etcd1", HOSTS, limited), run_of(HOSTS, limited).hosts)
+        apply_check(read._check_member_names, gather("etcd1", HOSTS, limited), run_of(HOSTS, limited).hosts)
 
     tried(
-        lambda: plan_cluster.refuse_ambiguous_member_names(cluster, everyone),
+        lambda: apply_check(read._check_member_names, cluster, everyone),
         limit,
         mentions=["--limit", "etcd1,etcd3"],
     )
@@ -398,9 +401,9 @@ def test_members_of_other_plays_count_for_replacements() -> None:
     theirs = hostvars(observe(world()), etcd1={"replace": ["node7"]})
     theirs.update(other1={"etcd_name": "node7"}, other2={})
     made = run_of(HOSTS, variables(theirs), other_hosts=("other1", "other2"))
-    assert plan_cluster.list_other_member_names(gather("etcd1", HOSTS, variables(theirs)), made) == ("node7", "other2")
+    assert read.list_other_member_names(gather("etcd1", HOSTS, variables(theirs)), made) == ("node7", "other2")
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world()))))
-    assert plan_cluster.list_other_member_names(cluster, made) == ()
+    assert read.list_other_member_names(cluster, made) == ()
 
 
 def test_a_host_must_be_one_of_those_planned_for() -> None:
@@ -441,7 +444,7 @@ def members_of(cluster: Cluster) -> Members:
 
 def host_part(desired: Desired, cluster_plan: Plan, cluster: Cluster, **options: t.Any) -> dict[str, t.Any]:
     """Return the plan of a host, encoded as the role receives it."""
-    return encode_host_plan(build_host_plan(desired, cluster_plan, cluster, members_of(cluster), **options))
+    return plan_hosts(cluster, cluster_plan, **options)[desired.host]
 
 
 def planned(
@@ -450,7 +453,7 @@ def planned(
     cluster = gather("etcd1", HOSTS, variables(hostvars(observed, **specs)))
     desired = [desired_member(spec) for spec in cluster.specs]
     made = plan(desired, cluster.observed, cluster.absent, PlanOptions("etcd"))
-    return cluster, {spec.host: host_part(spec, made, cluster, at_once=at_once) for spec in desired}
+    return cluster, plan_hosts(cluster, made, at_once=at_once)
 
 
 @pytest.mark.parametrize("at_once", [True, False])
@@ -497,23 +500,20 @@ def test_proxies_do_not_connect_to_members_that_are_removed() -> None:
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)), **leaving)))
     made = Plan("etcd", "nothing", (), proxies=("etcd3",))
     mine = host_part(desired_member(cluster.specs[2]), made, cluster, at_once=True)
-    assert mine["proxy_variables"]["endpoints"] == ["http://10.0.0.1:2379"]
+    assert task_options(mine, "run_proxy")["endpoints"] == ["http://10.0.0.1:2379"]
 
 
 def test_users_are_managed_through_one_host_that_stays() -> None:
     def hosts(**variables: t.Any) -> list[str]:
         specs: dict[str, t.Any] = dict.fromkeys(HOSTS, variables)
         parts = planned(observe(world()), **specs)[1]
-        managing = [host for host, mine in parts.items() if mine["users"]]
-        assert managing in ([], [part["users_through"] for part in parts.values()][:1])
-        return managing
+        return [host for host, mine in parts.items() if "manage_users" in mine["tasks"]]
 
     assert hosts() == []
     assert hosts(auth_password="***") == []
     assert hosts(auth_new_password="***") == [], "another cluster of the run is meant"
-    for changes in ({"auth": False}, {"users": {"old": {"state": "absent"}}}):
-        assert hosts(**changes) == ["etcd1"]
-    assert hosts(auth_password="***", auth_new_password="***") == ["etcd1"]
+    assert hosts(auth=False) == [], "a new cluster has no authentication"
+    assert hosts(users={"app": {"password": "***"}}) == ["etcd1"]
     assert hosts(auth=True, remove=["etcd1"]) == ["etcd2"]
 
 
@@ -544,12 +544,18 @@ def test_new_members_and_all_others_reach_each_other() -> None:
     urls = {host: f"http://10.0.0.{number}:2380" for number, host in enumerate(HOSTS, start=1)}
     cluster, parts = planned(observe(world()))
     for host in HOSTS:
-        assert parts[host]["new_peers"] == {other: url for other, url in urls.items() if other != host}
+        assert task_options(parts[host], "verify_ports").get("peers", {}) == {
+            other: url for other, url in urls.items() if other != host
+        }
     join = Plan("etcd", "converge", (Turn((Step("etcd3", "join", "is not a member yet"),), "one at a time"),))
     joined = {spec.host: host_part(desired_member(spec), join, cluster, at_once=True) for spec in cluster.specs}
-    assert [list(joined[host]["new_peers"]) for host in HOSTS] == [["etcd3"], ["etcd3"], ["etcd1", "etcd2"]]
+    assert [list(task_options(joined[host], "verify_ports").get("peers", {})) for host in HOSTS] == [
+        ["etcd3"],
+        ["etcd3"],
+        ["etcd1", "etcd2"],
+    ]
     assert joined["etcd3"]["steps"][0]["needs"] == ["etcd1", "etcd2"], "it is not started if they cannot reach it"
-    assert planned(observe(world(formed=True)))[1]["etcd1"]["new_peers"] == {}
+    assert task_options(planned(observe(world(formed=True)))[1]["etcd1"], "verify_ports").get("peers", {}) == {}
 
 
 def test_the_members_of_a_restore_test_only_urls_with_names() -> None:
@@ -557,8 +563,11 @@ def test_the_members_of_a_restore_test_only_urls_with_names() -> None:
     steps = tuple(Step(host, "restore", "x", options=RestoreOptions()) for host in HOSTS)
     restore = Plan("etcd", "restore", (Turn(steps, "together"),))
     part = host_part(desired_member(cluster.specs[0]), restore, cluster, at_once=True)
-    assert (part["new_peers"], part["peer_proof"]["resolves"]) == ({"etcd3": "http://etcd3.example.test:2380"}, True)
-    assert part["peer_proof"]["listening"] == ["etcd3"]
+    assert (task_options(part, "verify_ports").get("peers", {}), task_options(part, "verify_ports")["resolves"]) == (
+        {"etcd3": "http://etcd3.example.test:2380"},
+        True,
+    )
+    assert task_options(part, "verify_ports")["listening"] == ["etcd3"]
     assert part["steps"][0]["needs"] == ["etcd2", "etcd3"]
 
 
@@ -576,44 +585,58 @@ def test_the_healthy_members_prove_a_new_peer_url_against_a_listener() -> None:
     made.stop(made.hosts[1])
     observed = observe(made)
     parts = moving(observed)
-    assert [parts[host]["new_peers"] for host in HOSTS] == [{"etcd3": "http://10.0.0.3:2390"}, {}, {}]
-    assert [parts[host]["listen_at"] for host in HOSTS] == [[], [], ["10.0.0.3:2390"]]
+    assert [task_options(parts[host], "verify_ports").get("peers", {}) for host in HOSTS] == [
+        {"etcd3": "http://10.0.0.3:2390"},
+        {},
+        {},
+    ]
+    assert [task_options(parts[host], "prove_peer_urls").get("addresses", []) for host in HOSTS] == [
+        [],
+        [],
+        ["10.0.0.3:2390"],
+    ]
     process = observed["etcd1"].process
     assert process is not None
     expected = {"server_pid": process.pid, "resolves": True, "listening": ["etcd3"], "names_only": []}
-    assert parts["etcd1"]["peer_proof"].items() >= expected.items()
+    assert task_options(parts["etcd1"], "verify_ports").items() >= expected.items()
     assert parts["etcd3"]["steps"][0]["needs"] == ["etcd1", "etcd2"]
-    assert moving(observed, etcd3={"verify_ports": False})["etcd3"]["listen_at"] == []
+    assert (
+        task_options(moving(observed, etcd3={"verify_ports": False})["etcd3"], "prove_peer_urls").get("addresses", [])
+        == []
+    )
 
 
 def test_the_listener_only_takes_over_the_ports_of_a_server_that_is_replaced() -> None:
     observed = observe(world(formed=True))
-    assert not moving(observed)["etcd3"]["takes_over_ports"]
+    assert not task_options(moving(observed)["etcd3"], "prove_peer_urls")["take_over"]
     cluster, _parts = planned(observed)
-    step = Step("etcd3", "join", "has lost its data", decommission=True, add="learner")
+    step = Step("etcd3", "join", "has lost its data", decommission=True, add="learner", peer_check="roll_back")
     replacement = Plan("etcd", "converge", (Turn((step,), "one at a time"),))
     parts = [host_part(desired_member(spec), replacement, cluster, at_once=True) for spec in cluster.specs]
-    assert [part["takes_over_ports"] for part in parts] == [False, False, True]
+    assert [task_options(part, "prove_peer_urls").get("take_over") for part in parts] == [None, None, True]
 
 
 def test_a_new_client_url_is_proven_too() -> None:
     parts = moving(observe(world(formed=True)), etcd3={"client_port": 2479})
     urls = {"before": ["http://10.0.0.3:2379"], "after": ["http://10.0.0.3:2479"]}
-    assert parts["etcd1"]["peer_proof"]["client_urls"] == {"etcd3": urls}
-    assert "10.0.0.3:2479" in parts["etcd3"]["listen_at"]
+    assert task_options(parts["etcd1"], "verify_ports")["client_urls"] == {"etcd3": urls}
+    assert "10.0.0.3:2479" in task_options(parts["etcd3"], "prove_peer_urls").get("addresses", [])
 
 
 def test_a_port_that_a_container_engine_will_publish_has_no_listener() -> None:
     bridged = {"deployment": "docker", "container_network": "bridge", "release": "example.com/etcd:v3.6.16"}
     parts = moving(observe(world(formed=True)), etcd3=bridged)
-    assert (parts["etcd3"]["listen_at"], parts["etcd1"]["peer_proof"]["names_only"]) == ([], ["etcd3"])
+    assert (
+        task_options(parts["etcd3"], "prove_peer_urls").get("addresses", []),
+        task_options(parts["etcd1"], "verify_ports")["names_only"],
+    ) == ([], ["etcd3"])
 
 
 def test_ports_that_a_firewall_closes_are_in_the_host_plan() -> None:
     observed = observe(world())
     for host, closed in {"etcd1": (2380, 2379), "etcd2": ()}.items():
         observed[host] = dataclasses.replace(observed[host], firewall=ObservedFirewall("ufw", closed))
-    found = [mine["closed_ports"] for mine in planned(observed)[1].values()]
+    found = [task_options(mine, "open_ports") for mine in planned(observed)[1].values()]
     assert found == [{"firewall": "ufw", "ports": [2379, 2380]}, {}, {}]
 
 
@@ -625,7 +648,7 @@ def test_ports_are_opened_in_the_zone_of_the_address() -> None:
         "etcd3": ObservedZone("internal", ("192.0.2.1",), (2380,)),
     }.items():
         observed[host] = dataclasses.replace(observed[host], firewall=ObservedFirewall("firewalld", (2379,), (zone,)))
-    ports = [part["closed_ports"] for part in planned(observed)[1].values()]
+    ports = [task_options(part, "open_ports") for part in planned(observed)[1].values()]
     assert ports == [
         {"firewall": "firewalld", "ports": [2380], "zone": "internal"},
         {},
@@ -635,53 +658,43 @@ def test_ports_are_opened_in_the_zone_of_the_address() -> None:
 
 def test_a_release_is_installed_only_if_missing_and_needed() -> None:
     observed = observe(world())
-    assert not planned(observed)[1]["etcd1"]["releases"]
+    assert not task_options(planned(observed)[1]["etcd1"], "install")
     changed = {"version": "3.6.15", "release": "/opt/etcd/3.6.15"}
-    assert planned(observed, etcd1=changed)[1]["etcd1"]["releases"]
-    assert not planned(observed, etcd1=changed)[1]["etcd2"]["releases"]
+    assert task_options(planned(observed, etcd1=changed)[1]["etcd1"], "install")
+    assert not task_options(planned(observed, etcd1=changed)[1]["etcd2"], "install")
 
 
 def test_a_run_with_the_tag_install_takes_no_turn() -> None:
     tags = [{}, {"ansible_run_tags": ["all"]}, {"ansible_run_tags": ["install"]}]
     assert [is_install_only(one) for one in tags] == [False, False, True]
     mine = planned(observe(world()), etcd1={"version": "3.6.15", "release": "/opt/etcd/3.6.15"})[1]["etcd1"]
-    assert (bool(mine["releases"]), mine["length"]) == (True, 1)
-    left = encode(without_turns(decode_host_plan(mine)))
-    assert (left["releases"], left["length"], left["steps"], left["again"], left["proxy"]) == (
-        mine["releases"],
-        0,
-        [],
-        [],
-        False,
-    )
-    assert left["users"] is False
-    assert left["desired"] == mine["desired"], "other clusters may need it"
+    assert ("install" in mine["tasks"], mine["length"]) == (True, 1)
+    own = hostvars(observe(world()), etcd1={"version": "3.6.15", "release": "/opt/etcd/3.6.15"})
+    left = act(HOSTS, {**variables(own), "ansible_run_tags": ["install"]})["hosts"]["etcd1"]
+    assert (left["tasks"], left["length"], left["steps"]) == ({"install": mine["tasks"]["install"]}, 0, [])
+    assert not left["next_round"]["reason"]
 
 
 def idle_plan() -> HostPlan:
-    idle = without_turns(decode_host_plan(planned(observe(world(formed=True)))[1]["etcd1"]))
-    assert not idle.releases
-    return idle
+    return HostPlan(make_desired(1))
 
 
 @pytest.mark.parametrize(
-    ("changes", "tasks"),
+    ("tasks", "files"),
     [
-        ({}, []),
-        ({"users": True}, ["manage_users"]),
-        ({"schedule": {"every": "1h"}}, ["schedule_backups"]),
-        ({"proxy": True}, ["run_proxy"]),
-        ({"releases": ({"version": "3.6.16"},)}, ["install"]),
-        ({"closed_ports": {"firewall": "ufw", "ports": [2379]}}, ["open_ports"]),
-        ({"users": True, "releases": ({"version": "3.6.16"},)}, ["install", "manage_users"]),
+        ([], []),
+        (["schedule_backups"], ["schedule_backups"]),
+        (["manage_users", "install"], ["install", "manage_users"]),
+        (["mark_members", "manage_users", "update_markers"], ["manage_users"]),
+        (["verify_ports"], ["verify_ports"]),
+        (["verify_ports", "prove_peer_urls"], ["prove_peer_urls"]),
     ],
 )
-def test_only_tasks_that_a_host_needs_are_included(changes: dict[str, t.Any], tasks: list[str]) -> None:
-    plan_of_host = dataclasses.replace(idle_plan(), **changes)
+def test_only_tasks_that_a_host_needs_are_included(tasks: list[str], files: list[str]) -> None:
+    plan_of_host = dataclasses.replace(idle_plan(), tasks=dict.fromkeys(tasks, TaskCall()))
     assert is_idle(plan_of_host) == (not tasks)
-    assert [
-        one["tasks"] for one in list_task_files([encode_host_plan(idle_plan()), encode_host_plan(plan_of_host)])
-    ] == tasks
+    included = list_task_files([encode_host_plan(idle_plan()), encode_host_plan(plan_of_host)])
+    assert [each["tasks"] for each in included] == files
 
 
 def test_turns_of_all_clusters_are_taken_in_the_same_order() -> None:
@@ -696,9 +709,9 @@ def test_turns_of_all_clusters_are_taken_in_the_same_order() -> None:
     assert turns == [("bootstrap", 0), ("turn", 1), ("turn", 2)]
 
 
-def test_an_operation_leaves_users_and_timers_alone() -> None:
-    due = dataclasses.replace(idle_plan(), users=True, schedule={"every": "1h"})
-    assert is_idle(without_users_and_schedule(due))
+@pytest.mark.parametrize("operation", ["backup", "defragment", "destroy", "usage", "restore-keys"])
+def test_an_operation_leaves_firewalls_users_and_timers_alone(operation: str) -> None:
+    assert {task.name for task in TASKS if operation in task.operations} <= {"install_restic"}
 
 
 def test_a_broken_release_is_installed_again() -> None:
@@ -706,7 +719,7 @@ def test_a_broken_release_is_installed_again() -> None:
     broken = tuple(dataclasses.replace(one, version="") for one in observed["etcd2"].releases)
     observed["etcd2"] = dataclasses.replace(observed["etcd2"], releases=broken)
     parts = planned(observed)[1]
-    assert [bool(parts[host]["releases"]) for host in HOSTS] == [False, True, False]
+    assert ["install" in parts[host]["tasks"] for host in HOSTS] == [False, True, False]
 
 
 @pytest.mark.parametrize(
@@ -736,7 +749,7 @@ def test_a_release_with_a_wrong_version_is_installed_again() -> None:
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)))))
     change = Change("version", "3.6.14", "3.6.16")
     made = Plan("etcd", "converge", (Turn((Step("etcd1", "restart", "x", (change,)),), "x"),))
-    assert host_part(desired_member(cluster.specs[0]), made, cluster, at_once=True)["releases"]
+    assert task_options(host_part(desired_member(cluster.specs[0]), made, cluster, at_once=True), "install")
 
 
 def test_a_rolling_restart_gives_each_host_its_own_turn() -> None:
@@ -785,15 +798,17 @@ def test_the_cluster_is_planned_again_after_a_cold_start() -> None:
     made = world(formed=True)
     made.stop(made.host("etcd1"))
     started = planned(observe(made))[1]["etcd1"]
-    assert (started["kind"], started["again"]) == ("converge", [])
+    assert (started["kind"], started["next_round"]["required_hosts"]) == ("converge", [])
     for host in made.hosts:
         made.stop(host)
     made.wipe(made.host("etcd3"))
     cluster, parts = planned(observe(made))
-    assert [mine["again"] for mine in parts.values()] == [["etcd1", "etcd2"]] * len(HOSTS)
+    assert [mine["next_round"]["required_hosts"] for mine in parts.values()] == [["etcd1", "etcd2"]] * len(HOSTS)
     desired = [desired_member(spec) for spec in cluster.specs]
     second = plan(desired, cluster.observed, (), PlanOptions("etcd"))
-    assert host_part(desired[0], second, cluster._replace(round=2), at_once=True)["again"] == [], "not without end"
+    assert (
+        host_part(desired[0], second, cluster._replace(round=2), at_once=True)["next_round"]["required_hosts"] == []
+    ), "not without end"
     for host in made.hosts[:2]:
         made.start(host)
     observed = observe(made)
@@ -854,7 +869,7 @@ def test_a_member_to_remove_needs_no_release(action: str, installs: bool) -> Non
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world()), etcd1={"release": "/opt/etcd/other"})))
     made = Plan("etcd", "converge", (Turn((Step("etcd1", action, "x"),), "x"),))
     mine = host_part(desired_member(cluster.specs[0]), made, cluster, at_once=True)
-    assert bool(mine["releases"]) is installs
+    assert bool(task_options(mine, "install")) is installs
 
 
 @pytest.mark.parametrize(
@@ -872,8 +887,8 @@ def test_a_proxy_serves_clients_as_members_do(connections: Connections, scheme: 
     )
     made = Plan("etcd", "nothing", proxies=("etcd3",))
     mine = host_part(desired_member(cluster.specs[2]), made, cluster, at_once=True)
-    assert mine["proxy_variables"]["endpoints"] == [f"{scheme}://10.0.0.{number}:2379" for number in (1, 2)]
-    assert bool(mine["proxy_variables"]["certificates"]) == has_certificates
+    assert task_options(mine, "run_proxy")["endpoints"] == [f"{scheme}://10.0.0.{number}:2379" for number in (1, 2)]
+    assert bool(task_options(mine, "run_proxy")["certificates"]) == has_certificates
     assert {one["scheme"] for one in mine["expected"]} == {connections.peers}
 
 
@@ -883,7 +898,7 @@ def test_hosts_without_a_step_have_no_turn() -> None:
     assert run(made, specs, PlanOptions("etcd")) == "bootstrap"
     _cluster, parts = planned(observe(made))
     for mine in parts.values():
-        assert (mine["kind"], mine["length"], mine["steps"], mine["releases"]) == ("nothing", 0, [], [])
+        assert (mine["kind"], mine["length"], mine["steps"], "install" in mine["tasks"]) == ("nothing", 0, [], False)
 
 
 def test_peers_include_members_that_are_absent() -> None:
@@ -949,14 +964,13 @@ def two_clusters(**of_b: t.Any) -> dict[str, t.Any]:
 def test_an_error_in_one_cluster_does_not_stop_other_clusters(monkeypatch: pytest.MonkeyPatch, mistake: str) -> None:
     known = two_clusters(**({"version": "3.6"} if mistake == "variable" else {}))
     if mistake == "unexpected":
-        made = plan_cluster.plan_with_tls
 
-        def prepare_tls(cluster: Cluster, *arguments: t.Any, **options: t.Any) -> t.Any:
-            if cluster.name != "etcd":
+        def fail_for_second_cluster(given: ClusterInput) -> Decision:
+            if given.cluster.name != "etcd":
                 raise KeyError("nothing")
-            return made(cluster, *arguments, **options)
+            return decide(given)
 
-        monkeypatch.setattr(plan_cluster, "plan_with_tls", prepare_tls)
+        monkeypatch.setattr(plan_cluster, "decide", fail_for_second_cluster)
     result = act(HOSTS, known)
     assert not result.get("failed")
     assert [result["hosts"][host].get("kind") for host in HOSTS] == ["bootstrap", "bootstrap", None]

@@ -25,8 +25,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import P
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._users.plan_users import (
-    list_user_changes,
+    forecast_user_changes,
     note_restored_password,
+    plan_user_changes,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import observing
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
@@ -37,6 +38,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     run_in_check_mode,
     world,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import task_options, with_plan
 
 PASSWORD = "app-secret"
 USERS = {"app": {"password": PASSWORD}, "backup": {"certificate": True}, "old": {"state": "absent"}}
@@ -152,7 +154,8 @@ def user_changes(result: t.Mapping[str, t.Any]) -> list[tuple[str, bool]]:
 
 
 def managed_users(result: t.Mapping[str, t.Any]) -> dict[str, list[str]]:
-    return {host: part["user_names"] for host, part in result["hosts"].items() if part["users"]}
+    options = {host: task_options(part, "manage_users") for host, part in result["hosts"].items()}
+    return {host: own["names"] for host, own in options.items() if own}
 
 
 def test_unchanged_users_need_no_task() -> None:
@@ -197,14 +200,14 @@ def test_unread_users_are_neither_refused_nor_taken_as_unchanged(accounts: Obser
 
 def test_the_users_of_another_cluster_do_not_count() -> None:
     cluster = gather("etcd1", HOSTS, build_run(observe_with_accounts(UNCHANGED)).variables)
-    changes = list_user_changes(cluster, Plan("etcd", "converge", (), cluster_id="0123"), [mock.Mock(users=True)])
-    assert {change.certain for change in changes} == {False}
+    (task,) = plan_user_changes(with_plan(cluster, Plan("etcd", "converge", (), cluster_id="0123")))
+    assert {change.certain for change in task.changes} == {False}
 
 
 @pytest.mark.parametrize(("operation", "is_announced"), [("restore", True), ("switchover", False)])
 def test_a_restore_announces_the_users_of_its_next_round(operation: str, is_announced: bool) -> None:
     cluster = gather("etcd1", HOSTS, build_run(observe_with_accounts(None)).variables)._replace(operation=operation)
-    changes = list_user_changes(cluster, Plan("etcd", operation, ()), [mock.Mock(users=False, again=tuple(HOSTS))])
+    changes = forecast_user_changes(with_plan(cluster, Plan("etcd", operation, ()), has_remaining_steps=True))
     assert {change.certain for change in changes} == ({False} if is_announced else set())
 
 

@@ -202,7 +202,10 @@ def test_only_keys_that_the_plan_has_created_with_the_release_are_signed_without
     monkeypatch.setattr(f"{ActionModule.__module__}.open_ca_directory", lambda *known: Directory(known[-1]))
     known = variables(Step("etcd1", "certify", "x"))
     known["planned"].update(
-        certificate_files={"first": True}, certificates=["server"], certificate_names=["localhost"], releases=releases
+        certificate_files={"first": True},
+        certificates=["server"],
+        certificate_names=["localhost"],
+        tasks={"install": {"options": {"releases": releases}}} if releases else {},
     )
     connections = {"client_trust": trusts[CLIENTS].digest, "peer_trust": trusts[PEERS].digest}
     known["planned"]["spec"].update(

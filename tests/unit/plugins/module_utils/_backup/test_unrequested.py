@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.disk_usage imp
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.on_demand import BackupRequest, take_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot import stored_note
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.completion import read_completions
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.directory import lock_backup_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import (
     PARTIAL,
     BackupDiskFull,
@@ -295,7 +296,7 @@ def test_the_snapshot_of_a_running_backup_is_awaited_and_deleted(
     host: UpgradedHost, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     Path(host.directory, f"{PARTIAL}running").mkdir()
-    lock = unrequested.lock_backup_directory
+    lock = lock_backup_directory
 
     def finish_backup_and_lock(*arguments: str) -> t.ContextManager[None]:
         host.add_with_origin(DAILY, 0)

@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.fencing_rules
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool import start_permit
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.host_tool.launcher import EXIT_FENCED
 from ansible_collections.quorum.etcd.plugins.module_utils._host_tool import fence
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing import check
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing.check import Inquiry
@@ -135,7 +136,7 @@ def start_in_doubt(machine: Machine) -> concurrent.futures.Future[int]:
     return start
 
 
-@pytest.mark.parametrize(("answer", "status"), [(OWN, 0), (SUCCESSOR, fence.EXIT_FENCED)])
+@pytest.mark.parametrize(("answer", "status"), [(OWN, 0), (SUCCESSOR, EXIT_FENCED)])
 def test_a_start_in_doubt_waits_for_a_decisive_answer(machine: Machine, answer: str, status: int) -> None:
     start = start_in_doubt(machine)
     machine.answer = answer
@@ -154,7 +155,7 @@ def test_a_start_in_doubt_waits_for_a_decisive_answer(machine: Machine, answer: 
 )
 def test_a_refused_start_is_not_repeated(machine: Machine, shown: str, queues_stop: bool) -> None:
     machine.answer, machine.shown = SUCCESSOR, shown
-    assert fence.main("", []) == fence.EXIT_FENCED
+    assert fence.main("", []) == EXIT_FENCED
     assert machine.commands == [["systemctl", "stop", "--no-block", "etcd.service"]] * queues_stop
 
 
@@ -234,7 +235,7 @@ def test_fencing_on_proof_neither_waits_for_a_stranger_nor_sends_a_heartbeat(mac
     with watching(machine):
         assert not machine.commands
     assert machine.commands == [["systemctl", "stop", "--no-block", "etcd.service"]]
-    assert fence.main("", []) == fence.EXIT_FENCED
+    assert fence.main("", []) == EXIT_FENCED
 
 
 def test_the_watcher_ends_without_a_stop_when_the_unit_loses_fencing(machine: Machine) -> None:
@@ -255,7 +256,7 @@ def test_an_unreadable_file_does_not_keep_a_member_down(machine: Machine) -> Non
 def test_a_silent_peer_does_not_delay_the_refusal_of_a_start(machine: Machine) -> None:
     machine.answer = SUCCESSOR
     with silent_peer(machine):
-        assert start_in_thread(lambda: fence.main("", [])).result(LIMIT_SECONDS) == fence.EXIT_FENCED
+        assert start_in_thread(lambda: fence.main("", [])).result(LIMIT_SECONDS) == EXIT_FENCED
 
 
 def test_a_silent_peer_does_not_delay_the_watcher(machine: Machine) -> None:

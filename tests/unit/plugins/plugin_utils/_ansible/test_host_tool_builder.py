@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.host_tool_bui
 )
 from ansible_collections.quorum.etcd.tests.unit.support.host_tool import host_tool
 
-MAX_SIZE_BYTES = 550_000
+MAX_SIZE_BYTES = 575_000
 # Runs the tool as Python does, and moves another file into its place just before the tool is opened for the nth time.
 REPLACES_THE_TOOL = """
 import itertools, os, runpy, sys

@@ -26,7 +26,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.compat import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.unread_variables import find_unread_entries
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run import plan_cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run import read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._backups.described_snapshot import write_snapshot
@@ -146,7 +146,7 @@ class Project:
 
         spec = {"restore": write_snapshot(place, "http")} if run_fields.get("operation") == RESTORE else {}
         run = planning.run_in_check_mode(observed, spec, groups=inventory.get_groups_dict())
-        started = mock.patch.object(plan_cluster, "command_line_option", return_value=(str(place / "site.yml"),))
+        started = mock.patch.object(read, "command_line_option", return_value=(str(place / "site.yml"),))
         extra = mock.patch.object(unread_variables, "is_extra_variable", lambda _loader, name: name in self.extra)
         with started, extra:
             return plan_run(run._replace(variables_of=variables_of, loader=loader, **run_fields), None, ["read_users"])

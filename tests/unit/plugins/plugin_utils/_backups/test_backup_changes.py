@@ -28,18 +28,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.schedule_com
     DesiredSchedule,
     compare_schedule,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.schedule_changes import forecast_schedule_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.backup import (
     render_schedule_files,
     timer_environment,
     timer_options,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.planned_cluster import PlannedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import NextRound, Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import without_users_and_schedule
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import list_changes
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import only_host_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import list_changes, list_host_plans, plan_tasks
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import with_plan
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.support.expiry import prune
@@ -100,11 +99,11 @@ class Host:
         member = dataclasses.replace(member, backup_restic=mask_variables(member.backup_restic), auth_password="***")
         cluster = Cluster("etcd", (member,), {"etcd1": observed}, (), ())
         cluster_plan = Plan("etcd", "converge", tuple(Turn((step,), "x") for step in steps))
-        host_plan = only_host_plan(cluster_plan, cluster)
-        planned = list_changes(PlannedCluster(cluster, cluster_plan, [host_plan]))
-        changes = [change for change in planned if change.subject in ("backups", "restic")]
+        planned = plan_tasks(with_plan(cluster, cluster_plan), "converge")
+        (host_plan,) = list_host_plans(planned, NextRound())
+        changes = [change for change in list_changes(planned, ()) if change.subject in ("backups", "restic")]
         assert SECRET not in f"{changes!r} {schedule!r} {host_plan!r}"
-        assert bool(changes) == bool(host_plan.schedule or host_plan.restic)
+        assert bool(changes) == bool({"schedule_backups", "install_restic"} & host_plan.tasks.keys())
         return changes
 
 
@@ -302,8 +301,9 @@ def test_a_restore_announces_what_its_next_round_does_to_the_schedule(host: Host
     observed = dataclasses.replace(world.observe(world.hosts[0]), schedule=host.schedule.describe())
     cluster = Cluster("etcd", (spec(1, backup_every=""),), {"etcd1": observed}, (), (), operation="restore")
     plan = Plan("etcd", "restore", (Turn((Step("etcd1", "start", "x"),), "x"),))
-    hosts = [without_users_and_schedule(only_host_plan(plan, cluster))]
-    assert "backups-end!" in codes(list_changes(PlannedCluster(cluster, plan, hosts)))
+    planned = plan_tasks(with_plan(cluster, plan, has_remaining_steps=True), "restore")
+    assert "backups-end!" in codes(list_changes(planned, ()))
+    assert not planned.tasks["schedule_backups"]
 
 
 def test_a_restore_announces_no_schedule_for_a_proxy_that_stays_unchanged() -> None:
@@ -311,8 +311,7 @@ def test_a_restore_announces_no_schedule_for_a_proxy_that_stays_unchanged() -> N
     observed = {"etcd1": world.observe(world.hosts[0])}
     cluster = Cluster("etcd", (spec(1, backup_every="1h"),), observed, (), (), operation="restore")
     plan = Plan("etcd", "restore", proxies=("etcd1",))
-    proxy = dataclasses.replace(only_host_plan(plan, cluster), proxy=False, again=("etcd2",))
-    assert codes(list_changes(PlannedCluster(cluster, plan, [proxy]))) == ["further-changes"]
+    assert not list(forecast_schedule_changes(with_plan(cluster, plan, has_remaining_steps=True)))
 
 
 def test_a_removed_member_gets_no_schedule(tmp_path: Path) -> None:

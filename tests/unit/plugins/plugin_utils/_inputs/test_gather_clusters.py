@@ -28,7 +28,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.gather_clusters import gather_cluster, version_at_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Step, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import list_releases_to_install
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.installations import plan_releases
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import with_plan
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.role_variables import (
     HOSTS,
     OBSERVE,
@@ -143,9 +144,7 @@ def test_each_release_is_installed_from_its_own_sources(variable: str, deploymen
     shown = {host: dataclasses.replace(one, releases=()) for host, one in observations(3, ETCD_3_5).items()}
     cluster = known_to_the_plan(shown, etcd_version=ETCD_3_7, **given)
     turns = (Turn((Step("etcd1", "restart", "is upgraded"),), "the quorum holds without it"),)
-    releases = list_releases_to_install(
-        desired_member(cluster.specs[0]), Plan("etcd", "converge", turns), cluster, replaces=False
-    )
+    releases = next(plan_releases(with_plan(cluster, Plan("etcd", "converge", turns)))).options["releases"]
     found = [(release["version"], release["sources"]) for release in releases]
     assert found == [(version, [f"mirror.example/{version}"]) for version in (ETCD_3_6, ETCD_3_7)]
 

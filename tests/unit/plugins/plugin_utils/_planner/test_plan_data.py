@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, HostStep, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, HostStep, Step, TaskCall
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import decode_host_plan, encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import DestroyOptions, StepOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls import Timing, generate_step_calls
@@ -66,7 +66,7 @@ def test_a_step_rejects_the_options_of_another_action(action: str, options: Step
 NEW_MEMBER = HostPlan(
     make_desired(1),
     steps=(HostStep(Step("etcd1", "certify", "x"), ("etcd1",)),),
-    releases=({"version": "3.6.16"},),
+    tasks={"install": TaskCall()},
     certificate_files={"keys": ["server"], "first": True, "absent": ["ca-1.crt"]},
     spec={"install": "release"},
 )
@@ -80,7 +80,7 @@ def test_a_new_member_creates_its_keys_with_the_release_but_removes_nothing() ->
     "difference",
     [
         {"steps": ()},
-        {"releases": ()},
+        {"tasks": {}},
         {"spec": {"install": "package"}},
         {"desired": dataclasses.replace(NEW_MEMBER.desired, deployment="docker")},
         {"certificate_files": {"keys": ["server"]}},

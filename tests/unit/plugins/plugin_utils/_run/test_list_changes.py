@@ -26,13 +26,22 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variable
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.packages import may_lack_bridge_packages
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import Connections
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, HostStep, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.planned_cluster import HostTask, PlannedCluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
+    HostPlan,
+    HostStep,
+    Plan,
+    Step,
+    TaskCall,
+    Turn,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import PlannedChange
 from ansible_collections.quorum.etcd.plugins.plugin_utils._proxies.plan_proxies import list_proxy_removals, plan_proxies
 from ansible_collections.quorum.etcd.plugins.plugin_utils._proxies.proxy_unit import render_proxy_unit
 from ansible_collections.quorum.etcd.plugins.plugin_utils._proxies.proxy_variables import derive_proxy_variables
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.installations import list_installations
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.installations import plan_bridge_tests, plan_releases
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     act,
@@ -41,6 +50,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     variables,
     world,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import with_plan
 from ansible_collections.quorum.etcd.tests.unit.support.roles import member_spec
 from ansible_collections.quorum.etcd.tests.unit.support.roles import variables as role_variables
 
@@ -53,6 +63,15 @@ CERTIFICATES = {"ca_path": "/tls/ca.crt", "client_cert": "/tls/server.crt", "cli
 def host_plan(given: t.Mapping[str, t.Any], **fields: t.Any) -> HostPlan:
     spec = member_spec(**given)
     return HostPlan(desired_member(spec), spec=encode(spec), **fields)
+
+
+def plan_first_start(
+    plan_task: t.Callable[[PlannedCluster], t.Iterable[HostTask]], given: t.Mapping[str, t.Any], observed: ObservedHost
+) -> list[PlannedChange]:
+    """Return the changes of a task on the host of a new member."""
+    cluster = Cluster("etcd", (member_spec(**given),), {"a": observed}, (), ())
+    (task,) = plan_task(with_plan(cluster, Plan("etcd", "bootstrap", (Turn((Step("a", "bootstrap", ""),), ""),))))
+    return list(task.changes)
 
 
 def with_step(plan: HostPlan, action: str) -> HostPlan:
@@ -88,9 +107,7 @@ def test_an_installation_only_announces_releases() -> None:
     ],
 )
 def test_installations_are_announced(given: dict[str, t.Any], engines: tuple[str, ...], codes: list[str]) -> None:
-    changes = list_installations(
-        host_plan(given, releases=(RELEASE,)), dataclasses.replace(BLANK, container_engines=engines)
-    )
+    changes = plan_first_start(plan_releases, given, dataclasses.replace(BLANK, container_engines=engines, releases=()))
     assert [change.code for change in changes] == codes
 
 
@@ -115,7 +132,8 @@ def test_podman_may_lack_packages_until_the_member_runs_in_its_bridge(
 
 
 def test_the_packages_for_a_bridge_are_announced_without_an_image() -> None:
-    changes = list_installations(host_plan(PODMAN_BRIDGE, prepares_bridge=True), BLANK)
+    observed = dataclasses.replace(BLANK, container_engines=("podman",))
+    changes = plan_first_start(plan_bridge_tests, PODMAN_BRIDGE, observed)
     assert [(change.code, change.certain) for change in changes] == [("package-install", False)]
 
 
@@ -124,7 +142,7 @@ def proxy_plan() -> HostPlan:
     given = {"etcd_proxy_kind": "grpc-proxy"}
     spec = dataclasses.replace(member_spec(**given), connections=Connections(("https",), "https", files=True))
     derived = derive_proxy_variables(spec, desired_member(spec), ["https://10.0.0.1:2379"], CERTIFICATES)
-    return host_plan(given, certificate_files={"path": "/tls"}, proxy=True, proxy_variables=derived)
+    return host_plan(given, certificate_files={"path": "/tls"}, tasks={"run_proxy": TaskCall(derived)})
 
 
 def render(plan: HostPlan, **inventory: t.Any) -> str | None:
@@ -147,9 +165,11 @@ def running_proxy(unit: str, **changes: t.Any) -> ObservedHost:
 
 def compare(plan: HostPlan, observed: ObservedHost, unit: str | None) -> list[PlannedChange]:
     """Return the changes of a proxy, after checking that its task runs exactly if there are changes."""
-    (planned,), changes = plan_proxies([plan], {"a": observed}, lambda _host, _plan: unit)
-    assert planned.proxy == bool(changes)
-    return changes
+    cluster = Cluster("etcd", (member_spec(etcd_proxy_kind="grpc-proxy"),), {"a": observed}, (), ())
+    planned = with_plan(cluster, Plan("etcd", "converge", proxies=("a",)), render_proxy_unit=lambda _host, _plan: unit)
+    tasks = list(plan_proxies(dataclasses.replace(planned, hosts=[plan])))
+    assert all(task.changes for task in tasks)
+    return [change for task in tasks for change in task.changes]
 
 
 def test_the_unit_follows_the_plan_and_the_variables_of_the_role_proxy(proxy_plan: HostPlan, unit: str) -> None:
@@ -187,7 +207,8 @@ def test_a_proxy_restarts_for_a_certificate_that_it_loads(
 
 
 def test_a_proxy_without_its_certificate_removes_protection(proxy_plan: HostPlan, unit: str) -> None:
-    plain = dataclasses.replace(proxy_plan, proxy_variables={**proxy_plan.proxy_variables, "certificates": {}})
+    options = {**proxy_plan.tasks["run_proxy"].options, "certificates": {}}
+    plain = dataclasses.replace(proxy_plan, tasks={"run_proxy": TaskCall(options)})
     (change,) = compare(plain, running_proxy(unit), render(plain))
     assert change.warning
 
@@ -204,6 +225,7 @@ def test_a_joining_host_loses_its_proxy() -> None:
 
 def test_the_ca_certificates_are_announced_only_with_a_download() -> None:
     given = {"__etcd_family_packages": {"trust_store": ["ca-certificates"]}}
-    changes = list_installations(host_plan(given, releases=(RELEASE,)), BLANK)
+    changes = plan_first_start(plan_releases, given, dataclasses.replace(BLANK, releases=()))
     assert [change.code for change in changes] == ["package-install", "release-install"]
-    assert list(list_installations(host_plan(given), BLANK)) == []
+    cluster = Cluster("etcd", (member_spec(**given),), {"a": BLANK}, (), ())
+    assert list(plan_releases(with_plan(cluster, Plan("etcd", "converge")))) == []

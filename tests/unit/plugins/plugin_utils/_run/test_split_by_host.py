@@ -12,6 +12,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member
+from ansible_collections.quorum.etcd.plugins.plugin_utils._backups.schedule_changes import plan_schedules
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.planned_cluster import (
@@ -28,11 +29,18 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     Step,
     Turn,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.rounds import (
+    choose_next_round,
+    list_hosts_before_remaining_steps,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import etcdctl_environment
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import is_idle
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import only_host_plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import is_idle, list_host_plans, plan_tasks
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import (
+    only_host_plan,
+    plan_hosts,
+    with_plan,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._turn.step_samples import OPTIONS
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
@@ -74,8 +82,8 @@ def test_all_that_reads_or_writes_backups_installs_restic(actions: t.Sequence[st
     for has_restic, variables in itertools.product((False, True), ({"RESTIC_REPOSITORY": "/srv/restic"}, {})):
         observed = {"etcd1": dataclasses.replace(world.observe(world.hosts[0]), has_restic=has_restic)}
         member = spec(1, backup_restic=variables, backup_every=every)
-        planned = only_host_plan(plan, Cluster("etcd", (member,), observed, (), ()))
-        assert encode_host_plan(planned)["restic"] == (installs and bool(variables) and not has_restic)
+        (part,) = plan_hosts(Cluster("etcd", (member,), observed, (), ()), plan).values()
+        assert ("install_restic" in part["tasks"]) == (installs and bool(variables) and not has_restic)
 
 
 @pytest.mark.parametrize(("settings", "skips"), [({"auto-tls": True}, True), ({}, False)])
@@ -93,8 +101,7 @@ def test_only_members_that_serve_take_backups(stands_by: bool) -> None:
     member = spec(1, datacenter="ams", stands_by=stands_by, backup_every="1h")
     observed = {"etcd1": world.observe(world.hosts[0])}
     cluster = Cluster("etcd", (member,), observed, (), ())
-    planned = only_host_plan(Plan("etcd", "nothing", ()), cluster)
-    assert bool(planned.schedule) != stands_by
+    assert bool(list(plan_schedules(with_plan(cluster, Plan("etcd", "nothing", ()))))) != stands_by
 
 
 def test_an_interrupted_switchover_is_finished() -> None:
@@ -103,10 +110,10 @@ def test_an_interrupted_switchover_is_finished() -> None:
     member = spec(1, datacenter="ams")
     cluster = Cluster("etcd", (member,), {"etcd1": world.observe(world.hosts[0])}, (), (), operation=SWITCHOVER)
     nothing = Plan("etcd", "nothing", ())
-    planned = only_host_plan(nothing, cluster)
-    assert planned.again == ("etcd1",)
-    assert not is_idle(planned)
-    assert not only_host_plan(nothing, cluster._replace(round=1)).again
+    assert list_hosts_before_remaining_steps(nothing, cluster, unfinished=False) == ("etcd1",)
+    planned = plan_tasks(with_plan(cluster, nothing, has_remaining_steps=True), SWITCHOVER)
+    assert not any(map(is_idle, list_host_plans(planned, choose_next_round(planned))))
+    assert not list_hosts_before_remaining_steps(nothing, cluster._replace(round=1), unfinished=False)
 
 
 def test_etcdctl_reaches_a_member_that_stands_by() -> None:

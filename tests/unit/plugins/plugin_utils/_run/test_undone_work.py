@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.roster import IS_EXCLUDED, IS_UNREACHABLE
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan, Plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, Plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_work import (
     HEALTHY,
     STOPPED,
@@ -21,11 +21,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_work 
     Work,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_cluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.rounds import find_members_left_down
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import is_idle, list_task_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.undone_work import with_undone_work
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.cluster import NeededCertificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.secure import Secured
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.rounds import find_members_left_down, plan_final_failures
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import list_task_files
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     HOSTS,
     gather,
@@ -35,7 +32,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
     variables,
     world,
 )
-from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import with_plan
 
 STARTS = tuple(Work("start {}", host, 0, HEALTHY) for host in HOSTS)
 NOTHING = Plan("etcd", "nothing")
@@ -55,7 +52,7 @@ def plan_again(stopped: t.Sequence[str], rounds: int) -> dict[str, dict[str, t.A
 
 def test_a_run_that_stops_planning_fails_after_its_last_turn() -> None:
     parts = plan_again(HOSTS, rounds=2)
-    assert [bool(part["undone"]) for part in parts.values()] == [True] * len(HOSTS)
+    assert ["report_undone_work" in part["tasks"] for part in parts.values()] == [True] * len(HOSTS)
     *_earlier, turn, last = list_task_files(list(parts.values()))
     assert ("turn" in turn, last) == (True, {"tasks": "report_undone_work"})
 
@@ -66,15 +63,15 @@ def test_a_run_that_stops_planning_fails_after_its_last_turn() -> None:
     ids=["first plan", "another plan follows", "the last plan starts the member", "all serve"],
 )
 def test_a_run_that_can_finish_does_not_fail(stopped: list[str], rounds: int) -> None:
-    assert not any(part["undone"] for part in plan_again(stopped, rounds).values())
+    assert not any("report_undone_work" in part["tasks"] for part in plan_again(stopped, rounds).values())
 
 
 @pytest.mark.parametrize(("absence", "fails"), [(IS_UNREACHABLE, True), (IS_EXCLUDED, False)])
 def test_a_started_member_that_is_down_fails_an_unlimited_run(absence: str, fails: bool) -> None:
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe_with_stopped("etcd1"))), rounds=1)
     cluster = cluster._replace(earlier_work=STARTS, absent=(AbsentHost("etcd4", "etcd4", absence),))
-    (plan,) = with_undone_work([HostPlan(make_desired(1))], cluster, NOTHING, Secured((), NeededCertificates({}, {})))
-    assert ("etcd1" in plan.undone, is_idle(plan)) == (fails, not fails)
+    tasks = plan_final_failures(with_plan(cluster, NOTHING))
+    assert ["etcd1" in task.options["message"] for task in tasks] == [True] * len(HOSTS) * fails
 
 
 def test_a_member_that_is_meant_to_be_down_is_no_undone_work() -> None:

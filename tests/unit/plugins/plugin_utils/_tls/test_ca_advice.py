@@ -81,7 +81,9 @@ def test_only_the_members_that_remain_hold_up_a_rotation(
     cluster = cluster._replace(observed=observed, absent=absent)
     planned = plan([make_desired(number + 1) for number in range(len(observed))], observed, absent, options)
 
-    advice = advise_on_cas(cluster, planned, rotating.plan(), rotating.directory, check_mode=False, install_only=False)
+    advice = advise_on_cas(
+        cluster, planned, rotating.plan(), rotating.directory, check_mode=False, install_only=False, is_ci_job=False
+    )
 
     file_to_delete = str(tmp_path / "previous-ca.crt")
     assert (file_to_delete in advice.rotation) == reaches_all_members

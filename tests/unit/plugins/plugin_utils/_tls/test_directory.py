@@ -41,6 +41,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import (
     controller_client_urls,
     write_operator_files,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.prepare_tls import note_operator_files
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builders import (
     CLIENT_CA,
@@ -550,9 +551,10 @@ def test_the_operator_files_keep_the_users_patterns_in_gitignore(tmp_path: Path)
 
 def test_the_operators_certificate_is_renewed_without_being_announced_again(tmp_path: Path) -> None:
     directory = created(tmp_path)
-    assert write_operator_files(directory, ["https://a:2379"], NOW)
+    write_operator_files(directory, ["https://a:2379"], NOW)
     first = directory.read("operator.crt")
-    assert not write_operator_files(directory, ["https://a:2379"], NOW + dt.timedelta(days=2 * 365))
+    assert not list(note_operator_files(directory))
+    write_operator_files(directory, ["https://a:2379"], NOW + dt.timedelta(days=2 * 365))
     assert directory.read("operator.crt") != first
 
 

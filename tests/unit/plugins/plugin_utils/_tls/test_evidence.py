@@ -29,7 +29,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster as HostsOfCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import (
     CLIENTS,
@@ -42,6 +41,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.evidence import T
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import write_operator_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.own_directory import with_own_ca_directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.secure import certificate_files_options
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import plan_turns
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.foreign_certificates import (
     authority_with,
@@ -249,9 +249,7 @@ def test_the_plan_names_the_cas_that_are_taken_from_members(cluster: Reporting, 
     }
     stopped = HostsOfCluster("etcd", tuple(cluster.specs), hosts, (), ())
     for check_mode in (True, False):
-        secured = plan_with_tls(
-            stopped, lambda _path: Directory(str(tmp_path / "new")), NOW, (), check_mode=check_mode
-        )[0]
+        secured = plan_turns(stopped, Directory(str(tmp_path / "new")), NOW, check_mode=check_mode).secured
         assert len([note for note in secured.notes if "keep trusting" in note and "CN=etcd etcd" in note]) == 2
 
 
@@ -306,7 +304,7 @@ class Site(Reporting):
         )
 
     def find(self) -> str:
-        return with_own_ca_directory(self.hosts(), Directory, check_mode=False)[0].specs[0].tls_dir
+        return with_own_ca_directory(self.hosts(), Directory)[0].specs[0].tls_dir
 
     def site(self) -> str:
         self.directory = Directory(self.find())

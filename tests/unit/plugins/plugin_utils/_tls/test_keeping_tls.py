@@ -22,10 +22,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import NO
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.protection import find_tls_losses
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.own_directory import with_tls_mode_of_restore
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.prepare_tls import check_tls_mode_of_restore
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import HOSTS, observe, run_in_check_mode, world
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._backups.described_snapshot import write_snapshot
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
@@ -52,11 +52,9 @@ def choose_mode(
     observed = {"etcd1": host or blank_host()}
     cluster = Cluster("etcd", (spec(1, **variables),), observed, (), (), operation=RESTORE, source=source)
     directory = Directory("/missing/pki", texts=ca_texts() if has_cas else None)
-    try:
-        cluster = with_tls_mode_of_restore(cluster, lambda _path: directory)
-    except PlanRefused as error:
-        return error.refusals[0].code
-    return next_change(cluster.specs, cluster.observed).mode
+    cluster = with_tls_mode_of_restore(cluster, lambda _path: directory)
+    codes = (refusal.code for refusal in check_tls_mode_of_restore(cluster))
+    return next(codes, None) or next_change(cluster.specs, cluster.observed).mode
 
 
 @pytest.mark.parametrize(
@@ -130,9 +128,11 @@ def observe_with_own_tls(*, is_stopped: bool = False) -> dict[str, ObservedHost]
     for name, host in observed.items():
         assert host.process is not None
         settings = {**host.running, **environment(OWN_TLS)}
-        host = dataclasses.replace(host, files=dataclasses.replace(host.files, environment=settings))  # noqa: PLW2901
-        running = {"process": dataclasses.replace(host.process, environment=settings)}
-        observed[name] = dataclasses.replace(host, **({"process": None, "local": None} if is_stopped else running))
+        files = dataclasses.replace(host.files, environment=settings)
+        process = None if is_stopped else dataclasses.replace(host.process, environment=settings)
+        observed[name] = dataclasses.replace(
+            host, files=files, process=process, local=None if is_stopped else host.local
+        )
     return observed
 
 

@@ -22,11 +22,11 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import ne
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.prepare_tls import PreparedTls, prepare_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.secure import with_connections
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import plan_turns
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls import own_certificates
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builders import NOW, blank_host, ca_texts
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import refusal_cases
@@ -81,12 +81,12 @@ def cluster_of(*hosts: ObservedHost, **variables: t.Any) -> Cluster:
 
 
 def prepare(cluster: Cluster) -> PreparedTls:
-    return prepare_tls(cluster, open_directory, NOW)
+    return prepare_tls(cluster, open_directory("/pki"), NOW)
 
 
 def assert_refused(cluster: Cluster, setting: str) -> None:
     with pytest.raises(InvalidInput) as caught:
-        plan_with_tls(cluster, open_directory, NOW, (), check_mode=True)
+        plan_turns(cluster, open_directory("/pki"), NOW)
     (refusal,) = caught.value.details["refusals"]
     assert setting in refusal["reason"]
 
@@ -214,7 +214,7 @@ def test_a_new_certificate_of_the_user_is_compared_with_the_present_allowed_name
     files = own_certificates.observed(own_certificates.signed()).certificates
     cluster = cluster_of(dataclasses.replace(existing, certificates=files), settings=settings)
     with pytest.raises(InvalidInput, match=ALLOWED):
-        prepare_tls(cluster, open_directory, own_certificates.NOW)
+        prepare_tls(cluster, open_directory("/pki"), own_certificates.NOW)
 
 
 # --- clients without TLS ---

@@ -19,12 +19,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.settings.sett
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, PlanOptions, RemovalTargets
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import SecuredPlan, plan_with_tls
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decide import _SecuredPlan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import prepare_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.secure import plan_cluster_tls
 from ansible_collections.quorum.etcd.tests.unit.plugins.action import planning as plans
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import plan_turns
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builders import NOW, blank_host, ca_texts
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
@@ -45,8 +46,8 @@ def empty_cluster(**variables: t.Any) -> Cluster:
     return Cluster("etcd", (spec(1, **variables),), {"etcd1": blank_host()}, (), ())
 
 
-def plan(cluster: Cluster) -> SecuredPlan:
-    return plan_with_tls(cluster, lambda _path: Directory("/pki", texts=ca_texts()), NOW, (), check_mode=True)
+def plan(cluster: Cluster) -> _SecuredPlan:
+    return plan_turns(cluster, Directory("/pki", texts=ca_texts()), NOW)
 
 
 @pytest.mark.parametrize("tls", ["", "true"])

@@ -314,4 +314,4 @@ def test_the_previous_peer_ca_is_only_said_to_stay_for_lost_members(
     [({}, False), ({"CI": "false"}, False), ({"CI": "true"}, True), ({"JENKINS_URL": "https://ci.example.com"}, True)],
 )
 def test_only_a_ci_job_is_warned_of_losing_the_keys(environment: dict[str, str], is_warned: bool) -> None:
-    assert bool(advice.warn_of_ci_job(Directory("/pki"), environment)) == is_warned
+    assert advice.is_ci_job(environment) == is_warned

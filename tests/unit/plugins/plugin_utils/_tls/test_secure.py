@@ -22,7 +22,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import check_tls, next_change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_with_tls
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates import (
     CA_LIFETIME,
     SigningCA,
@@ -32,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates impo
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import KINDS, PEERS, Directory
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import plan_turns
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.foreign_certificates import (
     CA,
     IDENTIFIER,
@@ -205,9 +205,7 @@ def test_a_renewal_is_postponed_without_the_key(cluster: Cluster, years: int) ->
         for host, found in cluster.observe().items()
     }
     stopped = HostsOfCluster("etcd", tuple(cluster.specs), hosts, (), ())
-    secured, _desired, made, _directory = plan_with_tls(
-        stopped, lambda _path: cluster.directory, cluster.now, (), check_mode=True
-    )
+    _cluster, secured, _desired, made = plan_turns(stopped, cluster.directory, cluster.now)
     assert made.kind == "cold-start"
     assert "ca.key is missing" in secured.notes[0]
     accepted = Path(cluster.directory.path, "accepted")

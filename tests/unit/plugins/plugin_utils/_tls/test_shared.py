@@ -32,6 +32,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import w
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.own_directory import with_own_ca_directory
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.secured_cluster import NOW, Cluster
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.shared_directories import find_and_take
 
 
 class Neighbour(Cluster):
@@ -44,7 +45,7 @@ class Neighbour(Cluster):
 
     def own(self, *, check_mode: bool = False) -> shared.ClusterCADirectory:
         accepted = trusted_by_members(self.specs, self.observe()).get(CLIENTS, ())
-        return shared.find_ca_directory(
+        return find_and_take(
             self.default, self.owner, accepted, Directory, is_certified=self.is_certified, check_mode=check_mode
         )
 
@@ -208,7 +209,7 @@ def test_a_note_says_whether_applications_keep_their_certificates(tmp_path: Path
     named = place in ("named", "new")
     path = f"{default}-2" if place == "new" else str(default)
     open_directory = functools.partial(Directory, is_chosen=named)
-    own = shared.find_ca_directory(
+    own = find_and_take(
         path,
         blank,
         (),
@@ -221,7 +222,7 @@ def test_a_note_says_whether_applications_keep_their_certificates(tmp_path: Path
     assert note in own.note
     if named:
         assert read_owner(path) == blank, "which later runs find by that"
-        again = shared.find_ca_directory(
+        again = find_and_take(
             str(default), blank, (), Directory, is_certified=lambda _authorities: False, check_mode=False
         )
         assert again == shared.ClusterCADirectory(path)
@@ -241,10 +242,10 @@ def test_a_copy_for_other_machines_is_asked_about_only_if_it_matters(
     hosts = HostsOfCluster("etcd", tuple(staging.specs), staging.observe(), (), ())
     planned = with_own_backup_directory(hosts, ["1.yml"])
     if variables:
-        assert with_own_ca_directory(planned, Directory, check_mode=False) == (planned, "")
+        assert with_own_ca_directory(planned, Directory)[0] == planned
     else:
         with pytest.raises(InvalidInput, match=f"-e etcd_tls_dir={copied}-2"):
-            with_own_ca_directory(planned, Directory, check_mode=False)
+            with_own_ca_directory(planned, Directory)
 
 
 def test_a_directory_is_chosen_by_an_option_of_the_run(monkeypatch: pytest.MonkeyPatch) -> None:

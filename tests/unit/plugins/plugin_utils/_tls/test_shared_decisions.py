@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import Directory, Update
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import write_operator_files
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.shared import ClusterCADirectory, find_ca_directory
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.shared import ClusterCADirectory
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builders import (
     CLIENT_CA,
     FOREIGN_CA,
@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builde
     bundle,
     ca_texts,
 )
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.shared_directories import find_and_take
 
 PRODUCTION = NamedCluster(("c1",), ("10.0.0.1:2380",), ("etcd1",), "etcd", ("prod.yml",))
 STAGING = NamedCluster(("c2",), ("10.0.1.1:2380",), ("etcd1",), "etcd", ("staging.yml",))
@@ -62,7 +63,7 @@ def find(
     check_mode: bool = False,
     **options: t.Any,
 ) -> ClusterCADirectory:
-    return find_ca_directory(
+    return find_and_take(
         path,
         cluster,
         accepted,

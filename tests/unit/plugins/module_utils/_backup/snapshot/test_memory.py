@@ -66,7 +66,7 @@ def kill_server(monkeypatch: pytest.MonkeyPatch, etcd: FakeEtcd, number: int) ->
     """Kill a backup's temporary server with this number, counted from 1."""
     numbers = itertools.count(1)
 
-    def start(*arguments: t.Any, **options: object) -> object:
+    def start(*arguments: t.Any, **options: t.Any) -> object:
         if next(numbers) == number:
             raise MemoryShortage("killed")
         return etcd._start_server(*arguments, **options)
@@ -301,7 +301,7 @@ def test_a_server_that_is_killed_during_a_request_lacks_memory(tmp_path: Path, m
 
     def lose_connection(started: server.TemporaryServer) -> None:
         started._process.kill()
-        raise http.client.RemoteDisconnected
+        raise http.client.RemoteDisconnected("closed")
 
     running = server.run_temporary_server(Binaries(str(tmp_path)), str(tmp_path), connected=True)
     with pytest.raises(MemoryShortage, match="SIGKILL"), running as started:

@@ -17,17 +17,13 @@ import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import OUTAGE_REMEDY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Listener, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import REMAINING_STEPS, NextRound
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_work import (
-    FIREWALL,
     HEALTHY,
     NOT_HEALTHY,
-    PREPARATION,
     REMOVED,
-    RESTIC,
-    SCHEDULE,
     STOPPED,
     UNKNOWN,
-    USERS,
     PlanRecord,
     Work,
     continue_records,
@@ -42,6 +38,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.judge
     REMOVED_EARLIER,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summaries
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import STAGES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.reports import (
     LEFT_OUT_PREFIX,
     TURN_RESULT,
@@ -50,6 +47,8 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.reports import (
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, tried
 
+FIREWALL, PREPARATION, RESTIC = STAGES["open_ports"], STAGES["install"], STAGES["install_restic"]
+USERS, SCHEDULE = STAGES["manage_users"], STAGES["schedule_backups"]
 ROLES = Path(__file__).parents[6] / "roles"
 HOSTS = ("etcd1", "etcd2", "etcd3")
 RESTARTS = tuple(Work("restart {}", host, turn, HEALTHY) for turn, host in enumerate(HOSTS))
@@ -235,7 +234,11 @@ def test_the_failed_task_tells_how_far_a_host_has_come(variable: str, done_count
 )
 def test_work_before_a_failure_outside_a_turn_is_done(reached: tuple[str, ...], variable: str, done_count: int) -> None:
     run = Run(*(Work(f"{stage}", "etcd1", stage) for stage in (FIREWALL, PREPARATION, RESTIC, 0, 1, USERS)))
-    run.register("__etcd_plan", {"restic": True, "steps": [{"action": "certify"}, {"action": "bootstrap"}]}, "etcd1")
+    run.register(
+        "__etcd_plan",
+        {"tasks": {"install_restic": {}}, "steps": [{"action": "certify"}, {"action": "bootstrap"}]},
+        "etcd1",
+    )
     for name in reached:
         run.register(f"__etcd_reached_{name}", {"changed": False}, "etcd1")
     assert len(conclude(run.register(variable, {"failed": True, "msg": "x"}, "etcd1"))[0]) == done_count
@@ -269,7 +272,9 @@ def test_an_invalid_variable_is_named() -> None:
 
 
 def test_a_refused_second_plan_does_not_undo_the_first_plan() -> None:
-    run = Run(*RESTARTS, Work("users", "etcd1", USERS), continues=True).observe(Scene().down(3), "second")
+    run = Run(*RESTARTS, Work("users", "etcd1", USERS), next_round=NextRound(REMAINING_STEPS)).observe(
+        Scene().down(3), "second"
+    )
     assert conclude(run.register("__etcd_plan", REFUSED, *HOSTS)) == ([*HOSTS], [], [HEALTHY, HEALTHY, STOPPED], True)
 
 
@@ -306,7 +311,7 @@ def test_a_restore_that_has_not_needed_an_unreachable_host_leads_to_site(
 
 
 def test_a_restore_keeps_its_source_and_its_reports_through_later_plans() -> None:
-    first = PlanRecord("restore", RESTARTS, source="the repository", continues=True)
+    first = PlanRecord("restore", RESTARTS, source="the repository", next_round=NextRound(REMAINING_STEPS))
     run = Run()
     records = continue_records({"etcd": encode(first)}, {"etcd": encode(run.record)})
     run.register("__etcd_plans", {"number": 1, "run": "r", "records": records}, *HOSTS)

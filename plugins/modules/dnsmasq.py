@@ -231,7 +231,7 @@ resolver:
     - V(null) with O(state=present) and without O(resolv_conf).
   returned: success
   type: dict
-  version_added: 2.1.0
+  version_added: 3.0.0
   sample: {nameservers: [192.0.2.53], original_nameservers: [192.0.2.1], changed: true}
 deferred:
   description: Whether the host keeps records or settings that are no longer desired, because members may need them.

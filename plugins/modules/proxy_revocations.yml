@@ -5,7 +5,7 @@
 DOCUMENTATION:
   module: proxy_revocations
   short_description: (internal) Give a gRPC proxy the revocation list of its cluster
-  version_added: 2.1.0
+  version_added: 3.0.0
   description:
     - Finds the CA directories of the proxy's cluster by the CAs that the proxy trusts.
     - This module is part of the role P(quorum.etcd.proxy#role), and is not meant to be used without it.

@@ -188,7 +188,7 @@ resolver:
       C(changed) these settings.
   returned: success
   type: dict
-  version_added: 2.1.0
+  version_added: 3.0.0
   sample: {nameservers: [192.0.2.53], original_nameservers: [192.0.2.1], changed: true}
 deferred:
   description: Whether the host keeps settings that are no longer desired, because etcd members may still need them.

@@ -20,7 +20,7 @@ from ..plugin_utils._ansible.task_variables import make_variables_getter, requir
 from ..plugin_utils._controller_state.identification import has_served
 from ..plugin_utils._inputs.gather_clusters import find_cluster_conflicts
 from ..plugin_utils._planner.member_options import with_advice_on_combining
-from ..plugin_utils._planner.plan import CONVERGE, RESTORE
+from ..plugin_utils._planner.plan import CONVERGE, RESTORE, Operation
 from ..plugin_utils._planner.planned_work import PlanRecord, continue_records
 from ..plugin_utils._proxies.proxy_unit import render_proxy_unit
 from ..plugin_utils._reports.findings.planned_remedies import PlannedMember, PlannedRemedies
@@ -109,7 +109,7 @@ class ActionModule(Action):
         )
 
 
-def _list_clusters_to_build(hosts: t.Sequence[PlayHost], operation: str) -> set[str]:
+def _list_clusters_to_build(hosts: t.Sequence[PlayHost], operation: Operation) -> set[str]:
     """Return the clusters that the run may create or restore, which must never happen with a part of their hosts."""
     clusters = {host.known.cluster for host in hosts}
     if operation != CONVERGE:

@@ -1013,12 +1013,15 @@ def _decode_value(hint: t.Any, value: t.Any) -> t.Any:
     """Convert a plain value to the type ``hint``, including nested tuples, dictionaries and dataclasses.
 
     A union is decoded as its first type, unless the value is ``None``. All items of a tuple get the tuple's first type.
+    A literal is decoded as the type of its values, and is not validated.
     """
     if hint is t.Any:
         return value
     origin, arguments = t.get_origin(hint), t.get_args(hint)
     if origin in _UNIONS:
         return None if value is None else _decode_value(arguments[0], value)
+    if origin is t.Literal:
+        return _decode_value(type(arguments[0]), value)
     if origin is tuple:
         return tuple(_decode_value(arguments[0], item) for item in value)
     if origin is dict:

@@ -12,9 +12,9 @@ from ...module_utils._core.model import ObservedHost, ValidationError
 from .._desired.backup import check_schedule, timer_options, wants_default_schedule
 from .._desired.errors import make_validation_error
 from .._desired.variables import MemberSpec
-from .._planner.plan import BACKUP, RESTORE_KEYS, Step
+from .._planner.plan import BACKUP, RESTORE_KEYS, Step, StepAction
 
-_RESTIC_ACTIONS = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
+_RESTIC_ACTIONS: tuple[StepAction, ...] = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
 
 
 def plan_schedule(spec: MemberSpec, observed: ObservedHost, steps: t.Sequence[Step]) -> dict[str, t.Any]:

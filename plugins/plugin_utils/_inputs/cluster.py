@@ -15,7 +15,7 @@ from ...module_utils._core.text import escape_unprintable
 from .._controller_state.cluster_records import ClusterRecords
 from .._controller_state.ownership_evidence import NamedCluster
 from .._desired.variables import MemberSpec
-from .._planner.plan import CONVERGE, AbsentHost, Plan, RemovalTargets, Source
+from .._planner.plan import CONVERGE, AbsentHost, Operation, Plan, PlanKind, RemovalTargets, Source
 from .._planner.planned_work import Work
 from .._planner.refusals import PlanRefused, refusal_headline
 
@@ -56,7 +56,7 @@ class Cluster(t.NamedTuple):
     others: tuple[str, ...]
     errors: tuple[ValidationError, ...] = ()
     round: int = 0
-    operation: str = CONVERGE
+    operation: Operation = CONVERGE
     source: Source = Source()
     owner: NamedCluster = NamedCluster()
     later: tuple[tuple[MemberSpec, ...], ...] = ()
@@ -65,7 +65,7 @@ class Cluster(t.NamedTuple):
     copy_directories: tuple[str, ...] = ()
     existing_fetch_dir: str = ""
     targets: RemovalTargets = RemovalTargets()
-    first_kind: str = ""
+    first_kind: PlanKind | t.Literal[""] = ""
     earlier_work: tuple[Work, ...] = ()
     discovery_sources: DiscoverySources | None = None
     records: ClusterRecords | None = None
@@ -121,4 +121,4 @@ def is_recovery(cluster: Cluster, cluster_plan: Plan) -> bool:
         return False
     starts = [step for turn in cluster_plan.turns for step in turn.steps if step.action == "start"]
     starts_stopped_member = any(cluster.observed[step.host].process is None for step in starts)
-    return starts_stopped_member or cluster_plan.kind not in (CONVERGE, "nothing")
+    return starts_stopped_member or not cluster_plan.has_kind(CONVERGE, "nothing")

@@ -33,7 +33,7 @@ from .._desired.spec_fields import cluster_values
 from .._desired.validation.validate_cluster import check_conflicts_between_clusters
 from .._desired.variables import MemberSpec
 from .._planner.hosts.roster import HAS_FAILED_EARLIER
-from .._planner.plan import BACKUP, CONVERGE, RESTORE, SWITCHOVER, AbsentHost
+from .._planner.plan import BACKUP, CONVERGE, RESTORE, SWITCHOVER, AbsentHost, Operation
 from .._planner.refusals import refusal_headline
 from .._planner.upgrade_steps import list_intermediate_versions
 from .cluster import Cluster
@@ -48,7 +48,7 @@ def gather_cluster(
     errors: t.Sequence[ValidationError],
     evaluate: Evaluate,
     *,
-    operation: str = CONVERGE,
+    operation: Operation = CONVERGE,
     rounds: int = 0,
 ) -> Cluster:
     """Return the ``Cluster`` with this name: its observed and absent hosts, their specs, and the errors in the specs.

@@ -9,14 +9,16 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.model import ObservedHost, decode
-from .._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, RESTORE, USAGE
+from .._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, RESTORE, USAGE, Operation
 from .._planner.refusals import Refusals
 
 # Modules report system errors in English, whereas os.strerror would use the controller's language.
 _ACCESS_DENIED = "Permission denied"
 
 
-def refuse_missing_privileges(host: str, result: t.Mapping[str, t.Any], operation: str, tags: t.Container[str]) -> None:
+def refuse_missing_privileges(
+    host: str, result: t.Mapping[str, t.Any], operation: Operation, tags: t.Container[str]
+) -> None:
     """Raise ``PlanRefused`` if a host was observed without root, and the operation cannot work that way.
 
     :param result: the host's observation in ``server``, and its evaluated variables in ``spec``.
@@ -30,7 +32,7 @@ def refuse_missing_privileges(host: str, result: t.Mapping[str, t.Any], operatio
         refusals.refuse("not-root/hidden", host)
 
 
-def _changes_system_services(operation: str, spec: t.Mapping[str, t.Any], tags: t.Container[str]) -> bool:
+def _changes_system_services(operation: Operation, spec: t.Mapping[str, t.Any], tags: t.Container[str]) -> bool:
     restores_keys = operation == RESTORE and spec.get("restore_keys") is not None
     is_only_a_client = restores_keys or operation in (BACKUP, DEFRAGMENT, USAGE)
     only_installs = operation == CONVERGE and "install" in tags

@@ -14,7 +14,7 @@ from .._desired.field_marks import Needed
 from .._desired.parse import variables_of_fields
 from .._desired.spec_fields import fields_with
 from .._desired.variables import MemberSpec
-from .._planner.plan import CONVERGE
+from .._planner.plan import CONVERGE, Operation
 from .module_options import OBSERVATION_FIELDS
 
 # The options of this action. All other options are passed to the module.
@@ -56,7 +56,7 @@ class ObservationRequest:
     """
 
     spec_variable: str
-    operation: str
+    operation: Operation
     computed: t.Mapping[str, str]
     earlier: t.Mapping[str, t.Any]
     restic: t.Mapping[str, t.Any] = dataclasses.field(repr=False)
@@ -94,7 +94,7 @@ def read_request(options: t.Mapping[str, t.Any], variables: t.Mapping[str, t.Any
     follows_preliminary = bool(previous.get("preliminary")) and not options.get("preliminary")
     return ObservationRequest(
         spec_variable=spec_variable,
-        operation=str(options.get("operation") or CONVERGE),
+        operation=t.cast("Operation", str(options.get("operation") or CONVERGE)),
         computed=variables.get(spec_variable, {}),
         earlier=previous if follows_preliminary and options.get("reuse") else {},
         restic=options.get("restic") or {},

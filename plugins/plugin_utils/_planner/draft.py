@@ -12,7 +12,7 @@ import typing as t
 from ...module_utils._cluster.quorum import initial_cluster_for_join
 from ...module_utils._core.model import Change, Desired, FenceRecord, Member
 from .messages import Message, PlanWarning
-from .plan import Step, Turn, find_file_changes, find_restart_changes
+from .plan import PlanKind, Step, StepAction, Turn, find_file_changes, find_restart_changes
 from .upgrades.version_checks import forgets_promotions
 from .upgrades.versions import VersionPath
 from .view import ClusterView
@@ -28,7 +28,7 @@ class Draft:
     """
 
     view: ClusterView
-    kind: str
+    kind: PlanKind
     turns: t.Sequence[Turn] = ()
     messages: t.Sequence[Message] = ()
     version_paths: t.Mapping[str, VersionPath] = dataclasses.field(default_factory=dict)
@@ -39,7 +39,7 @@ class Draft:
 def make_step(
     view: ClusterView,
     desired: Desired,
-    action: str,
+    action: StepAction,
     reason: str,
     *,
     changes: tuple[Change, ...] | None = None,

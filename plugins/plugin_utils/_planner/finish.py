@@ -92,7 +92,7 @@ def _with_preparations(view: ClusterView, step: Step, version_paths: t.Mapping[s
     if step.host in view.unused and step.starts:
         reason = f"{step.reason}; {_UNUSED_SERVER_REASON}" if step.remove else _UNUSED_SERVER_REASON
         return dataclasses.replace(step, reason=reason, decommission=True, last_index=None, unused=True)
-    if step.action not in ("start", "restart"):
+    if not step.has_action("start", "restart"):
         return step
     step = dataclasses.replace(step, reason=f"{step.reason}{_describe_moves(view.observed[step.host])}")
     path = version_paths.get(step.host)

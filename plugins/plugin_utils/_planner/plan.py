@@ -45,16 +45,77 @@ RECORD_CHANGE_KEY = "record of the members before a restore"
 
 _PRIVATE_MODE = "0700"
 
-# The operations of a run. Except for CONVERGE, an operation's name is also the ``kind`` of its plan.
-CONVERGE, BACKUP, DEFRAGMENT, RESTORE, DESTROY = "converge", "backup", "defragment", "restore", "destroy"
-USAGE = "usage"
-RESTORE_KEYS = "restore-keys"  # a restore of some keys only, for which no server stops
-SWITCHOVER = "switchover"
-FAILOVER = "failover"  # a restore in the surviving data center
-RETENTION = "retention"  # only the action of a step
+# These types are literals instead of enums, because their values pass through Ansible's variables and JSON.
+Operation = t.Literal[
+    "converge",
+    "backup",
+    "defragment",
+    "usage",
+    "restore",
+    "restore-keys",  # only selects the tasks of a run whose operation is "restore"
+    "switchover",
+    "failover",
+    "destroy",
+    # The remaining operations have no plan.
+    "stop",
+    "reboot",
+    "unadopt",
+]
+PlanKind = t.Literal[
+    "nothing",
+    "bootstrap",
+    "resume",
+    "cold-start",
+    "converge",
+    "certificates",
+    "backup",
+    "defragment",
+    "usage",
+    "restore",
+    "restore-keys",
+    "switchover",
+    "destroy",
+]
+StepAction = t.Literal[
+    "bootstrap",
+    "start",
+    "restart",
+    "sync_files",
+    "join",
+    "remove",
+    "stop",
+    "certify",
+    "backup",
+    "retention",
+    "defragment",
+    "usage",
+    "restore-keys",
+    "provide",
+    "prepare",
+    "restore",
+    "verify",
+    "switchover",
+    "destroy",
+]
+
+# mypy accepts each constant only for the types that list its value.
+CONVERGE: t.Final = "converge"
+BACKUP: t.Final = "backup"
+DEFRAGMENT: t.Final = "defragment"
+USAGE: t.Final = "usage"
+RESTORE: t.Final = "restore"
+RESTORE_KEYS: t.Final = "restore-keys"  # a restore of some keys only, for which no server stops
+SWITCHOVER: t.Final = "switchover"
+FAILOVER: t.Final = "failover"  # a restore in the surviving data center
+DESTROY: t.Final = "destroy"
+STOP: t.Final = "stop"
+REBOOT: t.Final = "reboot"
+UNADOPT: t.Final = "unadopt"
+CERTIFY: t.Final = "certify"
+RETENTION: t.Final = "retention"
 
 # The actions that are not listed have no options.
-_OPTION_TYPES: dict[str, type | tuple[type, ...]] = {
+_OPTION_TYPES: dict[StepAction, type | tuple[type, ...]] = {
     BACKUP: BackupOptions,
     RETENTION: RetentionOptions,
     "provide": ProvideOptions,
@@ -207,7 +268,7 @@ class PlanOptions:
     users: bool = False
     again: bool = False
     elsewhere: tuple[str, ...] = ()
-    operation: str = CONVERGE
+    operation: Operation = CONVERGE
     source: Source = Source()
     keys: tuple[str, ...] = ()
     overwrite_keys: bool | None = None
@@ -292,7 +353,7 @@ class Step:
     """
 
     host: str
-    action: str
+    action: StepAction
     reason: str
     changes: tuple[Change, ...] = ()
     bootstrap: dict[str, str] | None = None
@@ -327,15 +388,19 @@ class Step:
         if not isinstance(self.options, _OPTION_TYPES.get(self.action, type(None))):
             raise TypeError(f"A {self.action} step cannot have options of the type {type(self.options).__name__}.")
 
+    def has_action(self, *actions: StepAction) -> bool:
+        """Return whether the step has one of the actions, which mypy would not check in a tuple after ``in``."""
+        return self.action in actions
+
     @property
     def starts(self) -> bool:
         """Whether the step may start a server: a bootstrap, join, start, restart or restore."""
-        return self.starts_new_member or self.action in ("start", "restart", RESTORE)
+        return self.starts_new_member or self.has_action("start", "restart", RESTORE)
 
     @property
     def starts_new_member(self) -> bool:
         """Whether the step is a bootstrap or a join, which starts a server for the first time."""
-        return self.action in ("bootstrap", "join")
+        return self.has_action("bootstrap", "join")
 
     @property
     def writes_configuration(self) -> bool:
@@ -382,8 +447,6 @@ class Turn:
 class Plan:
     """The turns that take one cluster from its observed state to its desired state.
 
-    :ivar kind: ``bootstrap``, ``resume``, ``cold-start``, ``converge``, ``certificates``, ``backup``, ``defragment``,
-        ``usage``, ``restore``, ``restore-keys``, ``switchover``, ``destroy`` or ``nothing``.
     :ivar proxies: the hosts that run a proxy instead of a member.
     :ivar cluster_id: etcd's ID of the cluster; empty before a bootstrap. The plan must not change any other cluster.
     :ivar names: the current names, by host, of the members whose rename is postponed to a later run.
@@ -394,7 +457,7 @@ class Plan:
     """
 
     cluster: str
-    kind: str
+    kind: PlanKind
     turns: tuple[Turn, ...] = ()
     notes: tuple[str, ...] = ()
     warnings: tuple[str, ...] = ()
@@ -406,6 +469,10 @@ class Plan:
     lacks_consent: bool = False
     targets: RemovalTargets = RemovalTargets()
     finding_notes: tuple[FindingNote, ...] = ()
+
+    def has_kind(self, *kinds: PlanKind) -> bool:
+        """Return whether the plan has one of the kinds, which mypy would not check in a tuple after ``in``."""
+        return self.kind in kinds
 
 
 @dataclasses.dataclass(frozen=True)
@@ -486,7 +553,7 @@ class HostPlan:
     etcdctl: dict[str, str] = dataclasses.field(default_factory=dict)
     peers: tuple[str, ...] = ()
     cluster: str = ""
-    kind: str = ""
+    kind: PlanKind | t.Literal[""] = ""
     members: tuple[str, ...] = ()
     length: int = 0
     round: int = 0
@@ -645,8 +712,6 @@ def _find_client_file_changes(desired: Desired, observed: ObservedHost) -> tuple
 
 # --- Certificates, which members receive before any other turn ---
 
-CERTIFY = "certify"
-
 
 def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
     """Return the plan with a new first turn that installs certificates. Hosts that leave the cluster are skipped.
@@ -662,7 +727,7 @@ def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
     if not steps:
         return cluster_plan
     turn = Turn(steps, "no restart is needed")
-    kind = "converge" if cluster_plan.kind == "nothing" else cluster_plan.kind
+    kind: PlanKind = CONVERGE if cluster_plan.kind == "nothing" else cluster_plan.kind
     return dataclasses.replace(cluster_plan, kind=kind, turns=(turn, *cluster_plan.turns))
 
 

@@ -11,7 +11,7 @@ import typing as t
 
 from ...module_utils._core.errors import Problem
 from ...module_utils._core.model import decode, encode
-from .plan import MARKED_MEMBERS, RESTORE, HostPlan, NextRound, RemovalTargets, Step
+from .plan import MARKED_MEMBERS, RESTORE, HostPlan, NextRound, PlanKind, RemovalTargets, Step
 from .step_options import PrepareOptions, StartWithoutWaiting
 from .titles import step_phrase
 
@@ -68,7 +68,7 @@ class PlanRecord:
     :ivar noted_findings: the findings that the plan has as notes, each with a host as its subject.
     """
 
-    kind: str = ""
+    kind: PlanKind | t.Literal[""] = ""
     work: tuple[Work, ...] = ()
     earlier: tuple[Work, ...] = ()
     nonces: tuple[str, ...] = ()

@@ -69,6 +69,7 @@ from .plan import (
     SWITCHOVER,
     USAGE,
     AbsentHost,
+    Operation,
     Plan,
     PlanOptions,
     Step,
@@ -263,7 +264,7 @@ def _draft_operation(view: ClusterView) -> Draft:
         view = with_member_list(view)
     elif operation == RESTORE:
         view = choose_cluster_by_data(view, only_healthy=True)
-    drafters: dict[str, t.Callable[[ClusterView], Draft]] = {
+    drafters: dict[Operation, t.Callable[[ClusterView], Draft]] = {
         BACKUP: draft_backup,
         DEFRAGMENT: draft_defragmentation,
         DESTROY: draft_destruction,

@@ -23,13 +23,14 @@ from .plan import (
     SWITCHOVER,
     Plan,
     Step,
+    StepAction,
     find_restart_changes,
 )
 from .planned_changes import PlannedChange
 from .step_options import DefragmentOptions, DestroyOptions, StartAfterReconnecting
 
 # The other actions change nothing by themselves, or start a server.
-_ACTION_CODES = {
+_ACTION_CODES: dict[StepAction, str] = {
     "stop": "server-stop",
     "sync_files": "server-files",
     CERTIFY: "certificates",
@@ -74,7 +75,7 @@ def _list_codes(step: Step, desired: Desired, observed: ObservedHost) -> t.Itera
         yield _ACTION_CODES[step.action]
     if step.starts and (observed.process is None or step.decommission):
         yield "server-start"
-    elif step.action in ("restart", RESTORE) or (step.starts and find_restart_changes(desired, observed)):
+    elif step.has_action("restart", RESTORE) or (step.starts and find_restart_changes(desired, observed)):
         yield "server-restart"
     elif step.starts and _syncs_files(step, observed):
         yield "server-files"  # the server already runs as desired, and the step waits for it

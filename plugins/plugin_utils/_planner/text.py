@@ -11,12 +11,20 @@ import typing as t
 from ...module_utils._core.model import Desired
 from ...module_utils._core.text import format_table
 from .._desired.finding_note import FindingNote
-from .plan import CONVERGE, Plan, Step, Turn
+from .plan import CONVERGE, Plan, PlanKind, Step, StepAction, Turn
 from .planned_changes import PlannedChange
 from .titles import join_phrases, step_phrase
 
-_TITLES = {CONVERGE: "planned changes", "bootstrap": "bootstrap a new cluster", "resume": "resume the bootstrap"}
-_ACTION_LABELS = {"bootstrap": "first start", "certify": "new certificates", "sync_files": "sync files"}
+_TITLES: dict[PlanKind, str] = {
+    CONVERGE: "planned changes",
+    "bootstrap": "bootstrap a new cluster",
+    "resume": "resume the bootstrap",
+}
+_ACTION_LABELS: dict[StepAction, str] = {
+    "bootstrap": "first start",
+    "certify": "new certificates",
+    "sync_files": "sync files",
+}
 
 
 def plan_text(
@@ -35,8 +43,8 @@ def plan_text(
     :param continues: whether the run has already changed the cluster.
     """
     idle = "nothing more to do" if continues else "nothing to do"
-    kind = plan.kind if plan.turns else CONVERGE if changes else idle
-    summary = _TITLES.get(kind, kind)
+    kind: PlanKind = plan.kind if plan.turns else CONVERGE
+    summary = _TITLES.get(kind, kind) if plan.turns or changes else idle
     lines = [f"cluster {plan.cluster}: {summary}" + "".join(f", {note}" for note in plan.notes)]
     lines += [f"  note: {warning}" for warning in dict.fromkeys(warnings)]
     lines += [f"  {change}" for change in changes]

@@ -8,11 +8,23 @@ from __future__ import annotations
 
 import typing as t
 
-from .plan import BACKUP, CERTIFY, DEFRAGMENT, DESTROY, RESTORE, RESTORE_KEYS, RETENTION, SWITCHOVER, USAGE, Step
+from .plan import (
+    BACKUP,
+    CERTIFY,
+    DEFRAGMENT,
+    DESTROY,
+    RESTORE,
+    RESTORE_KEYS,
+    RETENTION,
+    SWITCHOVER,
+    USAGE,
+    Step,
+    StepAction,
+)
 from .step_options import ProvideOptions
 
 _MAX_NAMED_HOSTS = 5
-_PHRASES = {
+_PHRASES: dict[StepAction, str] = {
     "bootstrap": "start {} for the first time",
     "start": "start {}",
     "restart": "restart {}",
@@ -33,7 +45,7 @@ _PHRASES = {
     SWITCHOVER: "move the votes to the standby members through {}",
     DESTROY: "destroy the server on {}",
 }
-_PROMOTION_PHRASES = {
+_PROMOTION_PHRASES: dict[StepAction, str] = {
     "bootstrap": "start and promote {}",
     "start": "start and promote {}",
     "restart": "restart and promote {}",

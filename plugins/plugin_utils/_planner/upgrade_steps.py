@@ -247,7 +247,7 @@ def _append_retention(
     earlier_plans: t.Sequence[Plan] = (),
 ) -> Plan:
     """Return the plan with its turn for the snapshots of version changes. Without a quorum, all snapshots stay."""
-    if options.operation != CONVERGE or last_plan.kind not in (CONVERGE, "nothing"):
+    if options.operation != CONVERGE or not last_plan.has_kind(CONVERGE, "nothing"):
         return last_plan
     view = _view_remaining_members(last_plan, desired_hosts, observed, options)
     return append_retention_turn(view, last_plan, earlier_plans) if view.members else last_plan

@@ -25,7 +25,18 @@ from .._inputs.cluster import Cluster, is_recovery, list_unreached_members, refu
 from .._inputs.plan_options import plan_options
 from .._inputs.planned_cluster import PlannedCluster, collect_members
 from .._planner.differences import with_readable_differences
-from .._planner.plan import BACKUP, CONVERGE, RESTORE, RESTORE_KEYS, SWITCHOVER, USAGE, Plan, Source, with_certificates
+from .._planner.plan import (
+    BACKUP,
+    CONVERGE,
+    RESTORE,
+    RESTORE_KEYS,
+    SWITCHOVER,
+    USAGE,
+    Operation,
+    Plan,
+    Source,
+    with_certificates,
+)
 from .._planner.plan_data import encode_host_plan
 from .._planner.planned_changes import PlannedChange
 from .._planner.planned_work import PlanRecord, is_known_replacement, list_restored_peer_urls
@@ -94,7 +105,7 @@ def _decide_with_current_settings(given: ClusterInput) -> Decision:
     client_notes = list_client_notes(cluster, cluster_plan, running, given.find_hosts_by_address)
     cluster = cluster._replace(specs=specs)
     hosts = [build_host_plan(own, cluster_plan, cluster, members, at_once=True) for own in running]
-    operation = RESTORE_KEYS if cluster.operation == RESTORE else cluster.operation
+    operation: Operation = RESTORE_KEYS if cluster.operation == RESTORE else cluster.operation
     planned = plan_tasks(PlannedCluster(cluster, cluster_plan, members, hosts), operation)
     changes = list_changes(planned, list_effects_of_turns(planned, DesiredCas()))
     notes = [*cluster_plan.warnings, *client_notes, *given.notes]

@@ -14,6 +14,7 @@ from ...module_utils._core.errors import Problem
 from ...module_utils._core.model import ValidationError
 from .._inputs.cluster import Cluster
 from .._inputs.planned_cluster import RenderUnit
+from .._planner.plan import Operation
 from .._planner.planned_changes import PlannedChange
 from .._planner.planned_work import PlanRecord
 from .._tls.directory import Directory, Update
@@ -42,7 +43,7 @@ class ClusterInput:
     """
 
     cluster: Cluster
-    run_operation: str
+    run_operation: Operation
     now: dt.datetime
     authorities: Directory | None = None
     ca_directory: ClusterCADirectory = dataclasses.field(default_factory=lambda: ClusterCADirectory(""))

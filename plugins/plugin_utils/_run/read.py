@@ -40,7 +40,18 @@ from .._inputs.incomplete_variables import check_unread_variables, note_unread_e
 from .._inputs.planned_cluster import RenderUnit
 from .._inputs.site_hosts import DISCOVERY_GROUP
 from .._planner.pending_restore import find_unused_restores
-from .._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE, USAGE, AbsentHost, Source
+from .._planner.plan import (
+    BACKUP,
+    CONVERGE,
+    DEFRAGMENT,
+    DESTROY,
+    FAILOVER,
+    RESTORE,
+    USAGE,
+    AbsentHost,
+    Operation,
+    Source,
+)
 from .._planner.planned_work import PlanRecord
 from .._ports.firewall import find_discovery_sources
 from .._tls.advice import is_ci_job
@@ -65,7 +76,7 @@ class Run(t.NamedTuple):
     :ivar records: by cluster name, the record of the run's previous plan.
     """
 
-    operation: str
+    operation: Operation
     hosts: tuple[PlayHost, ...]
     errors: t.Mapping[str, t.Sequence[ValidationError]]
     other_hosts: tuple[str, ...]
@@ -89,7 +100,7 @@ def read_cluster(name: str, run: Run, rounds: int) -> Cluster:
     :raises QuorumError: the variables are invalid, or the hosts disagree about a consent.
     """
     hosts = tuple(map(without_lost_datacenter, run.hosts)) if rounds and run.operation == FAILOVER else run.hosts
-    operation = RESTORE if run.operation == FAILOVER else run.operation
+    operation: Operation = RESTORE if run.operation == FAILOVER else run.operation
     cluster = gather_cluster(
         name, hosts, run.errors.get(name, ()), run.evaluate, operation=CONVERGE if rounds else operation, rounds=rounds
     )

@@ -29,7 +29,7 @@ from .._ansible.hosts import PlayHost
 from .._inputs.cluster import Cluster
 from .._inputs.planned_cluster import HostTask, PlannedCluster
 from .._planner.hosts.roster import IS_EXCLUDED, IS_IN_OTHER_BATCH
-from .._planner.plan import MARKED_MEMBERS, REMAINING_STEPS, RESTORE, SWITCHOVER, NextRound, Plan
+from .._planner.plan import MARKED_MEMBERS, REMAINING_STEPS, RESTORE, SWITCHOVER, NextRound, Plan, PlanKind
 from .._planner.planned_work import HEALTHY, UNKNOWN, Work
 from .._planner.titles import join_phrases, name_hosts, step_phrase
 from .._users.plan_users import MARK_MEMBERS
@@ -38,7 +38,7 @@ from .._users.plan_users import MARK_MEMBERS
 _LAST_ROUND = 7
 _LAST_ROUND_AFTER_COLD_START = 2
 # After a plan of these kinds, the cluster has a quorum and is planned again.
-_KINDS_PLANNED_AGAIN = ("cold-start", "certificates", RESTORE, SWITCHOVER)
+_KINDS_PLANNED_AGAIN: tuple[PlanKind, ...] = ("cold-start", "certificates", RESTORE, SWITCHOVER)
 
 
 def list_hosts_before_remaining_steps(cluster_plan: Plan, cluster: Cluster, *, unfinished: bool) -> tuple[str, ...]:
@@ -56,7 +56,7 @@ def list_hosts_before_remaining_steps(cluster_plan: Plan, cluster: Cluster, *, u
         # An earlier run may have ended before the new primary had its backup schedule.
         return tuple(spec.host for spec in cluster.specs if not spec.stands_by)
     # A new cluster starts without its standby members.
-    unfinished |= cluster_plan.kind in ("bootstrap", "resume") and any(spec.stands_by for spec in cluster.specs)
+    unfinished |= cluster_plan.has_kind("bootstrap", "resume") and any(spec.stands_by for spec in cluster.specs)
     again = (unfinished and cluster.round < _LAST_ROUND) or (
         cluster_plan.kind in _KINDS_PLANNED_AGAIN and cluster.round < _LAST_ROUND_AFTER_COLD_START
     )

@@ -34,6 +34,7 @@ from .._planner.plan import (
     HostPlan,
     HostStep,
     Plan,
+    PlanKind,
     Step,
 )
 from .._planner.step_options import StartAfterReconnecting
@@ -92,7 +93,7 @@ def build_host_plan(
             "cluster_id": cluster_plan.cluster_id,
             **({"fence_record": encode(cluster_plan.fence_record)} if cluster_plan.fence_record else {}),
             "keep_certificates": runs_proxy
-            or any(own.step.action not in ("remove", DESTROY, CERTIFY, RETENTION) for own in steps if own is not None),
+            or any(not own.step.has_action("remove", DESTROY, CERTIFY, RETENTION) for own in steps if own is not None),
         },
         member={
             **_tls_options_until_restart(desired, observed),
@@ -147,7 +148,7 @@ def _find_upgrade_step(cluster: Cluster) -> tuple[str, ...]:
 
 
 def _operation_fields(
-    kind: str,
+    kind: PlanKind,
     spec: MemberSpec,
     desired: Desired,
     cluster: Cluster,

@@ -23,6 +23,7 @@ from .._planner.plan import (
     SWITCHOVER,
     HostPlan,
     NextRound,
+    Operation,
     TaskCall,
 )
 from .._planner.plan_data import decode_host_step
@@ -37,7 +38,7 @@ from .._users.plan_users import MARK_MEMBERS, forecast_user_changes, plan_user_c
 from .installations import plan_bridge_tests, plan_releases
 from .rounds import plan_final_failures
 
-_CHANGING_SERVERS = (CONVERGE, RESTORE, SWITCHOVER)
+_CHANGING_SERVERS: tuple[Operation, ...] = (CONVERGE, RESTORE, SWITCHOVER)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,7 +56,7 @@ class Task:
 
     name: str
     plan: t.Callable[[PlannedCluster], t.Iterable[HostTask]]
-    operations: tuple[str, ...]
+    operations: tuple[Operation, ...]
     follows_turns: bool = False
     runs_with_install_tag: bool = False
     result: str = ""
@@ -107,7 +108,7 @@ STAGES = {task.name: number + (AFTER_TURNS if task.follows_turns else -len(TASKS
 """The stage of each task, by which the summary compares the task with a failure."""
 
 
-def plan_tasks(planned: PlannedCluster, operation: str, *, install_only: bool = False) -> PlannedCluster:
+def plan_tasks(planned: PlannedCluster, operation: Operation, *, install_only: bool = False) -> PlannedCluster:
     """Return the cluster with the tasks that its hosts need, and that the operation may run."""
     for task in TASKS:
         may_run = operation in task.operations and (task.runs_with_install_tag or not install_only)

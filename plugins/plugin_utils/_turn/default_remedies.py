@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import typing as t
 
-from .._planner.plan import BACKUP, RESTORE
+from .._planner.plan import BACKUP, RESTORE, StepAction
 
 _NOTHING_REPLACED = (
     "No data was replaced. Set etcd_restore to another source, or repair the file or the storage that this message "
     "names. Then run again."
 )
-_BY_ACTION = {
+_BY_ACTION: dict[StepAction, str] = {
     BACKUP: "Run quorum.etcd.status, which shows the members and their backups. Then run the same command again.",
     "provide": _NOTHING_REPLACED,
     "prepare": _NOTHING_REPLACED,
@@ -23,7 +23,7 @@ _BY_ACTION = {
 }
 
 
-def with_remedy(result: t.Mapping[str, t.Any], action: str) -> dict[str, t.Any]:
+def with_remedy(result: t.Mapping[str, t.Any], action: StepAction) -> dict[str, t.Any]:
     """Return the result of a step, with the default remedy for its ``action`` if it has failed without a remedy."""
     if not result.get("failed") or result.get("remedy") or action not in _BY_ACTION:
         return dict(result)

@@ -19,7 +19,7 @@ from ...module_utils._core.address import bracketed
 from ...module_utils._core.choices import NO_PEER_CHECK
 from ...module_utils._core.errors import Refused
 from .._desired.errors import make_fatal_error
-from .._planner.plan import CERTIFY, DESTROY, RESTORE, HostPlan, Step
+from .._planner.plan import CERTIFY, DESTROY, RESTORE, HostPlan, Step, StepAction
 from .._planner.planner import step_text
 from .._planner.step_options import (
     ArchivedMoment,
@@ -72,7 +72,7 @@ _RECONNECT_OPTIONS = {
 }
 _CONNECTION_OPTIONS = ("endpoints", "ca_path", "client_cert", "client_key", "cluster_id")
 _SERVER_OPTION_TYPES = (RestoreOptions, DestroyOptions, StartWithoutWaiting, StartAfterReconnecting)
-_SERVER_ACTIONS = {"join": "bootstrap", RESTORE: "start"}
+_SERVER_ACTIONS: dict[StepAction, str] = {"join": "bootstrap", RESTORE: "start"}
 # How long a join waits for members outside the inventory, which may be permanently down.
 _UNKNOWN_MEMBER_WAIT_SECONDS = 20.0
 # How often a run reports the progress of a server that copies or reads much data. It is shorter than the silence after
@@ -159,7 +159,7 @@ def _change_server(
             unlisted = _server_options(plan, step, timing, {}, discovery, secrets, check_mode=False)
             yield Call("server", {**unlisted, "phase": "check"})
         joined = yield from _generate_calls_before_start(plan, step, check_mode=check_mode)
-    if step.action in ("remove", DESTROY):
+    if step.has_action("remove", DESTROY):
         return
     options = _server_options(plan, step, timing, joined, discovery, secrets, check_mode=check_mode)
     call = Call("server", options, undo=None if check_mode else functools.partial(_make_return_call, plan, step))

@@ -31,10 +31,10 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
         lines = [f"cluster {cluster}: {what}", f"  {snapshot['path']} on {step.host}"]
         return "\n".join([*lines, *(f"  copied to {path}" for path in result.get("fetched", ())[:1])])
     lines = []
-    if step.action in ("provide", RESTORE_KEYS) and snapshot:
+    if step.has_action("provide", RESTORE_KEYS) and snapshot:
         proof = snapshot["problem"] or "the same content as the members at that time"
         lines.append(f"revision {snapshot['revision']:,} of {time_text(snapshot['time'])}, {proof}")
-    if step.action in (USAGE, RESTORE_KEYS) and result.get("msg") and not result.get("failed"):
+    if step.has_action(USAGE, RESTORE_KEYS) and result.get("msg") and not result.get("failed"):
         lines.append(result["msg"])
     if step.action == RESTORE_KEYS and (result.get("expired") or {}).get("count"):
         lines.append("to restore the keys that are left out, add -e etcd_restore_keys_expired=true")

@@ -18,12 +18,12 @@ from .._desired.spec_fields import cluster_values
 from .._inputs.cluster import Cluster
 from .._inputs.planned_cluster import HostTask, PlannedCluster
 from .._planner.clients.open_watches import ENDS_WATCHES, find_missed_marker, has_old_watches
-from .._planner.plan import CONVERGE
+from .._planner.plan import CONVERGE, PlanKind
 from .._planner.planned_changes import PlannedChange
 from .._planner.users import AccessReduction
 from .plan_users import MARK_MEMBERS, find_access_reduction, find_accounts, has_marked_members
 
-_NEW_CLUSTER_KINDS = ("bootstrap", "resume")
+_NEW_CLUSTER_KINDS: tuple[PlanKind, ...] = ("bootstrap", "resume")
 _NEEDS_DOWNTIME = (
     "a restart would interrupt writes, so open watches continue unless you add -e etcd_allow_downtime=true"
 )

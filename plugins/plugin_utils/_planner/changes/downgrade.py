@@ -32,7 +32,7 @@ def plan_downgrade_cancellation(
         return list(turns), []
     note = PlanNote(f"the downgrade to {target.line} is cancelled")
     for step in (step for turn in turns for step in turn.steps):
-        if step.action in ("start", "restart", "sync_files"):
+        if step.has_action("start", "restart", "sync_files"):
             return amend_step(turns, step, downgrade=CANCEL_DOWNGRADE), [note]
     desired = next((desired for desired in staying if view.is_healthy(desired.host)), None)
     if desired is None:

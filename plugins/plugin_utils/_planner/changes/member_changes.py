@@ -19,7 +19,7 @@ from ..hosts.adoption import find_adoption_obstacles, list_stranded_containers
 from ..hosts.data_directory import check_data_move
 from ..hosts.matching import find_name_to_replace
 from ..messages import Message, PlanWarning
-from ..plan import Step, classify_host, find_file_changes
+from ..plan import Step, StepAction, classify_host, find_file_changes
 from ..refusals import make_refusal
 from ..upgrades.version_checks import find_cluster_version, forgets_promotions
 from ..view import ClusterView
@@ -158,7 +158,7 @@ def _make_member_step(view: ClusterView, desired: Desired, member: Member) -> St
 def _make_start_step(view: ClusterView, desired: Desired, member: Member) -> Step:
     """Return the step of a member that is down, or of a learner that is to be promoted."""
     observed = view.observed[desired.host]
-    action = "restart" if view.needs_restart(desired) else "start"
+    action: StepAction = "restart" if view.needs_restart(desired) else "start"
     reason = "is down" if observed.process is None else "is still a learner"
     if classify_host(observed) == "unmanaged":
         reason += ", and its configuration is missing"

@@ -109,7 +109,7 @@ def note_new_endpoints(plan: Plan, desired: t.Sequence[Desired], observed: t.Map
 
 def _stops_server_permanently(step: Step) -> bool:
     """Return whether a step stops its host's server, and does not start the server again."""
-    return step.action in (DESTROY, "stop") or (step.action == "remove" and step.decommission)
+    return step.has_action(DESTROY, "stop") or (step.action == "remove" and step.decommission)
 
 
 def _find_cluster_effects(plan: Plan, circumstances: Circumstances, urls: t.Sequence[str]) -> t.Iterator[_Effect]:

@@ -20,7 +20,7 @@ from ..hosts.data_directory import check_data_move
 from ..hosts.decommissioned import as_decommissioned
 from ..hosts.removal_targets import describe_targets_of_new_cluster
 from ..messages import Message, PlanNote, PlanWarning, make_refusal_error, raise_if_refused
-from ..plan import Step, Turn, classify_host
+from ..plan import Step, StepAction, Turn, classify_host
 from ..refusals import make_refusal
 from ..upgrades.version_checks import check_version_changes
 from ..upgrades.versions import restart_reason
@@ -126,7 +126,7 @@ def _draft_resumption(view: ClusterView, with_data: t.Sequence[Desired], token: 
     steps = []
     for desired in view.desired:
         observed = view.observed[desired.host]
-        action = "start" if observed.data.initialised else "bootstrap"
+        action: StepAction = "start" if observed.data.initialised else "bootstrap"
         reason = "its first start was interrupted"
         if observed.data.initialised and observed.process is not None:
             reason = restart_reason(desired, observed) if view.needs_restart(desired) else "waits for the others"

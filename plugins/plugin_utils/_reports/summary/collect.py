@@ -16,7 +16,7 @@ from ..._ansible.hosts import OBSERVED, KnownHost, rescued_failure_digest
 from ..._ansible.output import playbook_command
 from ..._inputs.site_hosts import DISCOVERY_GROUP
 from ..._planner.hosts.roster import Roster
-from ..._planner.plan import CONVERGE, FAILOVER, RESTORE
+from ..._planner.plan import CONVERGE, FAILOVER, REBOOT, RESTORE, STOP, UNADOPT, Operation
 from ..._planner.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
 from ..._turn.reports import PLANS, has_found_replacement, read_reports
 from ..drained import describe_drain
@@ -30,12 +30,11 @@ from .unreachable import advise_on_hosts_without_restore, advise_on_unreachable_
 Variables = t.Mapping[str, t.Any]
 Hosts = t.Mapping[str, Variables]  # the raw variables, by host
 
-STOP, REBOOT, UNADOPT = "stop", "reboot", "unadopt"
 _CORRECT_THE_CAUSE = "Correct what the cause names."
 
 
 def collect_summaries(
-    operation: str, variables: Variables, inventory: t.Sequence[KnownHost] = (), *, check_mode: bool
+    operation: Operation, variables: Variables, inventory: t.Sequence[KnownHost] = (), *, check_mode: bool
 ) -> list[Summary]:
     """Return a summary for each cluster that has a host in this batch of the play, or a host that has failed.
 
@@ -80,7 +79,7 @@ def _with_drained_members(summary: Summary, roster: Roster) -> Summary:
     return dataclasses.replace(summary, reminders=(*summary.reminders, *reminders))
 
 
-def _summarize_lost_discovery_service(operation: str, variables: Variables, *, check_mode: bool) -> list[Summary]:
+def _summarize_lost_discovery_service(operation: Operation, variables: Variables, *, check_mode: bool) -> list[Summary]:
     """Return the summary of a discovery service whose own play had no reachable host to print a summary."""
     names = variables["groups"].get(DISCOVERY_GROUP, ()) if operation == CONVERGE else ()
     hosts = {host: raw_variables(variables["hostvars"], host) for host in map(str, names)}
@@ -173,7 +172,7 @@ def _make_command(hosts: t.Collection[str], variables: Variables) -> str:
 
 
 def _summarize(
-    operation: str,
+    operation: Operation,
     cluster: str,
     hosts: Hosts,
     roster: Roster,
@@ -242,7 +241,7 @@ def _is_observed_again(record: PlanRecord, hosts: Hosts) -> bool:
     return nonces.isdisjoint(record.nonces) or bool(nonces - {None, *record.nonces})
 
 
-def _judge_single_tasks(operation: str, hosts: Hosts, roster: Roster, *, check_mode: bool) -> Progress:
+def _judge_single_tasks(operation: Operation, hosts: Hosts, roster: Roster, *, check_mode: bool) -> Progress:
     """Divide the work of an operation that has one task for each host instead of a plan with turns."""
     done: list[Work] = []
     not_done: list[Work] = []

@@ -15,7 +15,7 @@ from ..._ansible.hosts import OBSERVED, KnownHost
 from ..._ansible.output import playbook_command
 from ..._dns.changes import DNS_PLAN, decode_changes
 from ..._dns.view import has_turns, read_report
-from ..._planner.plan import CONVERGE, FAILOVER, Step
+from ..._planner.plan import CONVERGE, FAILOVER, Operation, Step
 from ..._planner.planned_work import Work
 from ..._planner.step_options import VerifyOptions
 from ..._planner.titles import name_hosts, step_phrase
@@ -52,7 +52,12 @@ _PHRASES = {
 
 
 def summarize_with_dns(
-    position: str, operation: str, variables: Variables, inventory: t.Sequence[KnownHost] = (), *, check_mode: bool
+    position: str,
+    operation: Operation,
+    variables: Variables,
+    inventory: t.Sequence[KnownHost] = (),
+    *,
+    check_mode: bool,
 ) -> dict[str, t.Any]:
     """Return the text to print now as ``msg``, and the summaries that the play for the cleanup needs as ``clusters``.
 
@@ -124,7 +129,7 @@ def _with_srv_advice(dns: Summary, clusters: t.Sequence[Summary], variables: Var
     return dataclasses.replace(dns, dns_advice=advice)
 
 
-def _summarize_dns(position: str, operation: str, variables: Variables, *, check_mode: bool) -> Summary:
+def _summarize_dns(position: str, operation: Operation, variables: Variables, *, check_mode: bool) -> Summary:
     """Return the changes to DNS, and the failures of the DNS hosts and of the play's hosts."""
     plan = variables.get(DNS_PLAN) or {}
     work = tuple(

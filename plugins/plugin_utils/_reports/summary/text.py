@@ -13,7 +13,7 @@ import textwrap
 import typing as t
 
 from ..._planner.member_options import advise_on_combining
-from ..._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE
+from ..._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE, STOP, UNADOPT, Operation
 from ..._planner.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
 from ..._planner.snapshots.restore import CLIENT_ADVICE
 from ..._planner.titles import join_phrases, name_hosts
@@ -28,7 +28,12 @@ _MAX_DISTINCT_FAILURES = 2
 _NAMES_A_RUN = re.compile(r"\bagain\b|quorum\.etcd\.")
 _STATE_ORDER = (*MEMBER_STATES, REMOVED_EARLIER, IN_OTHER_CLUSTER)
 _SERVICE = {True: "serves clients", False: "does NOT serve clients", None: "it is unknown whether the cluster serves"}
-_RUN_NAMES = {CONVERGE: "the run", DEFRAGMENT: "the defragmentation", DESTROY: "the removal", "unadopt": "the return"}
+_RUN_NAMES: dict[Operation, str] = {
+    CONVERGE: "the run",
+    DEFRAGMENT: "the defragmentation",
+    DESTROY: "the removal",
+    UNADOPT: "the return",
+}
 _PENDING_RESTORE = (
     "The restore has not taken effect, but hosts may already have the restored data. With fencing, only a run can "
     "complete the restore. Without fencing, it completes when most of these hosts start etcd, for example at boot. If "
@@ -57,7 +62,7 @@ class Summary:
     """
 
     subject: str
-    operation: str = CONVERGE
+    operation: Operation = CONVERGE
     progress: Progress = dataclasses.field(default_factory=Progress)
     failures: tuple[Failure, ...] = ()
     state: ClusterState | None = None
@@ -256,11 +261,11 @@ def _choose_next_step(summary: Summary) -> tuple[str, str]:
     if summary.check_mode and (summary.progress.done or summary.dns_work):
         consent = ", and with -e etcd_allow_data_loss=true" if summary.record.lacks_consent else ""
         return "next", f"To make these changes, run the same command without --check{consent}."
-    if summary.operation == "stop":
+    if summary.operation == STOP:
         return "to start", summary.command.replace("{}", "site")
     if summary.operation == DESTROY:
         return "next", "Remove the hosts from the inventory. Otherwise, quorum.etcd.site creates a new cluster."
-    if summary.operation == "unadopt":
+    if summary.operation == UNADOPT:
         return "next", "Manage the servers with their previous tool."
     return "to check", status
 
@@ -269,7 +274,7 @@ def _is_left_stopped(summary: Summary) -> bool:
     """Return whether stopped members keep the cluster from serving, as after ``--tags install`` or a second stop."""
     state = summary.state
     has_stopped_members = state is not None and state.serves is False and STOPPED in state.members.values()
-    return has_stopped_members and summary.operation in (CONVERGE, "stop")
+    return has_stopped_members and summary.operation in (CONVERGE, STOP)
 
 
 def _paragraphs(label: str, texts: t.Iterable[str], max_lines: int | None = None) -> list[str]:

@@ -26,7 +26,7 @@ from .._planner.hosts.removal_targets import is_forgotten
 from .._planner.left_behind_members import find_left_behind_members, list_desired_addresses
 from .._planner.plan import RESTORE, Plan
 from .._planner.protection import find_tls_losses
-from .._planner.refusals import Refusals, make_refusal
+from .._planner.refusals import make_refusal
 from .advice import (
     advise_on_changed_files,
     advise_on_rotation,
@@ -64,15 +64,13 @@ class PreparedTls:
         """Return the TLS settings for the CA directory as it is now, without writing anything."""
         cluster, common = self.cluster, cluster_values(self.cluster.specs)
         secured = plan_cluster_tls(
-            cluster.specs,
-            cluster.observed,
+            cluster,
             self.change,
             self.directory,
             self.now,
             complete=is_fully_observed(cluster),
             new_authority=common.tls_new_authority and not cluster.round,
             has_left_behind_members=_has_fenced_left_behind_members(cluster),
-            refusals=Refusals(cluster.name, again=cluster.round > 0),
         )
         return plan_client_access(secured, cluster, self.directory, self.now)
 

@@ -13,7 +13,7 @@ import typing as t
 
 from ...module_utils._core.address import certificate_name
 from ...module_utils._core.duration import duration_text
-from ...module_utils._core.errors import InvalidInput
+from ...module_utils._core.errors import InvalidInput, Problem
 from ...module_utils._core.model import ObservedHost
 from ...module_utils._core.settings.certificate_names import REVOCATION_LIST, is_ca_file
 from ...module_utils._core.text import escape_unprintable
@@ -21,8 +21,9 @@ from .._desired.settings import settings
 from .._desired.spec_fields import cluster_values
 from .._desired.tls import TlsChange, is_managed, server_environment
 from .._desired.variables import MemberSpec, ObservedHosts, Specs, certificate_directory
+from .._inputs.cluster import Cluster, refuse
 from .._planner.member_options import format_remove_option
-from .._planner.refusals import Refusals
+from .._planner.refusals import PlanRefused, make_refusal, refusal_headline
 from . import certificates
 from .acceptance import read_serial_number
 from .client_ca import ClientCaChange, compare_client_cas
@@ -40,7 +41,7 @@ from .kept_certificates import keeps_quorum_without
 from .names import Names, certificate_names
 from .own import EXPIRY_WARNING_PERIOD, matches_certificate_name
 from .retired import has_retired_previous_ca, is_from_before_rotation
-from .unmanaged import refuse_overwriting_certificate_without_key, refuse_rejected_certificates, unmanaged_certificates
+from .unmanaged import check_certificates_keep_their_keys, check_certificates_stay_accepted, unmanaged_certificates
 
 
 @dataclasses.dataclass(frozen=True)
@@ -73,8 +74,7 @@ class Secured:
 
 
 def plan_cluster_tls(
-    specs: Specs,
-    observed: ObservedHosts,
+    cluster: Cluster,
     change: TlsChange,
     directory: Directory,
     now: dt.datetime,
@@ -82,7 +82,6 @@ def plan_cluster_tls(
     complete: bool,
     new_authority: bool = False,
     has_left_behind_members: bool = False,
-    refusals: Refusals,
 ) -> Secured:
     """Plan TLS for one cluster: set the specs' connections, and find the CAs and certificates that must change.
 
@@ -98,12 +97,12 @@ def plan_cluster_tls(
     :raises InvalidInput: a file in the directory cannot be used.
     """
     if not change.files:
-        return Secured(with_connections(specs, change, {}), NeededCertificates({}, {}))
+        return Secured(with_connections(cluster.specs, change, {}), NeededCertificates({}, {}))
     if not directory.is_named:
-        refusals.refuse("variable-invalid/tls-dir", "etcd_tls_dir")
+        refuse(cluster, [make_refusal("variable-invalid/tls-dir", "etcd_tls_dir")])
 
     flags = {"complete": complete, "new_authority": new_authority, "has_left_behind_members": has_left_behind_members}
-    secured = functools.partial(_plan_tls, specs, observed, change, directory, now, refusals, **flags)
+    secured = functools.partial(_plan_tls, cluster, change, directory, now, **flags)
     try:
         return secured(renews=True)
     except InvalidInput as error:
@@ -113,12 +112,10 @@ def plan_cluster_tls(
 
 
 def _plan_tls(
-    specs: Specs,
-    observed: ObservedHosts,
+    cluster: Cluster,
     change: TlsChange,
     directory: Directory,
     now: dt.datetime,
-    refusals: Refusals,
     *,
     complete: bool,
     new_authority: bool,
@@ -132,7 +129,7 @@ def _plan_tls(
     :param renews: whether to replace usable CAs and certificates because of their expiry dates.
     :raises InvalidInput: a CA cannot be used, or cannot sign the required names.
     """
-    cluster, trusts = cluster_values(specs).cluster, directory.trusts()
+    specs, observed, trusts = cluster.specs, cluster.observed, directory.trusts()
     trusted, files = trusted_by_members(specs, observed, trusts), trusted_files(specs, observed)
     unknown_peers = _unknown_peer_cas(trusted, trusts)
     agreed_peers = set(majority_cas(files.get(PEERS, ())))
@@ -144,22 +141,22 @@ def _plan_tls(
     adopts = directory.is_chosen and new_authority and trusts is not None and _has_unknown_cas(trusted, trusts)
     is_unknown = _has_unknown_cas(trusted, trusts) or (trusted and trusts is None)
     if trusted and trusts is not None and not adopts and is_from_before_rotation(trusts, observed.values()):
-        refusals.refuse("authority-missing/outdated", directory.path)
+        refuse(cluster, [make_refusal("authority-missing/outdated", directory.path)])
     if is_unknown and not adopts and not is_explained and (trusts is not None or not new_authority):
-        _refuse_early_retirement(files, trusts, directory, refusals)
-        _refuse_missing_ca("the members accept", trusts, directory, refusals)
+        refuse(cluster, _check_early_retirement(files, trusts, directory))
+        refuse(cluster, [_make_missing_ca_refusal("the members accept", trusts, directory)])
     if not new_authority and not trusted and is_begun_with_other_cas(specs, observed, trusts):
-        _refuse_missing_ca("the hosts have the files of", trusts, directory, refusals)
-    _refuse_retired_client_ca(files.get(CLIENTS, ()), None if adopts else trusts, directory, refusals)
+        refuse(cluster, [_make_missing_ca_refusal("the hosts have the files of", trusts, directory)])
+    refuse(cluster, _check_retired_client_ca(files.get(CLIENTS, ()), None if adopts else trusts, directory))
     forgets = not adopts and not replaced_peers and _is_previous_peer_ca_retired(files.get(PEERS, ()), trusts)
     if forgets:
-        trusts = directory.preview(Update(cluster, forget=True), now).trusts()
+        trusts = directory.preview(Update(cluster_values(specs).cluster, forget=True), now).trusts()
     is_trusted = trusts is not None and all(trusted_everywhere(kind, specs, observed, trusts) for kind in KINDS)
     is_changing = trusts is not None and any(trust.previous for trust in trusts.values())
     former = tuple(unmanaged_certificates(specs, observed))
-    refuse_overwriting_certificate_without_key(specs, former, refusals)
+    refuse(cluster, check_certificates_keep_their_keys(specs, former))
     update = Update(
-        cluster,
+        cluster_values(specs).cluster,
         replace=new_authority and bool(trusted) and (trusts is None or (is_trusted and not is_changing)),
         forget=forgets,
         adopt=adopts,
@@ -173,9 +170,9 @@ def _plan_tls(
         directory_after = directory.preview(update, now)
         trusts = directory_after.trusts() or {}
     taken_over = _copied_ca_names(update, trusts_before, trusts)
-    _refuse_disallowed_peer_names(specs, observed, certificate_names(specs, observed, trusts), refusals)
-    refuse_rejected_certificates(former, trusts, directory.path, refusals)
-    _refuse_early_joins(specs, observed, trusts, refusals)
+    refuse(cluster, _check_allowed_peer_names(specs, observed, certificate_names(specs, observed, trusts)))
+    refuse(cluster, check_certificates_stay_accepted(former, trusts, directory.path))
+    refuse(cluster, _check_early_joins(specs, observed, trusts))
     may_drop_peer_ca = complete and not has_left_behind_members
     certificates_needed = needed_certificates(specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews)
     if certificates_needed.changed:
@@ -185,8 +182,8 @@ def _plan_tls(
         certificates_needed = needed_certificates(
             specs, observed, trusts, now, complete=may_drop_peer_ca, renews=renews
         )
-    _refuse_uncertified_addresses(specs, observed, certificates_needed, directory.path, refusals)
-    _check_signing(directory_after, certificates_needed, observed, now, refusals)
+    refuse(cluster, _check_certified_addresses(specs, observed, certificates_needed, directory.path))
+    refuse(cluster, _check_signing(directory_after, certificates_needed, observed, now))
     is_postponed = new_authority and is_trusted and is_changing
     notes = list(
         _note_previous_cas(
@@ -214,12 +211,11 @@ def _plan_tls(
 
 
 def _check_signing(
-    directory: Directory, needed: NeededCertificates, observed: ObservedHosts, now: dt.datetime, refusals: Refusals
-) -> None:
-    """Verify that the CAs can sign the needed certificates, and that these would be valid on the hosts.
+    directory: Directory, needed: NeededCertificates, observed: ObservedHosts, now: dt.datetime
+) -> t.Iterator[Problem]:
+    """Verify that the CAs can sign the needed certificates, and yield refusals if these would be invalid on a host.
 
     :raises InvalidInput: a CA cannot be used, or cannot sign the required names.
-    :raises PlanRefused: a host's clock is too far off.
     """
     signers = [directory.authority(kind, now).certificate for kind in needed.signers]
     for signer in signers:
@@ -227,27 +223,26 @@ def _check_signing(
             certificates.check_names(signer, sorted(names.signed))
     if signers:
         valid_from = max(now - certificates.CLOCK_SKEW_ALLOWANCE, *map(certificates.not_before, signers))
-        _refuse_clock_skew(observed, now, valid_from, refusals)
+        yield from _check_clocks(observed, now, valid_from)
 
 
-def _refuse_uncertified_addresses(
-    specs: Specs, observed: ObservedHosts, needed: NeededCertificates, path: str, refusals: Refusals
-) -> None:
-    """Refuse the run if a member would keep a certificate from the previous CA that lacks its desired address."""
+def _check_certified_addresses(
+    specs: Specs, observed: ObservedHosts, needed: NeededCertificates, path: str
+) -> t.Iterator[Problem]:
+    """Yield refusals if members would keep certificates from the previous CA that lack their desired addresses."""
     uncertified_servers = {}
     for spec in (spec for spec in specs if not spec.is_leaving):
         address = certificate_name(spec.address)
         if address in needed.missing_names.get((spec.host, "peer"), ()):
             option = format_remove_option(spec.remove, [spec.name])
-            refusals.add("address-not-certified/peer", spec.host, address=address, option=option)
+            yield make_refusal("address-not-certified/peer", spec.host, address=address, option=option)
         elif address in needed.missing_names.get((spec.host, "server"), ()):
             uncertified_servers[spec.host] = address
     # A user who follows each remedy stops all of these members at once.
     can_stop = keeps_quorum_without(uncertified_servers, observed)
     code = "address-not-certified/server" if can_stop else "address-not-certified/server-needed"
     for host, address in uncertified_servers.items():
-        refusals.add(code, host, address=address, path=path)
-    refusals.raise_if_any()
+        yield make_refusal(code, host, address=address, path=path)
 
 
 def _note_previous_cas(
@@ -368,7 +363,7 @@ def make_signer(
     names: t.Sequence[str],
     leaves: t.Sequence[str],
     digests: t.Mapping[str, str],
-    refusals: Refusals,
+    cluster_name: str,
     *,
     configured_lifetime: dt.timedelta | None = None,
     revoked: t.Sequence[str] | None = None,
@@ -388,7 +383,8 @@ def make_signer(
         """Sign the public key of each leaf, and return the certificates and the CA files by file name."""
         trusts = directory.trusts() or {}
         if {kind: trust.digest for kind, trust in trusts.items()} != dict(digests):
-            refusals.refuse("authority-changed", directory.path)
+            refusal = make_refusal("authority-changed", directory.path)
+            raise PlanRefused(refusal_headline(cluster_name, again=True), [refusal])
         files = {f"{kind}-{trust.digest}.crt": trust.text for kind, trust in trusts.items()}
         for leaf in leaves:
             authority = directory.authority(LEAVES[leaf], now)
@@ -407,21 +403,20 @@ def with_connections(specs: Specs, change: TlsChange, trusts: Trusts) -> tuple[M
     return tuple(dataclasses.replace(spec, connections=change.connections(*digests)) for spec in specs)
 
 
-def _refuse_clock_skew(observed: ObservedHosts, now: dt.datetime, valid_from: dt.datetime, refusals: Refusals) -> None:
-    """Refuse the run if a host's clock is too far from the controller's clock to use new certificates."""
+def _check_clocks(observed: ObservedHosts, now: dt.datetime, valid_from: dt.datetime) -> t.Iterator[Problem]:
+    """Yield a refusal for each host whose clock is too far from the controller's clock to use new certificates."""
     for host, observed_host in observed.items():
         difference = observed_host.clock - now.timestamp()
         is_early = observed_host.clock < valid_from.timestamp()
         if observed_host.clock and (is_early or difference > certificates.CLOCK_SKEW_ALLOWANCE.total_seconds()):
             side = "behind" if difference < 0 else "ahead of"
-            refusals.add("clocks-differ", host, difference=duration_text(abs(difference)), side=side)
-    refusals.raise_if_any()
+            yield make_refusal("clocks-differ", host, difference=duration_text(abs(difference)), side=side)
 
 
-def _refuse_retired_client_ca(
-    files: t.Iterable[TrustedFile], trusts: Trusts | None, directory: Directory, refusals: Refusals
-) -> None:
-    """Refuse the run if it would make a member trust the previous client CA again.
+def _check_retired_client_ca(
+    files: t.Iterable[TrustedFile], trusts: Trusts | None, directory: Directory
+) -> t.Iterator[Problem]:
+    """Yield a refusal if the run would make a member trust the previous client CA again.
 
     :param files: the members' files of client CAs.
     """
@@ -429,7 +424,7 @@ def _refuse_retired_client_ca(
         return
     trust = trusts[CLIENTS]
     if any(has_retired_previous_ca(file, trust, directory.accepted()) for file in files):
-        refusals.refuse("authority-retired", directory.path, name=ascii(trust.previous[0].subject.rfc4514_string()))
+        yield make_refusal("authority-retired", directory.path, name=ascii(trust.previous[0].subject.rfc4514_string()))
 
 
 def _is_previous_peer_ca_retired(files: t.Sequence[TrustedFile], trusts: Trusts | None) -> bool:
@@ -440,23 +435,21 @@ def _is_previous_peer_ca_retired(files: t.Sequence[TrustedFile], trusts: Trusts 
     return trusts is not None and bool(files) and all(has_retired_previous_ca(file, trusts[PEERS]) for file in files)
 
 
-def _refuse_early_joins(specs: Specs, observed: ObservedHosts, trusts: Trusts, refusals: Refusals) -> None:
-    """Refuse to add members while the existing members do not trust a new peer CA that is not cross-signed.
+def _check_early_joins(specs: Specs, observed: ObservedHosts, trusts: Trusts) -> t.Iterator[Problem]:
+    """Yield a refusal if hosts would join before the members trust a new peer CA that is not cross-signed.
 
     Members join before the existing members are restarted, so the new members' certificates would be rejected.
-
-    :raises PlanRefused: a host would join too early.
     """
     trust = trusts[PEERS]
     joining = [spec.host for spec in specs if not server_environment(observed[spec.host])]
     if joining and trust.uncrossed and not trusted_everywhere(PEERS, specs, observed, trusts):
-        refusals.refuse("authority-missing/join", ", ".join(joining))
+        yield make_refusal("authority-missing/join", ", ".join(joining))
 
 
-def _refuse_disallowed_peer_names(
-    specs: Specs, observed: ObservedHosts, names: t.Mapping[str, Names], refusals: Refusals
-) -> None:
-    """Refuse the run if new peer certificates would fail ``peer-cert-allowed-cn`` or ``peer-cert-allowed-hostname``.
+def _check_allowed_peer_names(
+    specs: Specs, observed: ObservedHosts, names: t.Mapping[str, Names]
+) -> t.Iterator[Problem]:
+    """Yield refusals if new peer certificates would fail ``peer-cert-allowed-cn`` or ``peer-cert-allowed-hostname``.
 
     Any ``peer-cert-allowed-cn`` fails, because member certificates have no common name.
 
@@ -475,9 +468,8 @@ def _refuse_disallowed_peer_names(
                 name, code = "peer-cert-allowed-hostname", "variable-invalid/hostname"
             else:
                 continue
-            refusals.add(code, f"{spec.host}: etcd_settings: {name}", hostnames=" or ".join(hostnames))
+            yield make_refusal(code, f"{spec.host}: etcd_settings: {name}", hostnames=" or ".join(hostnames))
             break
-    refusals.raise_if_any()
 
 
 def _unknown_peer_cas(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | None) -> list[str]:
@@ -529,10 +521,10 @@ def _has_unknown_cas(trusted: t.Mapping[str, t.Sequence[str]], trusts: Trusts | 
     return any(texts and not any(_has_known_ca(text, trusts) for text in texts) for texts in trusted.values())
 
 
-def _refuse_early_retirement(
-    files: t.Mapping[str, t.Sequence[TrustedFile]], trusts: Trusts | None, directory: Directory, refusals: Refusals
-) -> None:
-    """Refuse the run if the members' client CA is only unknown because ``previous-ca.crt`` was deleted too early.
+def _check_early_retirement(
+    files: t.Mapping[str, t.Sequence[TrustedFile]], trusts: Trusts | None, directory: Directory
+) -> t.Iterator[Problem]:
+    """Yield a refusal if the members' client CA is only unknown because ``previous-ca.crt`` was deleted too early.
 
     The cross-signature or the previous peer CA then shows that the directory's CAs succeed the members' CAs.
     """
@@ -547,18 +539,19 @@ def _refuse_early_retirement(
         lacks_new_ca = client_cas and not certificates.is_among(trusts[CLIENTS].authority, client_cas)
         if lacks_new_ca and (has_cross_signed or has_previous_peer_ca):
             subject = "etcd_tls_authorities" if directory.is_given else directory.path
-            refusals.refuse("authority-missing/previous", subject, path=escape_unprintable(client_file.path))
+            yield make_refusal("authority-missing/previous", subject, path=escape_unprintable(client_file.path))
+            return
 
 
-def _refuse_missing_ca(location: str, trusts: Trusts | None, directory: Directory, refusals: Refusals) -> None:
-    """Refuse the run because the directory lacks the cluster's CA or has a different CA.
+def _make_missing_ca_refusal(location: str, trusts: Trusts | None, directory: Directory) -> Problem:
+    """Return the refusal for a directory that lacks the cluster's CA or has a different CA.
 
     :param location: the words of the message that say where the cluster's CA was seen.
     :param trusts: the CAs in the directory, or ``None`` if they are missing.
     """
     state = "is missing from" if trusts is None else "is not the one in"
     aside = "" if trusts is None else f"move {directory.path} aside and "
-    refusals.refuse("authority-missing/directory", directory.path, location=location, state=state, aside=aside)
+    return make_refusal("authority-missing/directory", directory.path, location=location, state=state, aside=aside)
 
 
 def _has_known_ca(text: str, trusts: Trusts | None) -> bool:

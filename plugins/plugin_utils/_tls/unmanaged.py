@@ -14,10 +14,11 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ...module_utils._core.errors import Problem
 from ...module_utils._core.settings.flags import variable_for_flag
 from .._desired.tls import is_managed
 from .._desired.variables import ObservedHosts, Specs, certificate_directory
-from .._planner.refusals import Refusals
+from .._planner.refusals import make_refusal
 from . import certificates
 from .directory import CLIENTS, PEERS, Trust, Trusts
 
@@ -64,22 +65,19 @@ def unmanaged_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[
                 yield UnmanagedCertificate(spec.host, kind, paths[0], key_path, own, paths[1], trusted)
 
 
-def refuse_overwriting_certificate_without_key(
-    specs: Specs, former: t.Sequence[UnmanagedCertificate], refusals: Refusals
-) -> None:
-    """Refuse the run if it would overwrite a certificate that is in use, but not the matching key.
+def check_certificates_keep_their_keys(specs: Specs, former: t.Sequence[UnmanagedCertificate]) -> t.Iterator[Problem]:
+    """Yield a refusal for each certificate in use that the run would overwrite without the matching key.
 
     etcd reads both files for each connection, so the server would stop accepting connections.
 
     :param former: the members' current certificates, which come from another tool.
-    :raises PlanRefused: a certificate has a path that the collection writes to, and its key has another path.
     """
     directories = {spec.host: certificate_directory(spec.config_dir) for spec in specs}
     for certificate in former:
         directory, _slash, name = certificate.path.rpartition("/")
         key = f"{certificate.path[: -len('.crt')]}.key"
         if directory == directories[certificate.host] and name in _LEAVES and certificate.key_path != key:
-            refusals.add(
+            yield make_refusal(
                 "variable-invalid/tls-key",
                 f"{certificate.host}: etcd_tls",
                 host=certificate.host,
@@ -87,13 +85,12 @@ def refuse_overwriting_certificate_without_key(
                 key_path=certificate.key_path,
                 key=key,
             )
-    refusals.raise_if_any()
 
 
-def refuse_rejected_certificates(
-    former: t.Sequence[UnmanagedCertificate], trusts: Trusts, directory: str, refusals: Refusals
-) -> None:
-    """Refuse the run if members or applications would be rejected while old and new certificates are mixed.
+def check_certificates_stay_accepted(
+    former: t.Sequence[UnmanagedCertificate], trusts: Trusts, directory: str
+) -> t.Iterator[Problem]:
+    """Yield refusals if members or applications would be rejected while old and new certificates are mixed.
 
     :param former: the members' current certificates, which come from another tool.
     :param trusts: the CAs that the members will trust, and that sign the new certificates.
@@ -112,7 +109,7 @@ def refuse_rejected_certificates(
         elif certificate.kind == PEERS and not _accepts_current_ca(trusts[PEERS], certificate.trusted):
             unfounded.setdefault(certificate.trusted_path, {})[certificate.host] = None
     for path, rejecting in unfounded.items():
-        refusals.add(
+        yield make_refusal(
             "authority-missing/chain",
             directory,
             rejecting=", ".join(rejecting),
@@ -121,14 +118,13 @@ def refuse_rejected_certificates(
             peers=PEERS,
         )
     if without:
-        refusals.add("authority-missing/untrusted", ", ".join(without))
+        yield make_refusal("authority-missing/untrusted", ", ".join(without))
     for issuer, by_issuer in issued.items():
         name = CLIENTS if any(certificate.kind == CLIENTS for certificate in by_issuer) else PEERS
         hosts = dict.fromkeys(certificate.host for certificate in by_issuer)
-        refusals.add("authority-missing/issuer", directory, hosts=", ".join(hosts), issuer=issuer, name=name)
+        yield make_refusal("authority-missing/issuer", directory, hosts=", ".join(hosts), issuer=issuer, name=name)
     for path, accepting in accepted.items():
-        refusals.add("authority-missing/clients", directory, accepting=", ".join(accepting), path=path)
-    refusals.raise_if_any()
+        yield make_refusal("authority-missing/clients", directory, accepting=", ".join(accepting), path=path)
 
 
 def _accepts_current_ca(trust: Trust, text: str) -> bool:

@@ -18,7 +18,6 @@ from .._controller_state.ownership import record_first_start, record_successor_i
 from .._desired.tls import parse_member_lifetime
 from .._planner.plan import CERTIFY, RESTORE, HostPlan, HostStep, Step
 from .._planner.plan_data import decode_host_plan
-from .._planner.refusals import Refusals
 from .._planner.step_options import PrepareOptions
 from .._tls.directory import CLIENTS, PEERS, Directory
 from .._tls.secure import make_signer
@@ -176,7 +175,7 @@ def _make_signer(plan: HostPlan, directory: Directory) -> Sign:
         plan.certificate_names,
         plan.certificates,
         {CLIENTS: trusted["client_trust"], PEERS: trusted["peer_trust"]},
-        Refusals(plan.cluster, again=True),
+        plan.cluster,
         configured_lifetime=parse_member_lifetime(plan.spec["tls_member_lifetime"]),
         revoked=plan.revoked,
     )

@@ -30,7 +30,6 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import ne
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster as HostsOfCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import CONVERGE, AbsentHost
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import Refusals
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates import make_key
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.client_access import (
     plan_client_access,
@@ -129,14 +128,7 @@ class Cluster:
 
         def secured() -> Secured:
             planned = plan_cluster_tls(
-                specs,
-                observed,
-                change,
-                self.directory,
-                self.now,
-                complete=not absent,
-                new_authority=new_authority,
-                refusals=Refusals("etcd"),
+                hosts, change, self.directory, self.now, complete=not absent, new_authority=new_authority
             )
             return plan_client_access(planned, hosts, self.directory, self.now)
 
@@ -174,9 +166,7 @@ class Cluster:
         digests = dict(zip(KINDS, (spec.connections.client_trust, spec.connections.peer_trust)))
         names = sorted(planned.needed.names[host].signed)
         lifetime = parse_member_lifetime(spec.tls_member_lifetime)
-        sign = make_signer(
-            self.directory, self.now, names, leaves, digests, Refusals("etcd"), configured_lifetime=lifetime
-        )
+        sign = make_signer(self.directory, self.now, names, leaves, digests, "etcd", configured_lifetime=lifetime)
         files = sign(self.keys[host])
         for name in certificate_files_options(spec, self.observe()[host], desired_member(spec).environment).get(
             "absent", []

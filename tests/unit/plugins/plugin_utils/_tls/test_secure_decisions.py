@@ -17,7 +17,8 @@ from cryptography import x509
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedFiles, ObservedHost, ObservedPath
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
+from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates import SigningCA
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import CLIENTS, Directory, Update
@@ -71,9 +72,8 @@ def plan(
 ) -> Secured:
     specs, observed = cluster_of(*hosts, **(variables or {}))
     change = next_change(specs, observed, complete=complete)
-    return plan_cluster_tls(
-        specs, observed, change, directory, now, complete=complete, refusals=Refusals("etcd"), **options
-    )
+    cluster = Cluster("etcd", tuple(specs), dict(observed), absent=(), others=())
+    return plan_cluster_tls(cluster, change, directory, now, complete=complete, **options)
 
 
 def refused(*hosts: ObservedHost, **options: t.Any) -> PlanRefused:
@@ -287,7 +287,7 @@ def test_restrictions_of_peer_names_only_apply_to_members_with_peers() -> None:
 def test_nothing_is_signed_if_the_cas_have_changed_since_the_plan(empty: Directory, is_deleted: bool) -> None:
     digests = {kind: trust.digest for kind, trust in (DIRECTORY.trusts() or {}).items()}
     directory = empty if is_deleted else rotating_directory()
-    sign = make_signer(directory, NOW, ["10.0.0.1"], ["peer"], digests, Refusals("etcd"))
+    sign = make_signer(directory, NOW, ["10.0.0.1"], ["peer"], digests, "etcd")
     with pytest.raises(PlanRefused) as caught:
         sign({"peer": PUBLIC_KEY})
     assert refusal_cases(caught.value) == ["authority-changed"]

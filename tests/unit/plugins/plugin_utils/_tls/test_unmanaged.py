@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import dataclasses
-import functools
 import typing as t
 from pathlib import Path
 
@@ -15,20 +14,20 @@ import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ed25519
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Problem
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedCertificate,
     ObservedFiles,
     ObservedHost,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, Refusals
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import CLIENTS, PEERS, Directory
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.unmanaged import (
     UnmanagedCertificate,
-    refuse_overwriting_certificate_without_key,
-    refuse_rejected_certificates,
+    check_certificates_keep_their_keys,
+    check_certificates_stay_accepted,
     unmanaged_certificates,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
@@ -296,12 +295,8 @@ def unmanaged(kind: str, issuer: certificates.SigningCA, **changes: str) -> Unma
     return dataclasses.replace(certificate, **changes)
 
 
-def cases_of(check: t.Callable[[Refusals], None]) -> list[str]:
-    try:
-        check(Refusals("etcd"))
-    except PlanRefused as error:
-        return refusal_cases(error)
-    return []
+def cases_of(refusals: t.Iterable[Problem]) -> list[str]:
+    return refusal_cases(PlanRefused("", list(refusals)))
 
 
 @pytest.mark.parametrize(
@@ -319,7 +314,7 @@ def cases_of(check: t.Callable[[Refusals], None]) -> list[str]:
 )
 def test_a_switch_is_only_refused_if_a_connection_would_break(certificate: UnmanagedCertificate, case: str) -> None:
     trusts = Directory("", texts=builders.ca_texts()).trusts() or {}
-    cases = cases_of(functools.partial(refuse_rejected_certificates, [certificate], trusts, "/pki"))
+    cases = cases_of(check_certificates_stay_accepted([certificate], trusts, "/pki"))
     assert cases == ([f"authority-missing/{case}"] if case else [])
 
 
@@ -327,7 +322,7 @@ def test_peers_may_trust_an_intermediate_ca_without_its_root() -> None:
     intermediate = builders.build_certificate(builders.IS_CA, issuer=FOREIGN_CA)
     trusts = Directory("", texts=builders.ca_texts(peers=intermediate)).trusts() or {}
     certificate = unmanaged(PEERS, intermediate)
-    assert cases_of(functools.partial(refuse_rejected_certificates, [certificate], trusts, "/pki")) == []
+    assert cases_of(check_certificates_stay_accepted([certificate], trusts, "/pki")) == []
 
 
 @pytest.mark.parametrize(
@@ -336,8 +331,8 @@ def test_peers_may_trust_an_intermediate_ca_without_its_root() -> None:
 )
 def test_only_a_certificate_that_the_run_overwrites_needs_its_key_beside_it(path: str, is_refused: bool) -> None:
     certificate = unmanaged(CLIENTS, CLIENT_CA, path=path, key_path="/etc/ssl/private/etcd.key")
-    check = functools.partial(refuse_overwriting_certificate_without_key, [builders.tls_spec()], [certificate])
-    assert cases_of(check) == (["variable-invalid/tls-key"] if is_refused else [])
+    refusals = check_certificates_keep_their_keys([builders.tls_spec()], [certificate])
+    assert cases_of(refusals) == (["variable-invalid/tls-key"] if is_refused else [])
 
 
 def test_certificates_of_a_packages_unused_server_do_not_count(tmp_path: Path) -> None:

@@ -45,10 +45,10 @@ _INTERPRETER_FACT = "discovered_interpreter_python"
 # The module setup returns only these facts. A fact with another name could override an inventory variable.
 _SETUP_FACT = re.compile(rf"ansible_|facter_|ohai_|(gather_subset|module_setup|{_INTERPRETER_FACT})\Z")
 
-Result = t.Dict[str, t.Any]
+Result = dict[str, t.Any]
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def allowed_keys(module: str) -> frozenset[str]:
     """Return the keys that a module of this collection may return."""
     documented = frozenset(_read_return_values(module))
@@ -120,11 +120,15 @@ def escape_control_characters(value: t.Any) -> t.Any:
 
     The keys of dictionaries are not escaped.
     """
-    if isinstance(value, str):
-        return without_control_characters(value)
-    if isinstance(value, dict):
-        return {key: escape_control_characters(item) for key, item in value.items()}
-    return list(map(escape_control_characters, value)) if isinstance(value, list) else value
+    match value:
+        case str():
+            return without_control_characters(value)
+        case dict():
+            return {key: escape_control_characters(item) for key, item in value.items()}
+        case list():
+            return list(map(escape_control_characters, value))
+        case _:
+            return value
 
 
 def _needed_release(needs: t.Any) -> Result:

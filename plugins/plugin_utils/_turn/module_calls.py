@@ -45,7 +45,7 @@ from .module_options import to_module_options
 
 Result = t.Mapping[str, t.Any]
 # Takes public keys by name, and returns signed certificates by file name.
-Sign = t.Callable[[t.Mapping[str, str]], t.Dict[str, str]]
+Sign = t.Callable[[t.Mapping[str, str]], dict[str, str]]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -216,26 +216,27 @@ def _move_options(plan: HostPlan, step: Step, peer_urls: t.Iterable[str]) -> dic
 
 def _generate_operation_calls(plan: HostPlan, options: OperationOptions) -> Calls:
     """Yield the calls for a step that starts no server, such as a backup or a stage of a restore."""
-    if isinstance(options, BackupOptions):
-        yield from _back_up(plan, options)
-    elif isinstance(options, RetentionOptions):
-        yield Call("snapshot_retention", {**to_module_options(options), "service_user": plan.desired.user})
-    elif isinstance(options, RestoreKeysOptions):
-        yield from _restore_keys(plan, options)
-    elif isinstance(options, ProvideOptions):
-        yield _make_provide_call(plan, options)
-    elif isinstance(options, PrepareOptions):
-        yield _make_prepare_call(plan, options)
-    elif isinstance(options, VerifyOptions):
-        yield _make_restore_call(plan, "verified", options)
-    elif isinstance(options, DefragmentOptions):
-        yield Call("defragment", {**plan.operation, **to_module_options(options)})
-    elif isinstance(options, UsageOptions):
-        yield Call("usage_info", {**_connection_options(plan), **to_module_options(options)})
-    elif isinstance(options, SwitchoverOptions):
-        yield Call("switchover", {**_connection_options(plan), **to_module_options(options)})
-    else:
-        yield _make_stop_call(plan, options)
+    match options:
+        case BackupOptions():
+            yield from _back_up(plan, options)
+        case RetentionOptions():
+            yield Call("snapshot_retention", {**to_module_options(options), "service_user": plan.desired.user})
+        case RestoreKeysOptions():
+            yield from _restore_keys(plan, options)
+        case ProvideOptions():
+            yield _make_provide_call(plan, options)
+        case PrepareOptions():
+            yield _make_prepare_call(plan, options)
+        case VerifyOptions():
+            yield _make_restore_call(plan, "verified", options)
+        case DefragmentOptions():
+            yield Call("defragment", {**plan.operation, **to_module_options(options)})
+        case UsageOptions():
+            yield Call("usage_info", {**_connection_options(plan), **to_module_options(options)})
+        case SwitchoverOptions():
+            yield Call("switchover", {**_connection_options(plan), **to_module_options(options)})
+        case _:
+            yield _make_stop_call(plan, options)
 
 
 def _back_up(plan: HostPlan, options: BackupOptions) -> Calls:
@@ -254,14 +255,15 @@ def _restore_keys(plan: HostPlan, options: RestoreKeysOptions) -> Calls:
     """Yield the call that writes keys from a backup, after a call that makes the snapshot if that is needed."""
     source = options.source
     common = _connection_options(plan)
-    if isinstance(source, ProvideOptions):
-        provided = yield _make_provide_call(plan, source)
-        if provided.get("kept") is None:  # a dry run ends here if the etcd binaries are missing
-            return
-        options = dataclasses.replace(options, source=SnapshotOnHost(provided["kept"]))
-        common["discard"] = True
-    elif isinstance(source, ArchivedMoment):
-        common.update(config_dir=plan.operation["config_dir"], service=plan.operation["service"])
+    match source:
+        case ProvideOptions():
+            provided = yield _make_provide_call(plan, source)
+            if provided.get("kept") is None:  # a dry run ends here if the etcd binaries are missing
+                return
+            options = dataclasses.replace(options, source=SnapshotOnHost(provided["kept"]))
+            common["discard"] = True
+        case ArchivedMoment():
+            common.update(config_dir=plan.operation["config_dir"], service=plan.operation["service"])
     upload = {"snapshot": plan.local} if isinstance(source, SnapshotOnController) else {}
     yield Call("restore_keys", {**common, **to_module_options(options)}, upload=upload)
 

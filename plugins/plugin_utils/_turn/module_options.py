@@ -42,26 +42,28 @@ _PLACE_OPTIONS = {"file": "snapshot", "convert": "snapshot", "data": "backups", 
 
 def to_module_options(options: StepOptions) -> dict[str, t.Any]:  # noqa: PLR0911 - one for each type
     """Return the options of a step as the options of its module."""
-    if options is None or isinstance(options, (VerifyOptions, StopOptions)):
-        return {}
-    if isinstance(options, BackupOptions):
-        return _encode_backup(options)
-    if isinstance(options, RetentionOptions):
-        return _encode_retention(options)
-    if isinstance(options, DestroyOptions):
-        return _encode_destroy(options)
-    if isinstance(options, ProvideOptions):
-        return _encode_provide(options)
-    if isinstance(options, PrepareOptions):
-        return _encode_prepare(options)
-    if isinstance(options, RestoreKeysOptions):
-        return _encode_restore_keys(options)
-    if isinstance(options, StartWithoutWaiting):
-        return {"phase": "start"}
-    # The fields of the remaining types are named like the options of their modules.
-    if isinstance(options, (SwitchoverOptions, StartAfterReconnecting)):
-        return encode(options)
-    return _encode_fields_with_values(options)
+    match options:
+        case None | VerifyOptions() | StopOptions():
+            return {}
+        case BackupOptions():
+            return _encode_backup(options)
+        case RetentionOptions():
+            return _encode_retention(options)
+        case DestroyOptions():
+            return _encode_destroy(options)
+        case ProvideOptions():
+            return _encode_provide(options)
+        case PrepareOptions():
+            return _encode_prepare(options)
+        case RestoreKeysOptions():
+            return _encode_restore_keys(options)
+        case StartWithoutWaiting():
+            return {"phase": "start"}
+        # The fields of the remaining types are named like the options of their modules.
+        case SwitchoverOptions() | StartAfterReconnecting():
+            return encode(options)
+        case RestoreOptions() | DefragmentOptions() | UsageOptions():
+            return _encode_fields_with_values(options)
 
 
 def _encode_fields_with_values(options: RestoreOptions | DefragmentOptions | UsageOptions) -> dict[str, t.Any]:
@@ -137,12 +139,13 @@ def _encode_prepare(options: PrepareOptions) -> dict[str, t.Any]:
     }
     if options.has_history_file:
         data["former_ids_file"] = ""
-    if isinstance(options.snapshot, SnapshotOnHost):
-        data["snapshot"] = options.snapshot.path
-    elif isinstance(options.snapshot, KeptSnapshot):
-        data["keep"] = True
-    elif isinstance(options.snapshot, SnapshotSize):
-        data["size"] = options.snapshot.size_bytes
+    match options.snapshot:
+        case SnapshotOnHost(path=path):
+            data["snapshot"] = path
+        case KeptSnapshot():
+            data["keep"] = True
+        case SnapshotSize(size_bytes=size_bytes):
+            data["size"] = size_bytes
     return data
 
 
@@ -154,9 +157,9 @@ def _encode_restore_keys(options: RestoreKeysOptions) -> dict[str, t.Any]:
         "delete": options.delete,
         "expired": options.expired,
     }
-    source = options.source
-    if isinstance(source, SnapshotOnHost):
-        data["snapshot"] = source.path
-    elif isinstance(source, ArchivedMoment):
-        data.update(moment=str(source.moment), path=source.directory, cluster=source.cluster)
+    match options.source:
+        case SnapshotOnHost(path=path):
+            data["snapshot"] = path
+        case ArchivedMoment(moment=moment, directory=directory, cluster=cluster):
+            data.update(moment=str(moment), path=directory, cluster=cluster)
     return data

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._discovery.tokens impo
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import desired_member
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.server_options import server_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.unit import render_unit
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, Plan, TaskCall
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, Plan, PlanKind, TaskCall
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ports.peer_proof import _without_tests_that_need_changes
 from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
@@ -75,7 +75,7 @@ def test_ports_are_verified_unless_a_variable_prevents_it(verifies: t.Any, expec
     ],
 )
 def test_a_dry_run_does_not_expect_the_listeners_or_records_of_a_real_run(
-    check_mode: bool, kind: str, given: dict[str, t.Any], expected: tuple[list[str], bool, list[str]]
+    check_mode: bool, kind: PlanKind, given: dict[str, t.Any], expected: tuple[list[str], bool, list[str]]
 ) -> None:
     spec = roles.member_spec(**given)
     tests = {"peers": {"etcd1": "http://etcd1:2380"}, "resolves": True, "listening": ["etcd1", "failed"]}

@@ -37,7 +37,14 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import cluster_identity
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.maintenance.reboots import Group, Place, plan_reboots
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import BACKUP, DESTROY, RESTORE, USAGE, Source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
+    BACKUP,
+    DESTROY,
+    RESTORE,
+    USAGE,
+    Operation,
+    Source,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import cluster_status
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table import format_status
@@ -208,7 +215,8 @@ class HiddenWorld:
     def _operate(self, _host: Host, much: int) -> None:
         """Plan a backup, usage report, destruction or restore, and check that it affects only one cluster."""
         site = self.production
-        operation = (BACKUP, USAGE, DESTROY, RESTORE)[much % 4]
+        operations: tuple[Operation, ...] = (BACKUP, USAGE, DESTROY, RESTORE)
+        operation = operations[much % 4]
         source = Source("controller", "a snapshot", "/etcd.db", time=site.machines.clock, revision=1)
         options = PlanOptions("etcd", operation=operation, destroy=("etcd",), source=source, allow_data_loss=True)
         run = Run(site.machines, site.desired(), options)

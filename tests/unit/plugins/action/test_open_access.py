@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.firewall_rules import FirewallRule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired, ObservedFirewall, ObservedHost
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster, refuse
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, PlanKind
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._users.open_access import check_open_access
@@ -141,7 +141,9 @@ def test_only_plain_peer_urls_on_the_network_are_refused(urls: str, unit: str, i
         ({"auth": True, "proxy_kind": "gateway"}, "nothing", False),
     ],
 )
-def test_a_grpc_proxy_needs_consent_with_authentication(spec: dict[str, t.Any], kind: str, is_refused: bool) -> None:
+def test_a_grpc_proxy_needs_consent_with_authentication(
+    spec: dict[str, t.Any], kind: PlanKind, is_refused: bool
+) -> None:
     run = run_in_check_mode(observe(world()), {"proxy_kind": "grpc-proxy", **spec})
     with pytest.raises(PlanRefused, match="proxy-shares-cache") if is_refused else contextlib.nullcontext():
         refuse_open_access(gather("etcd1", HOSTS, run.variables), Plan("etcd", kind, proxies=("etcd3",)), ())

@@ -50,7 +50,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.planned_cluste
     collect_members,
     list_other_voters_client_urls,
 )
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, HostPlan, TaskCall
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
+    AbsentHost,
+    HostPlan,
+    Operation,
+    StepAction,
+    TaskCall,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions, Step, Turn, plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.refusals import PlanRefused, refusal_headline
@@ -855,7 +861,7 @@ def test_the_host_plan_lists_the_expected_srv_records() -> None:
 
 
 @pytest.mark.parametrize(("action", "simultaneous"), [("start", True), ("sync_files", False), ("remove", False)])
-def test_only_starting_servers_are_simultaneous(action: str, simultaneous: bool) -> None:
+def test_only_starting_servers_are_simultaneous(action: StepAction, simultaneous: bool) -> None:
     turn = Turn((Step("etcd1", action, "x"), Step("etcd2", "start", "x")), "x")
     own = make_host_step("etcd1", Plan("etcd", "converge", (turn,)), 0, at_once=True)
     assert own is not None
@@ -865,7 +871,7 @@ def test_only_starting_servers_are_simultaneous(action: str, simultaneous: bool)
 @pytest.mark.parametrize(
     ("action", "installs"), [("join", True), ("start", True), ("sync_files", False), ("remove", False)]
 )
-def test_a_member_to_remove_needs_no_release(action: str, installs: bool) -> None:
+def test_a_member_to_remove_needs_no_release(action: StepAction, installs: bool) -> None:
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world()), etcd1={"release": "/opt/etcd/other"})))
     made = Plan("etcd", "converge", (Turn((Step("etcd1", action, "x"),), "x"),))
     mine = host_part(desired_member(cluster.specs[0]), made, cluster, at_once=True)
@@ -995,7 +1001,9 @@ def test_the_first_host_of_a_refused_cluster_has_the_reasons() -> None:
     ("operation", "failed_task", "is_planned"),
     [("backup", "__etcd_observed", True), ("backup", "of_the_user", False), ("converge", "__etcd_observed", False)],
 )
-def test_only_a_backup_continues_after_a_failed_observation(operation: str, failed_task: str, is_planned: bool) -> None:
+def test_only_a_backup_continues_after_a_failed_observation(
+    operation: Operation, failed_task: str, is_planned: bool
+) -> None:
     theirs = hostvars(observe(world()))
     theirs["etcd3"] = {failed_task: {"failed": True, "msg": "No space left on device"}}
     made = run_of(HOSTS, variables(theirs, active=HOSTS[:2]))

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.action import users as users_action
 from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import ObservedAccounts, ObservedUser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedHost, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variables import TaskVariables
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, Source
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan, PlanKind, Source
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_run import plan_run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._users.plan_users import (
@@ -205,7 +205,9 @@ def test_the_users_of_another_cluster_do_not_count() -> None:
 
 
 @pytest.mark.parametrize(("operation", "is_announced"), [("restore", True), ("switchover", False)])
-def test_a_restore_announces_the_users_of_its_next_round(operation: str, is_announced: bool) -> None:
+def test_a_restore_announces_the_users_of_its_next_round(
+    operation: t.Literal["restore", "switchover"], is_announced: bool
+) -> None:
     cluster = gather("etcd1", HOSTS, build_run(observe_with_accounts(None)).variables)._replace(operation=operation)
     changes = forecast_user_changes(with_plan(cluster, Plan("etcd", operation, ()), has_remaining_steps=True))
     assert {change.certain for change in changes} == ({False} if is_announced else set())
@@ -256,7 +258,7 @@ def test_no_fallback_is_tried_without_a_use_or_without_a_member_that_answers() -
     ],
 )
 def test_the_plan_says_that_a_backup_has_its_own_password(
-    kind: str, source: str, spec: dict[str, t.Any], is_noted: bool
+    kind: PlanKind, source: str, spec: dict[str, t.Any], is_noted: bool
 ) -> None:
     cluster = gather("etcd1", HOSTS, build_run(observe_with_accounts(None), spec).variables)._replace(
         source=Source(source)

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.owne
     record_ids,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._controller_state.ownership_evidence import NamedCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Source, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostStep, Source, Step, StepAction
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     BackupOptions,
     DefragmentOptions,
@@ -138,7 +138,7 @@ def test_an_error_on_the_controller_keeps_the_changes_of_earlier_modules() -> No
     ],
 )
 def test_a_failed_step_of_an_upgrade_says_where_the_cluster_is(
-    action: str, answer: dict[str, t.Any], named: list[str], monkeypatch: pytest.MonkeyPatch
+    action: StepAction, answer: dict[str, t.Any], named: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     shown: list[str] = []
     monkeypatch.setattr("ansible_collections.quorum.etcd.plugins.action.turn.show", shown.append)

@@ -12,7 +12,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Change
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.differences import with_readable_differences
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Plan, Step, Turn
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Plan, Step, StepAction, Turn
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_changes import list_step_changes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import RestoreOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.text import plan_text
@@ -59,7 +59,7 @@ def test_a_replaced_member_shows_how_it_differs_from_its_predecessor() -> None:
 
 
 @pytest.mark.parametrize("action", ["bootstrap", "join", "start", "restart", "sync_files", RESTORE])
-def test_a_step_that_was_drafted_without_its_differences_gets_them(action: str) -> None:
+def test_a_step_that_was_drafted_without_its_differences_gets_them(action: StepAction) -> None:
     scene = Scene().set_desired(1, settings=CHANGED)
     step = Step("etcd1", action, "", options=RestoreOptions() if action == RESTORE else None)
     plan = Plan("etcd", "converge", (Turn((step,), ""),))

@@ -15,7 +15,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, HostStep, Step, TaskCall
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
+    HostPlan,
+    HostStep,
+    Step,
+    StepAction,
+    TaskCall,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data import decode_host_plan, encode_host_plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import DestroyOptions, StepOptions
 from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls import Timing, generate_step_calls
@@ -35,15 +41,24 @@ def accepted_options(module: str) -> set[str]:
 
 
 @pytest.mark.parametrize(("action", "options"), OPTIONS)
-def test_a_plan_is_the_same_after_it_was_plain_data(action: str, options: StepOptions) -> None:
+def test_a_plan_is_the_same_after_it_was_plain_data(action: StepAction, options: StepOptions) -> None:
     step = Step("etcd1", action, "x", bootstrap={}, transfer_to=("etcd2",), last_index=0, options=options)
     own = HostStep(step, ("etcd2", "etcd1"), ("etcd3",), simultaneous=True, two_phase=True, enough=2)
     plan = dataclasses.replace(PLAN, steps=(None, own))
     assert decode_host_plan(json.loads(json.dumps(encode_host_plan(plan)))) == plan
 
 
+def test_the_kind_of_a_plan_is_decoded_as_a_plain_string() -> None:
+    class TaggedString(str):
+        """Stands for the subclasses of ``str`` in Ansible's variables."""
+
+    kind = decode_host_plan({**encode_host_plan(PLAN), "kind": TaggedString("restore")}).kind
+    assert kind == "restore"
+    assert type(kind) is str
+
+
 @pytest.mark.parametrize(("action", "options"), OPTIONS)
-def test_modules_accept_the_options_of_each_step(action: str, options: StepOptions) -> None:
+def test_modules_accept_the_options_of_each_step(action: StepAction, options: StepOptions) -> None:
     plan = dataclasses.replace(
         PLAN, operation={"config_dir": "/etc/etcd", "service": "etcd"} if action == "restore-keys" else {}
     )
@@ -58,7 +73,7 @@ def test_modules_accept_the_options_of_each_step(action: str, options: StepOptio
 
 
 @pytest.mark.parametrize(("action", "options"), [("backup", None), ("restart", DestroyOptions()), ("verify", PREPARE)])
-def test_a_step_rejects_the_options_of_another_action(action: str, options: StepOptions) -> None:
+def test_a_step_rejects_the_options_of_another_action(action: StepAction, options: StepOptions) -> None:
     with pytest.raises(TypeError):
         Step("etcd1", action, "x", options=options)
 

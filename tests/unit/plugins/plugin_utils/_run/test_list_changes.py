@@ -33,6 +33,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     HostStep,
     Plan,
     Step,
+    StepAction,
     TaskCall,
     Turn,
 )
@@ -74,7 +75,7 @@ def plan_first_start(
     return list(task.changes)
 
 
-def with_step(plan: HostPlan, action: str) -> HostPlan:
+def with_step(plan: HostPlan, action: StepAction) -> HostPlan:
     return dataclasses.replace(plan, steps=(HostStep(Step("a", action, ""), ("a",)),))
 
 

@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     USAGE,
     AbsentHost,
     Step,
+    StepAction,
     Turn,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import Plan, PlanOptions
@@ -48,7 +49,9 @@ from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
 @pytest.mark.parametrize("version", ["3.6", "latest"])
 @pytest.mark.parametrize("operation", [BACKUP, DEFRAGMENT, DESTROY, USAGE])
-def test_the_version_does_not_matter_to_operations_on_what_runs(operation: str, version: str) -> None:
+def test_the_version_does_not_matter_to_operations_on_what_runs(
+    operation: t.Literal["backup", "defragment", "destroy", "usage"], version: str
+) -> None:
     world = World(1, random.Random(1))
     run(world, [make_desired(1)], PlanOptions("etcd"))
     member = spec(1, version=version)
@@ -58,7 +61,7 @@ def test_the_version_does_not_matter_to_operations_on_what_runs(operation: str, 
     assert planned.kind == operation
 
 
-def step_with(action: str) -> Step:
+def step_with(action: StepAction) -> Step:
     """Return any step of etcd1 with this action."""
     return Step("etcd1", action, "x", options=dict(OPTIONS).get(action))
 
@@ -75,10 +78,12 @@ def step_with(action: str) -> Step:
         ([], "", False),
     ],
 )
-def test_all_that_reads_or_writes_backups_installs_restic(actions: t.Sequence[str], every: str, installs: bool) -> None:
+def test_all_that_reads_or_writes_backups_installs_restic(
+    actions: t.Sequence[StepAction], every: str, installs: bool
+) -> None:
     """Before any turn, also on new machines: only those with a timer have it already."""
     world = World(1, random.Random(1))
-    plan = Plan("etcd", "x", tuple(Turn((step_with(action),), "x") for action in actions))
+    plan = Plan("etcd", "converge", tuple(Turn((step_with(action),), "x") for action in actions))
     for has_restic, variables in itertools.product((False, True), ({"RESTIC_REPOSITORY": "/srv/restic"}, {})):
         observed = {"etcd1": dataclasses.replace(world.observe(world.hosts[0]), has_restic=has_restic)}
         member = spec(1, backup_restic=variables, backup_every=every)

@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.member import
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.tls import next_change, parse_member_lifetime
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.variables import MemberSpec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._inputs.cluster import Cluster as HostsOfCluster
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import CONVERGE, AbsentHost
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import CONVERGE, AbsentHost, Operation
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.certificates import make_key
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.client_access import (
     plan_client_access,
@@ -55,7 +55,7 @@ class Cluster:
         self.behind = 0.0  # seconds by which the hosts' clocks are
         self.temporary: tuple[str, ...] = ()  # addresses of each host
         self.stopped_hosts: tuple[str, ...] = ()
-        self.operation = CONVERGE
+        self.operation: Operation = CONVERGE
         self.members: tuple[Member, ...] | None = None
         self.directory = Directory(str(path))
         self.specs = [

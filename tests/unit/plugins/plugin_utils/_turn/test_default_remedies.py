@@ -6,11 +6,12 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import StepAction
 from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.default_remedies import with_remedy
 
 
 @pytest.mark.parametrize("action", ["backup", "provide", "prepare", "restore", "verify"])
-def test_a_failure_without_a_remedy_gets_a_remedy(action: str) -> None:
+def test_a_failure_without_a_remedy_gets_a_remedy(action: StepAction) -> None:
     result = with_remedy({"failed": True, "msg": "It broke.", "remedy": ""}, action)
     assert result["remedy"]
     assert result["msg"] == f"It broke. {result['remedy']}"

@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.modules.member import argument_spec
 from ansible_collections.quorum.etcd.plugins.modules.reconnect import argument_spec as reconnect_spec
 from ansible_collections.quorum.etcd.plugins.modules.restore import argument_spec as restore_spec
 from ansible_collections.quorum.etcd.plugins.modules.server import server_spec
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE_KEYS, HostPlan, Step
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE_KEYS, HostPlan, Step, StepAction
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import (
     ProvideOptions,
     RestoreKeysOptions,
@@ -105,7 +105,8 @@ def test_the_first_member_looks_for_a_lost_cluster_before_a_new_one_starts() -> 
 
 
 def test_only_a_member_that_already_listens_there_skips_the_gate() -> None:
-    for action, allowed in (("sync_files", True), ("restart", None)):
+    expected: dict[StepAction, bool | None] = {"sync_files": True, "restart": None}
+    for action, allowed in expected.items():
         (move, _server) = calls_of(Step("etcd1", action, "x", move=True, member_id="f"))
         assert move.options.get("allow_downtime") is allowed
 
@@ -183,7 +184,7 @@ def test_a_copy_of_the_data_is_waited_for(timing: Timing) -> None:
 
 
 @pytest.mark.parametrize(("action", "stops"), [("bootstrap", True), ("join", True), ("start", False)])
-def test_a_proxy_stops_before_its_host_starts_as_a_member(action: str, stops: bool) -> None:
+def test_a_proxy_stops_before_its_host_starts_as_a_member(action: StepAction, stops: bool) -> None:
     plan = HostPlan(make_desired(1), has_proxy=True)
     first = calls_of(Step("etcd1", action, "x"), plan=plan)[0]
     assert (first == Call("proxy", {"service": "etcd-proxy", "state": "absent"})) is stops

@@ -29,6 +29,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import (
     RESTORE,
     SWITCHOVER,
     Plan,
+    PlanKind,
     Step,
     Turn,
 )
@@ -61,7 +62,7 @@ def make_scene(settings: t.Mapping[str, str], *incoming: ObservedClient) -> Scen
     return scene.change(1, "process", environment=dict(settings)).change(1, clients=ObservedClients(incoming))
 
 
-def warn(scene: Scene, step: Step = RESTART, kind: str = "converge", **circumstances: t.Any) -> list[str]:
+def warn(scene: Scene, step: Step = RESTART, kind: PlanKind = "converge", **circumstances: t.Any) -> list[str]:
     plan = Plan("etcd", kind, (Turn((step,), ""),))
     return warn_of_affected_clients(plan, scene.desired, scene.observed, Circumstances(**circumstances))
 
@@ -124,7 +125,9 @@ def test_a_change_of_users_affects_only_jwts() -> None:
     ("kind", "options"),
     [(DESTROY, DestroyOptions()), (RESTORE, RestoreOptions()), (SWITCHOVER, SwitchoverOptions(("b",), ("a",)))],
 )
-def test_an_operation_on_the_cluster_affects_the_clients_of_every_member(kind: str, options: StepOptions) -> None:
+def test_an_operation_on_the_cluster_affects_the_clients_of_every_member(
+    kind: t.Literal["destroy", "restore", "switchover"], options: StepOptions
+) -> None:
     (warning,) = warn(make_scene(PLAIN, LOCAL, REMOTE), Step("etcd2", kind, "", options=options), kind)
     assert clients_in(warning) == BOTH
     assert ("http://10.0.0.3:2379" in warning) == (kind == SWITCHOVER)

@@ -17,7 +17,7 @@ import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import OUTAGE_REMEDY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Listener, encode
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.hosts import KnownHost
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import REMAINING_STEPS, NextRound
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import REMAINING_STEPS, NextRound, Operation
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_work import (
     HEALTHY,
     NOT_HEALTHY,
@@ -85,7 +85,7 @@ class Run:
         return self
 
     def summarize(
-        self, operation: str = "converge", *, check_mode: bool = False, batch: t.Container[str] = HOSTS
+        self, operation: Operation = "converge", *, check_mode: bool = False, batch: t.Container[str] = HOSTS
     ) -> list[Summary]:
         variables = {"hostvars": self.hostvars, "groups": self.groups, "ansible_play_hosts_all": self.hosts}
         variables.update(
@@ -93,11 +93,11 @@ class Run:
         )
         return collect_summaries(operation, variables, self.inventory, check_mode=check_mode)
 
-    def text(self, operation: str = "converge") -> str:
+    def text(self, operation: Operation = "converge") -> str:
         return format_summaries(self.summarize(operation))
 
 
-def conclude(run: Run, operation: str = "converge") -> tuple[list[str], list[str], list[str], bool | None]:
+def conclude(run: Run, operation: Operation = "converge") -> tuple[list[str], list[str], list[str], bool | None]:
     """Return the hosts of the work that is done and that is not done, the members' states, and whether they serve."""
     (summary,) = run.summarize(operation)
     assert summary.state is not None
@@ -322,14 +322,14 @@ def test_a_restore_keeps_its_source_and_its_reports_through_later_plans() -> Non
 
 
 @pytest.mark.parametrize(("operation", "has_failed"), [("converge", True), ("failover", False)])
-def test_an_unreachable_host_is_no_failure_of_a_failover(operation: str, has_failed: bool) -> None:
+def test_an_unreachable_host_is_no_failure_of_a_failover(operation: Operation, has_failed: bool) -> None:
     run = Run().register("__etcd_observed", {"unreachable": True, "msg": "No route to host"}, "etcd3")
     assert bool(run.summarize(operation)[0].failures) is has_failed
     assert conclude(run, operation)[2:] == ([HEALTHY, HEALTHY, UNKNOWN], True)
 
 
 @pytest.mark.parametrize("operation", ["converge", "backup"])
-def test_a_run_that_reaches_the_host_again_has_no_failure(operation: str) -> None:
+def test_a_run_that_reaches_the_host_again_has_no_failure(operation: Operation) -> None:
     def read_failures(run: Run) -> Result:
         remedies = [remedy for failure in run.summarize(operation)[0].failures for remedy in failure.remedies]
         return {"failed": bool(remedies), "remedy": " ".join(remedies)}
@@ -485,7 +485,7 @@ def test_remedy_for_an_unreachable_discovery_service() -> None:
 
 
 def summarize_plays(
-    run: Run, dns_result: Result, *codes: str, operation: str = "converge", needs_cleanup: bool = True
+    run: Run, dns_result: Result, *codes: str, operation: Operation = "converge", needs_cleanup: bool = True
 ) -> list[str]:
     """Return what the play for the clusters and the cleanup print in a run with the DNS host ns1."""
     changes = [{"code": code, "subject": "", "hosts": ["ns1"], "description": ""} for code in codes]

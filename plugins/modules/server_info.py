@@ -1915,7 +1915,7 @@ from ..module_utils._instance.instance import (
     match_running_server,
     running_servers,
 )
-from ..module_utils._instance.observe import BackupQuery, observe
+from ..module_utils._instance.observe import BackupQuery, Query, observe
 from ..module_utils._instance.warning_signs import with_warning_signs
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._machine.process import is_program_running
@@ -1947,13 +1947,12 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         schedule_digests=params["schedule_digests"],
         keep_seconds=params["schedule_keep_seconds"],
     )
-    wanted: dict[str, t.Any] = {name: params[name] or "" for name in ("version", "release_path", "package", "wal_dir")}
-    observed = observe(
-        instance,
-        run=run,
-        connect=connect,
-        **wanted,
-        tls_files=params["tls_files"],
+    query = Query(
+        version=params["version"] or "",
+        release_path=params["release_path"] or "",
+        package=params["package"] or "",
+        wal_dir=params["wal_dir"] or "",
+        tls_files=params["tls_files"] or {},
         last_entry=params["last_entry"],
         stored_members=params["stored_members"],
         ports=params["ports"],
@@ -1961,6 +1960,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         verify_stored_peers=params["check_start"],
         backup=backup if backup.directory else None,
     )
+    observed = observe(instance, query, run=run, connect=connect)
     if observed.process is None and len(servers) == 1 and servers[0].keeper is not None:
         service_found = dataclasses.replace(observed.service, keeper=servers[0].keeper)
         observed = dataclasses.replace(observed, service=service_found)

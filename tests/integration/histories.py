@@ -45,7 +45,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files impo
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.procfile import ProcfileService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance import Instance, build_connect_function
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import observe
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import Query, observe
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import Context
@@ -350,7 +350,7 @@ class Site:
                 build_connect_function(instance, Connection(), run_command),
                 self.data(host) / "member" / "wal",
             )
-            return observe(instance, run=run_command, connect=connect, wal_dir=str(log))
+            return observe(instance, Query(wal_dir=str(log)), run=run_command, connect=connect)
 
         hosts = list(hosts)
         with ThreadPoolExecutor() as pool:

@@ -55,6 +55,7 @@ from .._core.model import (
     ObservedProcess,
     ObservedProxy,
     ObservedRelease,
+    ObservedService,
     OtherInstance,
     RunCommand,
     ServerAtLeftBehindAddress,
@@ -129,6 +130,38 @@ class BackupQuery(t.NamedTuple):
     keep_seconds: int = 0
 
 
+class Query(t.NamedTuple):
+    """The desired state that an observation depends on, and the optional observations.
+
+    :ivar version: the desired etcd version, if any. Before a minor upgrade, the WAL is searched for v2 requests, which
+        newer versions do not support. Up to etcd 3.5 it is always searched, because backups omit v2 keys.
+    :ivar release_path: the directory of etcd binaries that the collection does not install.
+    :ivar package: a distribution package, whose available version is looked up if ``release_path`` has no etcd.
+    :ivar tls_files: the paths of the desired TLS files, by setting names such as ``peer-cert-file``.
+    :ivar last_entry: read the last WAL entry even if the server is healthy, for a restore from the members' data.
+        Without data, the staging directory of an interrupted restore is observed instead.
+    :ivar stored_members: read the members that the data lists, and ask whether they serve, for a restore.
+    :ivar backup: the backups to observe, if any.
+    :ivar ports: the TCP ports that the firewall must allow. Without ports, the firewall is not observed.
+    :ivar wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
+    :ivar verify_ports: open a new connection from a running server to each of its peers.
+    :ivar verify_stored_peers: with ``verify_ports``, read the peers from the WAL if a healthy server returns no member
+        list, as a learner does.
+    """
+
+    version: str = ""
+    release_path: str = ""
+    package: str = ""
+    tls_files: t.Mapping[str, str] = {}
+    last_entry: bool = False
+    stored_members: bool = False
+    backup: BackupQuery | None = None
+    ports: t.Sequence[int] = ()
+    wal_dir: str = ""
+    verify_ports: bool = False
+    verify_stored_peers: bool = False
+
+
 class _Backups(t.NamedTuple):
     """The content of the backup directory.
 
@@ -152,22 +185,49 @@ class _Backups(t.NamedTuple):
     usage: BackupUsage = BackupUsage()
 
 
+class _Server(t.NamedTuple):
+    """A server with its service, files and releases. The other observations depend on these facts.
+
+    :ivar file_errors: an error message for each unreadable file of the instance.
+    :ivar on_host: translates a path in the server's settings to a path on this host.
+    :ivar untrusted: why TLS connections to peers would fail after a restart, by member name.
+    """
+
+    service: Service
+    state: ObservedService
+    files: ObservedFiles
+    file_errors: list[str]
+    process: ObservedProcess | None
+    engine: _containers.Engine | None
+    releases: tuple[ObservedRelease, ...]
+    on_host: t.Callable[[str], str]
+    local: ObservedEndpoint | None
+    untrusted: dict[str, str]
+
+    @property
+    def environment(self) -> t.Mapping[str, str]:
+        """The settings of the running process, or else the settings in the files."""
+        return self.process.environment if self.process is not None else self.files.environment or {}
+
+
+class _Network(t.NamedTuple):
+    """What a server can reach, what fences the server, and what the host's firewall allows."""
+
+    links: tuple[ObservedLink, ...]
+    nameservers: tuple[ObservedNameserver, ...]
+    record: FenceRecord | None
+    stored_members: tuple[StoredMember, ...]
+    fence: ObservedFence | None
+    firewall: ObservedFirewall | None
+    firewall_rules: tuple[FirewallRule, ...]
+    servers_at_left_behind_addresses: tuple[ServerAtLeftBehindAddress, ...]
+
+
+_DEFAULT_QUERY = Query()
+
+
 def observe(
-    instance: Instance,
-    *,
-    run: RunCommand,
-    connect: t.Callable[[str], Client],
-    version: str = "",
-    release_path: str = "",
-    package: str = "",
-    tls_files: t.Mapping[str, str] | None = None,
-    last_entry: bool = False,
-    stored_members: bool = False,
-    backup: BackupQuery | None = None,
-    ports: t.Sequence[int] = (),
-    wal_dir: str = "",
-    verify_ports: bool = False,
-    verify_stored_peers: bool = False,
+    instance: Instance, query: Query = _DEFAULT_QUERY, *, run: RunCommand, connect: t.Callable[[str], Client]
 ) -> ObservedHost:
     """Return the observed state of an instance and its host, without changing either.
 
@@ -177,161 +237,205 @@ def observe(
     as ``initialised``. Both are described in the ``problem`` field of the data.
 
     :param connect: returns a client for an endpoint URL.
-    :param version: the desired etcd version, if any. Before a minor upgrade, the WAL is searched for v2 requests, which
-        newer versions do not support. Up to etcd 3.5 it is always searched, because backups omit v2 keys.
-    :param release_path: the directory of etcd binaries that the collection does not install.
-    :param package: a distribution package, whose available version is looked up if ``release_path`` has no etcd.
-    :param tls_files: the paths of the desired TLS files, by setting names such as ``peer-cert-file``.
-    :param last_entry: read the last WAL entry even if the server is healthy, for a restore from the members' data.
-        Without data, the staging directory of an interrupted restore is observed instead.
-    :param stored_members: read the members that the data lists, and ask whether they serve, for a restore.
-    :param backup: the backups to observe, if any.
-    :param ports: the TCP ports that the firewall must allow. Without ports, the firewall is not observed.
-    :param wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
-    :param verify_ports: open a new connection from a running server to each of its peers.
-    :param verify_stored_peers: with ``verify_ports``, read the peers from the WAL if a healthy server returns no member
-        list, as a learner does.
     :raises DataError: a server's configuration file needs PyYAML, see ``config_file_exchange``.
     """
-    service = build_service(instance, run)
-    state = service.observed()
-    files, hidden = _observe_files(instance, service, run)
-    files = _with_proxy(files, instance, run)
-    process = process_observer(service)(state.main_pid)
-    engine = build_engine(instance, run)
-    if engine is None:
-        releases = _observe_releases(instance, files, process, run, version, release_path)
-        process = _with_release_path(releases, process, files.release)
-    else:
-        images = _repository_images(instance, engine)
-        releases = _image_releases(images)
-        process = _with_image_name(images, process, build_files(instance, run).release() if not hidden else None)
-    on_host = host_path_mapper(instance, files.unit or "")
-    if process is not None:
-        files_changed = find_changed_files(process.environment, on_host)
-        process = dataclasses.replace(
-            process, outdated=files_changed, package=_process.owning_package(process.executable)
-        )
     # Check the endpoint before the data, so that a server that has just started is never observed as healthy without
     # data.
-    local = _observe_local(process, connect) if process else None
-    untrusted = _find_peer_tls_failures(process, local, tls_files or {}, on_host) if process and local else {}
-    running = server_version(local, process, files, releases)
-    unhealthy = local is None or not local.healthy
-    needs_stored_peers = verify_stored_peers and verify_ports and local is not None and local.members is None
-    data = _observe_data(
-        instance,
-        service,
-        files,
-        process,
-        v2_requests=_may_upgrade_minor(running, Version.parse_or_none(version)),
-        v2_keys=running is None or running[:2] < (3, 6),
-        reads_log=last_entry or files.bootstrap is not None or unhealthy or needs_stored_peers,
-        finds_prepared=last_entry,
-        desired=DataDirectories.of(instance.data_dir, wal_dir) if wal_dir else None,
-    )
-    if unhealthy and data.state in ("initialised", "incomplete"):
-        from .diagnosis import assess_data, diagnose_unhealthy_server
-
-        if data.initialised:
-            state, data = diagnose_unhealthy_server(service, state, data, process, local)
-        if not hidden:
-            is_answering = local is not None and local.has_answered
-            data = assess_data(data, is_answering=is_answering, is_thorough=last_entry or bool(data.damage))
-    data = _with_signs_of_missing_data(data, instance, process, wal_dir)
-    if wal_dir and data.initialised:
-        data = _with_planned_moves(data, instance, wal_dir)
-    if hidden:
-        data = dataclasses.replace(data, problem=" ".join((*hidden, data.problem)).strip())
-    uses = process.environment if process is not None else files.environment or {}
+    server = _observe_server(instance, query, run, connect)
+    state, data = _examine_data(instance, query, server)
     owner = _server_user(instance)
-    backups = _read_backups(instance, backup, data) if backup else _Backups()
-    schedule = _observe_schedule(instance, run, backup, backups, data)
-    links = _observe_links(process, local, data, on_host, run) if verify_ports and process and local else ()
-    nameservers = _observe_nameservers(process, links, run) if process else ()
-    observes_fence = not os.geteuid() and has_fencing(files.unit, instance.service)  # only root can read the data
-    record = read_record(data.path) if observes_fence else read_record_without_fencing(data.path)
-    stored = _read_stored_members(data) if stored_members else ()
-    previous = (stored or _list_members_in_backups(backups.own, uses)) if stored_members else ()
-    wait_for_left_behind_addresses = _start_asking_left_behind_addresses(record, previous, local, uses, on_host)
-    fence = _observe_fence(instance, files, data, process, run) if observes_fence else None
-    firewall, firewall_rules = _observe_firewall(ports) if ports else (None, ())
-    servers_at_left_behind_addresses = wait_for_left_behind_addresses()
+    backups = _read_backups(instance, query.backup, data) if query.backup else _Backups()
+    schedule = _observe_schedule(instance, run, query.backup, backups, data)
+    network = _observe_network(instance, query, server, data, backups, run)
+    process, local = server.process, server.local
+    desired_environment = {**server.environment, **_tls_variables(query.tls_files)}
     return ObservedHost(
         nonce=secrets.token_hex(8),
         system=_system.observe(peer_urls=[url for urls in data.peer_urls.values() for url in urls]),
         service=state,
-        files=files,
+        files=server.files,
         data=data,
-        releases=releases,
+        releases=server.releases,
         directories=_observe_directories(instance, data),
         user=owner is not None,
         process=process,
         local=local,
-        package=_system.apt_candidate_version(package, run) if package and not _has_etcd(release_path) else "",
+        package=_look_up_package_version(query, run),
         listeners=_process.listeners() if process is None else (),
-        untrusted=untrusted,
+        untrusted=server.untrusted,
         certificates=observed_certificates(
-            [uses, {**uses, **_tls_variables(tls_files or {})}], instance.config_dir, on_host, owner
+            [server.environment, desired_environment], instance.config_dir, server.on_host, owner
         ),
         clock=time.time(),
-        backup=_observe_backup(instance, run, backups, schedule) if backup else None,
+        backup=_observe_backup(instance, run, backups, schedule) if query.backup else None,
         schedule=schedule,
         repository=backups.proof,
         auth_enabled=_observe_authentication(process, local, connect) if process and local else None,
         has_restic=any(map(os.path.exists, _RESTIC_PATHS)),
         other_backups=backups.others,
         backup_parts=backups.parts,
-        firewall=firewall,
-        policy=_observe_policy(instance, engine, releases, release_path, wal_dir),
-        fence=fence,
-        unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, files, version, release_path, wal_dir)),
-        wal_neighbours=_list_foreign_entries_beside_wal(instance, wal_dir, owner),
-        wal_dir_problem=_find_wal_dir_problem(instance, wal_dir, owner),
-        clients=_observe_clients(service, process, local, run) if process is not None else None,
-        links=_with_dead_nameservers(links, nameservers),
-        disks=observe_disks(
-            [
-                *data.places,
-                *DataDirectories.of(instance.data_dir, wal_dir),
-                instance.config_dir,
-                instance.release_dir,
-                release_path,
-                files.release or "",
-                *list_needed_directories(uses, files.unit or ""),
-                *list_needed_directories(_tls_variables(tls_files or {}), files.unit or ""),
-            ]
-        ),
+        firewall=network.firewall,
+        policy=_observe_policy(instance, server.engine, server.releases, query.release_path, query.wal_dir),
+        fence=network.fence,
+        unsafe_paths=find_unsafe_paths(_paths_to_verify(instance, query, server.files)),
+        wal_neighbours=_list_foreign_entries_beside_wal(instance, query.wal_dir, owner),
+        wal_dir_problem=_find_wal_dir_problem(instance, query.wal_dir, owner),
+        clients=_observe_clients(server.service, process, local, run) if process is not None else None,
+        links=network.links,
+        disks=observe_disks(_list_used_directories(instance, query, server, data)),
         container_engines=tuple(filter(shutil.which, CONTAINER_ENGINES)),
-        proxy=_observe_proxy(instance, run) if files.proxy else None,
-        internal=InternalObservations(
-            nameservers=nameservers,
-            container_resolver=_observe_container_resolver(process, files),
-            firewall_rules=firewall_rules,
-            access_marker=observe_marker(instance.config_dir, process),
-            backup_disk=backups.disk,
-            backup_usage=backups.usage,
-            schedule_obstacle="" if schedule else _observe_schedule_obstacle(backup, backups, release_path),
-            host_tool_fault=_find_host_tool_fault(instance, files, run) if observes_fence else "",
-            record_without_fencing=None if fence else record,
-            servers_at_left_behind_addresses=servers_at_left_behind_addresses,
-            other_instances=_observe_other_instances(instance, run) if process is None else (),
-            stored_members=stored,
-            revocation_list=observe_revocation_list(instance.config_dir),
-            revocations_in_proxy=observe_loaded_revocations(f"{instance.service}-proxy") if files.proxy else None,
-            rejected_clients=list_rejected_clients(service, process, instance.config_dir) if process else (),
-            data_difference=backups.difference,
-            lacks_trust_store=_system.lacks_trust_store("/"),
-            lacks_spal=_system.lacks_spal("/"),
-            confines_crun=_system.confines_crun("/"),
-            missing_engine_part=engine.find_missing_part() if engine else "",
-            is_installing_packages=is_installing_packages(),
-            nonlocal_bind_versions=_system.read_nonlocal_bind_versions("/"),
-            missing_hosts_entries=_find_missing_hosts_entries(process, run)
-            if verify_ports and engine and process
-            else (),
+        proxy=_observe_proxy(instance, run) if server.files.proxy else None,
+        internal=_observe_internal_facts(instance, query, server, network, backups, schedule, run),
+    )
+
+
+def _observe_server(instance: Instance, query: Query, run: RunCommand, connect: t.Callable[[str], Client]) -> _Server:
+    """Observe an instance's service, files and releases, and check the health of its running server."""
+    service = build_service(instance, run)
+    state = service.observed()
+    files, file_errors = _observe_files(instance, service, run)
+    files = _with_proxy(files, instance, run)
+    process = process_observer(service)(state.main_pid)
+    engine = build_engine(instance, run)
+    if engine is None:
+        releases = _observe_releases(instance, files, process, run, query.version, query.release_path)
+        process = _with_release_path(releases, process, files.release)
+    else:
+        images = _repository_images(instance, engine)
+        releases = _image_releases(images)
+        process = _with_image_name(images, process, None if file_errors else build_files(instance, run).release())
+    on_host = host_path_mapper(instance, files.unit or "")
+    if process is not None:
+        files_changed = find_changed_files(process.environment, on_host)
+        process = dataclasses.replace(
+            process, outdated=files_changed, package=_process.owning_package(process.executable)
+        )
+    local = _observe_local(process, connect) if process else None
+    untrusted = _find_peer_tls_failures(process, local, query.tls_files, on_host) if process and local else {}
+    return _Server(service, state, files, file_errors, process, engine, releases, on_host, local, untrusted)
+
+
+def _examine_data(instance: Instance, query: Query, server: _Server) -> tuple[ObservedService, ObservedData]:
+    """Return the state of the service and of the data, with the diagnosis of an unhealthy server."""
+    state, process, local = server.state, server.process, server.local
+    running = server_version(local, process, server.files, server.releases)
+    unhealthy = local is None or not local.healthy
+    needs_stored_peers = (
+        query.verify_stored_peers and query.verify_ports and local is not None and local.members is None
+    )
+    data = _observe_data(
+        instance,
+        server.service,
+        server.files,
+        process,
+        v2_requests=_may_upgrade_minor(running, Version.parse_or_none(query.version)),
+        v2_keys=running is None or running[:2] < (3, 6),
+        reads_log=query.last_entry or server.files.bootstrap is not None or unhealthy or needs_stored_peers,
+        finds_prepared=query.last_entry,
+        desired=DataDirectories.of(instance.data_dir, query.wal_dir) if query.wal_dir else None,
+    )
+    if unhealthy and data.state in ("initialised", "incomplete"):
+        from .diagnosis import assess_data, diagnose_unhealthy_server
+
+        if data.initialised:
+            state, data = diagnose_unhealthy_server(server.service, state, data, process, local)
+        if not server.file_errors:
+            is_answering = local is not None and local.has_answered
+            data = assess_data(data, is_answering=is_answering, is_thorough=query.last_entry or bool(data.damage))
+    data = _with_signs_of_missing_data(data, instance, process, query.wal_dir)
+    if query.wal_dir and data.initialised:
+        data = _with_planned_moves(data, instance, query.wal_dir)
+    if server.file_errors:
+        data = dataclasses.replace(data, problem=" ".join((*server.file_errors, data.problem)).strip())
+    return state, data
+
+
+def _observe_network(
+    instance: Instance, query: Query, server: _Server, data: ObservedData, backups: _Backups, run: RunCommand
+) -> _Network:
+    """Observe a server's links, nameservers, fencing and firewall, and the addresses of left-behind members."""
+    process, local, on_host = server.process, server.local, server.on_host
+    links = _observe_links(process, local, data, on_host, run) if query.verify_ports and process and local else ()
+    nameservers = _observe_nameservers(process, links, run) if process else ()
+    observes_fence = not os.geteuid() and has_fencing(server.files.unit, instance.service)  # only root can read data
+    record = read_record(data.path) if observes_fence else read_record_without_fencing(data.path)
+    stored = _read_stored_members(data) if query.stored_members else ()
+    previous = (stored or _list_members_in_backups(backups.own, server.environment)) if query.stored_members else ()
+    wait_for_answers = _start_asking_left_behind_addresses(record, previous, local, server.environment, on_host)
+    fence = _observe_fence(instance, server.files, data, process, run) if observes_fence else None
+    firewall, firewall_rules = _observe_firewall(query.ports) if query.ports else (None, ())
+    return _Network(
+        links=_with_dead_nameservers(links, nameservers),
+        nameservers=nameservers,
+        record=record,
+        stored_members=stored,
+        fence=fence,
+        firewall=firewall,
+        firewall_rules=firewall_rules,
+        servers_at_left_behind_addresses=wait_for_answers(),
+    )
+
+
+def _observe_internal_facts(
+    instance: Instance,
+    query: Query,
+    server: _Server,
+    network: _Network,
+    backups: _Backups,
+    schedule: ObservedSchedule | None,
+    run: RunCommand,
+) -> InternalObservations:
+    """Observe the facts that only the collection's own roles use."""
+    files, process, engine = server.files, server.process, server.engine
+    return InternalObservations(
+        nameservers=network.nameservers,
+        container_resolver=_observe_container_resolver(process, files),
+        firewall_rules=network.firewall_rules,
+        access_marker=observe_marker(instance.config_dir, process),
+        backup_disk=backups.disk,
+        backup_usage=backups.usage,
+        schedule_obstacle="" if schedule else _observe_schedule_obstacle(query.backup, backups, query.release_path),
+        host_tool_fault=_find_host_tool_fault(instance, files, run) if network.fence else "",
+        record_without_fencing=None if network.fence else network.record,
+        servers_at_left_behind_addresses=network.servers_at_left_behind_addresses,
+        other_instances=_observe_other_instances(instance, run) if process is None else (),
+        stored_members=network.stored_members,
+        revocation_list=observe_revocation_list(instance.config_dir),
+        revocations_in_proxy=observe_loaded_revocations(f"{instance.service}-proxy") if files.proxy else None,
+        rejected_clients=list_rejected_clients(server.service, process, instance.config_dir) if process else (),
+        data_difference=backups.difference,
+        lacks_trust_store=_system.lacks_trust_store("/"),
+        lacks_spal=_system.lacks_spal("/"),
+        confines_crun=_system.confines_crun("/"),
+        missing_engine_part=engine.find_missing_part() if engine else "",
+        is_installing_packages=is_installing_packages(),
+        nonlocal_bind_versions=_system.read_nonlocal_bind_versions("/"),
+        missing_hosts_entries=(
+            _find_missing_hosts_entries(process, run) if query.verify_ports and engine and process else ()
         ),
     )
+
+
+def _look_up_package_version(query: Query, run: RunCommand) -> str:
+    """Return the available version of the desired package, unless the host already has its binaries."""
+    if not query.package or _has_etcd(query.release_path):
+        return ""
+    return _system.apt_candidate_version(query.package, run)
+
+
+def _list_used_directories(instance: Instance, query: Query, server: _Server, data: ObservedData) -> list[str]:
+    """Return the directories that the server uses now, or will use with the desired settings."""
+    unit = server.files.unit or ""
+    return [
+        *data.places,
+        *DataDirectories.of(instance.data_dir, query.wal_dir),
+        instance.config_dir,
+        instance.release_dir,
+        query.release_path,
+        server.files.release or "",
+        *list_needed_directories(server.environment, unit),
+        *list_needed_directories(_tls_variables(query.tls_files), unit),
+    ]
 
 
 def _observe_other_instances(instance: Instance, run: RunCommand) -> tuple[OtherInstance, ...]:
@@ -481,15 +585,14 @@ def _list_members_in_backups(backup: ObservedBackup | None, environment: t.Mappi
     return [StoredMember(address, f"{schemes[0]}://{address}") for address in addresses]
 
 
-def _paths_to_verify(
-    instance: Instance, files: ObservedFiles, version: str, release_path: str, wal_dir: str
-) -> InstancePaths:
+def _paths_to_verify(instance: Instance, query: Query, files: ObservedFiles) -> InstancePaths:
     """Return the instance's owner and the paths whose permissions must be checked."""
-    if version:
-        release = release_path or os.path.join(instance.release_dir, version)
+    release_path = query.release_path
+    if query.version:
+        release = release_path or os.path.join(instance.release_dir, query.version)
     else:
         release = release_path if release_path and _has_etcd(release_path) else files.release or ""
-    writable = writable_directories(instance.data_dir, wal_dir)
+    writable = writable_directories(instance.data_dir, query.wal_dir)
     return InstancePaths(instance.config_dir, instance.owner, instance.tool.directory, release, writable)
 
 

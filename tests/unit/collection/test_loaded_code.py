@@ -73,13 +73,12 @@ ProcfileService.observed = lambda _self: model.ObservedService("m1", exists=True
 process.observe = lambda pid: model.ObservedProcess(pid=pid, executable="", environment={{}}, started=1.0)
 observe._observe_local = lambda *_arguments: model.ObservedEndpoint(endpoint="", healthy=True)
 datadir.observe = lambda *_arguments, **_options: model.ObservedData(data_dir, wal_dir, "initialised")
+backup = observe.BackupQuery(os.path.abspath("backups"), "etcd", verifies=False)
 observed = observe.observe(
     instance.Instance("m1", "procfile", os.path.abspath("config"), data_dir, "releases", procfile_dir=os.getcwd()),
+    observe.Query(version="3.6.0", wal_dir=wal_dir, backup=backup),
     run=lambda _command, **_options: (1, "", ""),
     connect=None,
-    version="3.6.0",
-    wal_dir=wal_dir,
-    backup=observe.BackupQuery(os.path.abspath("backups"), "etcd", verifies=False),
 )
 assert observed.local.healthy and observed.data.initialised
 """

@@ -61,7 +61,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._instance.instance imp
     build_service,
     find_data_directories,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import BackupQuery, observe
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.observe import BackupQuery, Query, observe
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import policy as _policy
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import process as _process
 from ansible_collections.quorum.etcd.plugins.module_utils._unmanaged.adoptable import AdoptableService
@@ -110,7 +110,7 @@ def test_a_blank_host_has_no_service_and_no_data(instance: Instance) -> None:
 
 def test_the_disk_for_a_separate_log_may_be_missing_too(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_observe, "missing_mounts", tuple)
-    observed = observe(instance, run=no_command, connect=no_server, wal_dir="/ssd/wal")
+    observed = observe(instance, Query(wal_dir="/ssd/wal"), run=no_command, connect=no_server)
     assert observed.data.missing_mounts is not None
     assert "/ssd/wal" in observed.data.missing_mounts
 
@@ -145,29 +145,30 @@ def test_a_damaged_archive_does_not_prevent_a_restore(instance: Instance, tmp_pa
     hour.mkdir(parents=True)
     (hour / "00000000-19700101T000001Z-7-0.gz").write_bytes(b"damaged")
     place = BackupQuery(str(tmp_path), "etcd", verifies=False, moment=1e11)
-    backup = observe(instance, run=no_command, connect=no_server, backup=place).backup
+    backup = observe(instance, Query(backup=place), run=no_command, connect=no_server).backup
     assert backup is not None
     assert (backup.revision, backup.reached) == (7, 0)
 
 
 def test_the_disk_of_the_backups_is_observed_before_a_schedule_exists(instance: Instance, tmp_path: Path) -> None:
     place = BackupQuery(str(tmp_path / "backups"), "etcd", verifies=False)
-    assert observe(instance, run=no_command, connect=no_server, backup=place).internal.backup_disk is None
+    assert observe(instance, Query(backup=place), run=no_command, connect=no_server).internal.backup_disk is None
     place = place._replace(schedule_digests={"config": "digest"})
-    disk = observe(instance, run=no_command, connect=no_server, backup=place).internal.backup_disk
+    disk = observe(instance, Query(backup=place), run=no_command, connect=no_server).internal.backup_disk
     assert disk is not None
     assert disk.path == place.directory
     (tmp_path / "backups/etcd.log").mkdir(parents=True)
     (tmp_path / "backups/etcd.log/piece.gz").write_bytes(os.urandom(1 << 16))
     assert (
-        observe(instance, run=no_command, connect=no_server, backup=place).internal.backup_usage.total_bytes == 1 << 16
+        observe(instance, Query(backup=place), run=no_command, connect=no_server).internal.backup_usage.total_bytes
+        == 1 << 16
     )
 
 
 def test_backups_below_a_missing_mount_are_unknown(instance: Instance, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(_observe, "unmounted_parent", lambda _path: "/mnt/share")
     place = BackupQuery("/mnt/share/etcd", "etcd", verifies=False)
-    backup = observe(instance, run=no_command, connect=no_server, backup=place).backup
+    backup = observe(instance, Query(backup=place), run=no_command, connect=no_server).backup
     assert backup is not None
     assert "/mnt/share" in backup.problem
 
@@ -227,7 +228,7 @@ def test_server_is_down(instance: Instance, tmp_path: Path) -> None:
     (tmp_path / "elsewhere").mkdir(mode=0o700)
     ProcfileService(str(tmp_path), "m1", no_command).write_unit("m1: exec ./m1/release/etcd")
 
-    observed = observe(instance, run=no_command, connect=no_server, version="3.7.3")
+    observed = observe(instance, Query(version="3.7.3"), run=no_command, connect=no_server)
     assert observed.service.exists
     assert observed.files.unit == "m1: exec ./m1/release/etcd"
     assert observed.files.release == "../releases/3.6.16"
@@ -307,7 +308,7 @@ def test_package_version_is_looked_up_until_installed(
 
     def found() -> ObservedHost:
         place = str(tmp_path / "bin")
-        return observe(instance, run=run, connect=no_server, release_path=place, package="etcd-server")
+        return observe(instance, Query(release_path=place, package="etcd-server"), run=run, connect=no_server)
 
     assert (found().package, found().releases) == (version, ())
     (tmp_path / "bin").mkdir()
@@ -360,7 +361,7 @@ def test_a_learner_connects_to_the_peers_in_its_data_only_on_request(
     monkeypatch.setattr(_observe, "_observe_local", lambda *_arguments: ObservedEndpoint("u", True))
     monkeypatch.setattr(datadir, "observe", read_data)
     observed = observe(
-        instance, run=no_command, connect=no_server, verify_stored_peers=stored, verify_ports=verify_ports
+        instance, Query(verify_stored_peers=stored, verify_ports=verify_ports), run=no_command, connect=no_server
     )
     assert [link.member_id for link in observed.links] == (["2a"] if stored and verify_ports else [])
 
@@ -481,12 +482,12 @@ def test_a_server_that_keeps_exiting_is_examined_while_it_has_a_process(
 
 def test_changed_directories_are_observed_as_moves(instance: Instance, tmp_path: Path) -> None:
     """Only data does."""
-    assert observe(instance, run=no_command, connect=no_server, wal_dir=f"{tmp_path}/wal").data.moves == ()
+    assert observe(instance, Query(wal_dir=f"{tmp_path}/wal"), run=no_command, connect=no_server).data.moves == ()
     log = Path(instance.data_dir, "member", "wal")
     log.mkdir(parents=True)
     (log / "0.wal").touch()
     assert observe(instance, run=no_command, connect=no_server).data.moves == ()
-    (move,) = observe(instance, run=no_command, connect=no_server, wal_dir=f"{tmp_path}/wal").data.moves
+    (move,) = observe(instance, Query(wal_dir=f"{tmp_path}/wal"), run=no_command, connect=no_server).data.moves
     assert (move.path, move.target, move.copied, move.problem) == (str(log), f"{tmp_path}/wal", False, "")
 
 
@@ -502,7 +503,7 @@ def test_data_that_was_moved_manually_is_found(
     wal = f"{instance.data_dir}/member/wal"
 
     def data(wal_dir: str = wal) -> ObservedData:
-        return observe(instance, run=no_command, connect=no_server, wal_dir=wal_dir).data
+        return observe(instance, Query(wal_dir=wal_dir), run=no_command, connect=no_server).data
 
     assert (data().path, data().initialised, data().moves) == (instance.data_dir, True, ())
     assert data("").path == f"{tmp_path}/former", "nobody has said where it should be"
@@ -806,7 +807,7 @@ def test_the_policy_is_asked_about_programs_or_the_log_of_a_container(
 
     def policy(one: Instance, options: str = "") -> ObservedPolicy:
         run = functools.partial(docker, options)
-        found = observe(one, run=run, connect=no_server, version="3.6.17", wal_dir=str(tmp_path / "wal")).policy
+        found = observe(one, Query(version="3.6.17", wal_dir=str(tmp_path / "wal")), run=run, connect=no_server).policy
         assert found is not None
         return found
 
@@ -827,7 +828,7 @@ def test_unsafe_paths_and_neighbours_of_the_wal_are_observed(instance: Instance,
     os.chown(instance.config_dir, 65534, -1)
     unit = dataclasses.replace(instance, deployment="systemd", owner="nobody")
     observed = observe(
-        unit, run=lambda *_args, **_options: (0, "", ""), connect=no_server, wal_dir=f"{tmp_path}/lib/wal"
+        unit, Query(wal_dir=f"{tmp_path}/lib/wal"), run=lambda *_args, **_options: (0, "", ""), connect=no_server
     )
     assert [(unsafe.path, unsafe.correction) for unsafe in observed.unsafe_paths] == [
         (instance.config_dir, "take-over")

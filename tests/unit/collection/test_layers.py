@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test the layers of the code: a file may import only its own package and the packages before it in ``LAYERS``."""
+"""Test the layers of the code, and each claim of a file to do no I/O.
+
+A file may import only its own package and the packages before it in ``LAYERS``.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-PLUGINS = Path(__file__).resolve().parents[3] / "plugins"
+from ansible_collections.quorum.etcd.tests.unit.collection.used_names import PLUGINS, find_library_uses
+
 PREFIX = "ansible_collections.quorum.etcd.plugins."
 
 SUBJECTS = tuple(
@@ -49,6 +53,8 @@ PACKAGES = (
     "plugin_utils/_reports",
 )
 LAYERS = (*PACKAGES, "modules", "action", "filter", "lookup", "inventory", "callback")
+# Only these layers may import more than one subject.
+COMBINING_LAYERS = LAYERS[LAYERS.index("plugin_utils/_run") :]
 
 # The files and subpackages of the planner. Each may import only the entries before it.
 PLANNER_LAYERS = (
@@ -110,6 +116,21 @@ PURE = {
 # Filters need these imports to raise Ansible's own error, to keep their results from being templated, and to refuse
 # facts that replace variables.
 FILTER_IMPORTS = {"ansible.errors", *(f"{PREFIX}plugin_utils._ansible.{name}" for name in ("compat", "injected_facts"))}
+
+# The code of a file that claims to do no I/O may reach these modules and names.
+WITHOUT_IO = {
+    *PURE,
+    *("calendar", "cryptography", "heapq", "os.path.basename", "os.path.join", "sys.intern", "time.strptime"),
+    *("warnings.catch_warnings", "warnings.filterwarnings"),
+    *("ansible.constants", "ansible.errors", "ansible.parsing.vault"),  # to decrypt the keys of CAs
+}
+# Decisions get a CA directory as DirectoryContent, which replaces these methods of Directory.
+REPLACED_METHODS = {
+    f"plugins.plugin_utils._tls.directory.Directory.{method}"
+    for method in ("path", "is_kept", "is_writable", "list_names", "read_bytes", "read_consistently", "_locked")
+}
+# Decisions read the field PlanOptions.remove, which the check cannot tell from this method.
+AMBIGUOUS_METHODS = {"plugins.plugin_utils._tls.directory.Directory.remove"}
 
 # The only files that may use undocumented parts of ansible-core.
 COMPATIBILITY_FILES = (PLUGINS / "module_utils/_module_support/compat.py", PLUGINS / "plugin_utils/_ansible/compat.py")
@@ -251,6 +272,64 @@ def test_the_planner_imports_only_its_earlier_layers() -> None:
         if name.startswith(PREFIX) and ranks.get(file_of(name), rank) > rank
     ]
     assert backward_imports == []
+
+
+def list_imported_subjects(layer: str) -> set[str]:
+    """Return the other subjects that any file of a layer imports."""
+    files = [path for path in SOURCES if layer_of(path) == layer]
+    names = {name for path in files for name, _line in imports_of(path, path.read_text()) if name.startswith(PREFIX)}
+    return {layer_of(file_of(name)) for name in names}.intersection(SUBJECTS) - {layer}
+
+
+def test_only_the_run_the_reports_and_the_plugins_combine_subjects() -> None:
+    imported = {layer: list_imported_subjects(layer) for layer in LAYERS if layer not in COMBINING_LAYERS}
+    assert {layer: subjects for layer, subjects in imported.items() if len(subjects) > 1} == {}
+    assert len(list_imported_subjects("plugin_utils/_run")) > 1
+
+
+def claims_no_io(source: str) -> bool:
+    docstring = ast.get_docstring(ast.parse(source)) if "I/O" in source else None
+    return bool(re.search(r"(?i)\b(no|without)\s+I/O", docstring or ""))
+
+
+def find_false_claims(path: Path, source: str) -> list[str]:
+    """Return each route from a file that claims to do no I/O to a name outside ``WITHOUT_IO``."""
+    uses = find_library_uses(path, source, REPLACED_METHODS | AMBIGUOUS_METHODS) if claims_no_io(source) else {}
+    allowed = tuple(f"{name}." for name in WITHOUT_IO)
+    return [" -> ".join((*route, name)) for name, route in uses.items() if not f"{name}.".startswith(allowed)]
+
+
+def test_each_claim_to_do_no_io_is_true() -> None:
+    assert claims_no_io((PLUGINS / "plugin_utils/_run/decide.py").read_text())
+    assert [route for path in SOURCES for route in find_false_claims(path, path.read_text())] == []
+
+
+def test_the_content_of_a_ca_directory_replaces_the_skipped_methods() -> None:
+    source = (PLUGINS / "plugin_utils/_tls/directory_content.py").read_text()
+    assert [name for name in REPLACED_METHODS if f"def {name.rpartition('.')[2]}(self" not in source] == []
+
+
+@pytest.mark.parametrize("claim", ["Decide. This module does no I/O.", "Decide without\nI/O."])
+@pytest.mark.parametrize(
+    ("code", "reached"),
+    [
+        ("def decide(path): return open(path)", "builtins.open"),
+        ("import os\nFOUND = os.path.exists('/')", "os.path.exists"),
+        ("def decide():\n    from time import sleep\n    sleep(1)", "time.sleep"),
+        ("from ...module_utils._machine import files\ndef decide(): files.list_directory('/')", "os.listdir"),
+        ("from .write import write\ndef decide(): write()", "os.replace"),
+        ("from .._tls.directory import Directory\ndef decide(cas: Directory): cas.apply()", "os.replace"),
+    ],
+)
+def test_a_false_claim_to_do_no_io_is_reported(claim: str, code: str, reached: str) -> None:
+    path = PLUGINS / "plugin_utils/_run/example.py"
+    assert reached in [route.rpartition(" ")[2] for route in find_false_claims(path, f'"""{claim}"""\n{code}')]
+    assert find_false_claims(path, f'"""Decide."""\n{code}') == []
+
+
+def test_a_claim_allows_a_pure_function_from_a_file_with_io() -> None:
+    source = '"""No I/O."""\nfrom .read import is_install_only\ndef decide(): is_install_only({})'
+    assert find_false_claims(PLUGINS / "plugin_utils/_run/example.py", source) == []
 
 
 def find_undocumented_uses(source: str) -> list[str]:

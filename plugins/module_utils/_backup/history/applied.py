@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Determine which requests for users, roles, authentication and members etcd has applied. This module does no I/O.
+"""Determine which requests for users, roles, authentication and members etcd has applied.
 
 The WAL also contains the requests that etcd rejected, and does not mark them. But etcd's rules are simple, and the
 database has the result of all changes. So the requests are simulated on the state before them. If the simulation ends

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Match the requests in the WAL with the revisions in the database. This module does no I/O.
+"""Match the requests in the WAL with the revisions in the database.
 
 The WAL has the requests in the order in which members apply them, and the database has the revisions. Each request
 creates at most one revision, and a rejected request creates none. So both sequences are read side by side. An accepted

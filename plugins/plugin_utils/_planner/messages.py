@@ -37,7 +37,7 @@ class MissingConsent(PlanWarning):
     """A warning in a dry run about what the real run refuses without etcd_allow_data_loss."""
 
 
-Message = t.Union[PlanNote, PlanWarning, Problem]
+Message = PlanNote | PlanWarning | Problem
 
 
 def select_refusals(messages: t.Iterable[Message]) -> list[Problem]:

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import dataclasses
-import typing as t
 
 from ...module_utils._core.left_behind_members import LeftBehindMember, Succession
 from ...module_utils._core.lineage import Restore, WantedCluster
@@ -116,7 +115,7 @@ class ProvideOptions:
     restore: Restore | None = None
 
 
-PreparedSnapshot = t.Union[SnapshotOnController, SnapshotOnHost, KeptSnapshot, SnapshotSize]
+PreparedSnapshot = SnapshotOnController | SnapshotOnHost | KeptSnapshot | SnapshotSize
 
 
 @dataclasses.dataclass(frozen=True)
@@ -162,7 +161,7 @@ class VerifyOptions:
     """Verify a restored cluster."""
 
 
-KeySource = t.Union[SnapshotOnController, SnapshotOnHost, ArchivedMoment, ProvideOptions]
+KeySource = SnapshotOnController | SnapshotOnHost | ArchivedMoment | ProvideOptions
 
 
 @dataclasses.dataclass(frozen=True)
@@ -255,18 +254,18 @@ class StartAfterReconnecting:
 
 
 # The steps that run one operation, and neither change the membership nor start a server afterwards.
-OperationOptions = t.Union[
-    BackupOptions,
-    RetentionOptions,
-    ProvideOptions,
-    PrepareOptions,
-    VerifyOptions,
-    RestoreKeysOptions,
-    DefragmentOptions,
-    UsageOptions,
-    SwitchoverOptions,
-    StopOptions,
-]
+OperationOptions = (
+    BackupOptions
+    | RetentionOptions
+    | ProvideOptions
+    | PrepareOptions
+    | VerifyOptions
+    | RestoreKeysOptions
+    | DefragmentOptions
+    | UsageOptions
+    | SwitchoverOptions
+    | StopOptions
+)
 # The steps that start, change or remove a server. The common fields of ``Step`` describe most of these steps fully.
-ServerOptions = t.Union[RestoreOptions, DestroyOptions, StartWithoutWaiting, StartAfterReconnecting, None]
-StepOptions = t.Union[OperationOptions, ServerOptions]
+ServerOptions = RestoreOptions | DestroyOptions | StartWithoutWaiting | StartAfterReconnecting | None
+StepOptions = OperationOptions | ServerOptions

@@ -49,7 +49,7 @@ NAME_IN_HOSTS_FILE = "{{ inventory_hostname }}.members.test"
 LOAD_CODES = list_performance_codes() - {"versions-differ", "settings-differ"}
 
 StartHosts = t.Callable[[int], Cluster]
-Plays = t.Union[str, t.Sequence[t.Any]]
+Plays = str | t.Sequence[t.Any]
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from .layout_generator import random_layout, with_covering_layouts
 from .sequence import LOSSES, Sequence, Step, Topology, is_possible
 
 Pair = t.Tuple[Step, Step]
-Goal = t.Union[Pair, Step]
+Goal = Pair | Step
 
 STEPS_PER_SEQUENCE = 8
 SOAK_SEED = 1

@@ -140,7 +140,7 @@ def _check_value(name: str, value: object, version: Version) -> list[ValidationE
     return [ValidationError(name, *problem)] if problem else []
 
 
-_Problem = t.Optional[t.Tuple[str, str]]
+_Problem = tuple[str, str] | None
 
 
 def _check_json(name: str, value: object) -> _Problem:

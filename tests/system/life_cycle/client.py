@@ -24,8 +24,6 @@ _CLIENT_PORT = 2379
 _REQUEST_TIMEOUT_SECONDS = 10.0
 _OUTAGE_LIMIT_SECONDS = 120.0
 
-T = t.TypeVar("T")
-
 
 class Unavailable(Exception):
     """A server did not answer a request with success. A write may still have been applied."""
@@ -98,7 +96,7 @@ class Client:
         )
 
 
-def until_available(request: t.Callable[[], T]) -> T:
+def until_available[T](request: t.Callable[[], T]) -> T:
     """Repeat an idempotent request until it succeeds, and return its result.
 
     :raises Unavailable: the request has kept failing.

@@ -22,7 +22,7 @@ class Topology(enum.Enum):
     TWO_DATACENTERS = "two-datacenters"
 
 
-class Step(str, enum.Enum):
+class Step(enum.StrEnum):
     BACKUP = "backup"
     CHANGE_SETTING = "change-setting"
     UPGRADE = "upgrade"

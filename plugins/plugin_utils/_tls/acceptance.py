@@ -100,13 +100,11 @@ def _extension_problem(authority: x509.Certificate) -> str:
 
 def _is_known_to_go(extension: x509.Extension[t.Any]) -> bool:
     """Return whether Go's verifier handles an extension, which it must if the extension is critical."""
-    match extension.value:
-        case x509.NameConstraints() as constraints:
-            return all(isinstance(name, _NAMES_KNOWN_TO_GO) for name in _subtrees(constraints))
-        case x509.SubjectAlternativeName() as names:
-            return any(isinstance(name, _NAMES_KNOWN_TO_GO) for name in names)
-        case _:
-            return extension.oid in _KNOWN_TO_GO
+    if isinstance(extension.value, x509.NameConstraints):
+        return all(isinstance(name, _NAMES_KNOWN_TO_GO) for name in _subtrees(extension.value))
+    if isinstance(extension.value, x509.SubjectAlternativeName):
+        return any(isinstance(name, _NAMES_KNOWN_TO_GO) for name in extension.value)
+    return extension.oid in _KNOWN_TO_GO
 
 
 def _key_problem(authority: x509.Certificate) -> str:

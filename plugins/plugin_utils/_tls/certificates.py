@@ -494,15 +494,14 @@ def _verify_signature(authority: x509.Certificate, certificate: x509.Certificate
     signed = (certificate.signature, certificate.tbs_certificate_bytes)
     if certificate.issuer != authority.subject:
         raise InvalidSignature
-    match key:
-        case ed25519.Ed25519PublicKey():
-            key.verify(*signed)
-        case ec.EllipticCurvePublicKey() if digest is not None:
-            key.verify(*signed, ec.ECDSA(digest))
-        case rsa.RSAPublicKey() if digest is not None:
-            key.verify(*signed, padding.PKCS1v15(), digest)
-        case _:
-            raise InvalidSignature
+    if isinstance(key, ed25519.Ed25519PublicKey):
+        key.verify(*signed)
+    elif isinstance(key, ec.EllipticCurvePublicKey) and digest is not None:
+        key.verify(*signed, ec.ECDSA(digest))
+    elif isinstance(key, rsa.RSAPublicKey) and digest is not None:
+        key.verify(*signed, padding.PKCS1v15(), digest)
+    else:
+        raise InvalidSignature
 
 
 def is_for_servers(certificate: x509.Certificate) -> bool:

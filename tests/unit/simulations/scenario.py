@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Desired
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import PlanOptions
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import (
+    UNWRITABLE_LOG,
     Host,
     World,
     make_desired,
@@ -60,7 +61,7 @@ class Scenario:
     def desired_hosts(self) -> list[Desired]:
         extra = dict(self.values)
         if self.bad:
-            extra["ETCD_TRUSTED_CA_FILE"] = "/nowhere"
+            extra["ETCD_LOG_OUTPUTS"] = UNWRITABLE_LOG
         made = []
         for number in self.wanted:
             url = other_url(number) if number in self.elsewhere else peer_url(number)

@@ -74,6 +74,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls imp
 Environment = t.Dict[str, str]
 RELEASES = ("3.5.18", "3.5.19", "3.5.35", "3.6.14", "3.6.16", "3.7.3")
 UNIT = "[Service]\nExecStart=/etc/etcd/release/etcd\n"
+UNWRITABLE_LOG = "/nowhere/etcd.log"  # a setting that passes the validation, but makes etcd exit
 
 
 class Broken(AssertionError):
@@ -618,8 +619,8 @@ class World:
         if host.environment is None or host.release is None or host.unit is None:
             return
         environment = {**host.environment, **(host.bootstrap or {})}
-        if environment.get("ETCD_TRUSTED_CA_FILE"):
-            return  # there is no such file
+        if environment.get("ETCD_LOG_OUTPUTS") == UNWRITABLE_LOG:
+            return
         if not (self.binds or Process(environment, host.release, 0).reached):
             return
         if host.data is None:
@@ -849,19 +850,25 @@ class Run:
         self.source: Data | None = None
         self.observed: dict[str, ObservedHost] = {}
 
+    def observe(self) -> list[AbsentHost]:
+        """Observe the reachable hosts, and return the other hosts."""
+        world = self.world
+        self.observed = {
+            host.name: world.observe(host) for host in map(world.host, self.desired_hosts) if host.reachable
+        }
+        return [
+            AbsentHost(host, desired.name, "is unreachable", world.datacenters.get(host, ""))
+            for host, desired in self.desired_hosts.items()
+            if host not in self.observed
+        ]
+
     def plan(self) -> Plan:
         """Observe the reachable hosts, make a plan, and check the plan against the guarantees.
 
         :raises Refused: the planner refuses.
         """
-        world = self.world
-        reachable = [desired for host, desired in self.desired_hosts.items() if world.host(host).reachable]
-        absent = [
-            AbsentHost(host, desired.name, "is unreachable", world.datacenters.get(host, ""))
-            for host, desired in self.desired_hosts.items()
-            if desired not in reachable
-        ]
-        self.observed = {desired.host: world.observe(world.host(desired.host)) for desired in reachable}
+        absent = self.observe()
+        reachable = [self.desired_hosts[host] for host in self.observed]
         made = plan(reachable, self.observed, absent, self.options)
         for host, name in made.names.items():
             self.desired_hosts[host] = with_name(self.desired_hosts[host], name)

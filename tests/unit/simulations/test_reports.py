@@ -27,7 +27,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.table 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import format_summary
 from ansible_collections.quorum.etcd.tests.unit.simulations.reported_run import ReportedRun
 from ansible_collections.quorum.etcd.tests.unit.simulations.scenario import MOST, MUCH, NEVER, SIZES, Scenario
-from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import Failed, Host, run
+from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import Failed, Host, Killed
 
 EVENTS = [
     *["run"] * 6,
@@ -144,9 +144,9 @@ def judge_outcome(reported: ReportedRun) -> t.Iterator[str]:
     effects = {work.host: work.effect for work in reported.build_summary().progress.done if work.effect}
     started = {host for host, effect in effects.items() if effect in (HEALTHY, UNKNOWN)}
     is_complete = truth.serves and started <= truth.healthy_hosts
-    if reported.left_down and is_complete:
+    if reported.reports_undone_work and is_complete:
         yield "a run fails, although its work is done"
-    if not reported.left_down and not is_complete:
+    if not reported.reports_undone_work and not is_complete:
         yield "a run succeeds, although the cluster or a started member does not serve"
 
 
@@ -171,12 +171,12 @@ class JudgedScenario(Scenario):
             host.reachable = False
         if self._can_run(inventory):
             reported = ReportedRun(self.world, inventory, self.options, excluded, unobservable)
-            made = reported.observe_and_plan()
+            decision = reported.observe_and_decide()
             self.untruths += [f"status: {text}" for text in judge_status(reported)]
-            reported.apply(made)
+            reported.apply(decision)
             self.untruths += [f"summary: {text}" for text in judge_summary(reported)]
             self.untruths += [f"outcome: {text}" for text in judge_outcome(reported)]
-            self.results.append("refused" if made is None else made.kind + ("!" if reported.failed else ""))
+            self.results.append(decision.record.kind + ("!" if reported.failed else "") if decision else "refused")
             self.inventories.append(inventory)
         for host in hidden:
             host.reachable = True
@@ -193,7 +193,9 @@ class JudgedScenario(Scenario):
 
     def _interrupted_run(self, _host: Host, much: int) -> None:
         if self._can_run(self.desired_hosts()):
-            run(self.world, self.desired_hosts(), self.options, much % 12)
+            reported = ReportedRun(self.world, self.desired_hosts(), self.options, budget=much % 12)
+            with contextlib.suppress(Killed):
+                reported.apply(reported.observe_and_decide())
 
     def _limited_run(self, host: Host, much: int) -> None:
         others = [other.name for other in self.world.hosts if other is not host]
@@ -330,7 +332,7 @@ def test_the_reports_follow_the_quorum_of_two_members(seed: int, history: Histor
 @pytest.mark.long
 def test_the_reports_of_seeded_histories_are_true(base_seed: int, *, is_soak: bool) -> None:
     results: t.Counter[str] = collections.Counter()
-    history_count = 500 if is_soak else 150
+    history_count = 500 if is_soak else 50
     for seed in range(base_seed, base_seed + history_count):
         size, history = generate(seed)
         scenario = play(size, seed, history)

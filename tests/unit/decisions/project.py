@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import functools
 import json
 import os
 import shlex
@@ -24,7 +25,7 @@ from ansible.utils.vars import load_extra_vars
 from ansible_collections.quorum.etcd.plugins.module_utils._core import lineage
 from ansible_collections.quorum.etcd.tests.unit.decisions.masks import PROJECT, Masks
 from ansible_collections.quorum.etcd.tests.unit.decisions.recorder import Recorder
-from ansible_collections.quorum.etcd.tests.unit.decisions.role_player import RolePlayer, Values
+from ansible_collections.quorum.etcd.tests.unit.decisions.role_player import Listener, RolePlayer, Values
 from ansible_collections.quorum.etcd.tests.unit.decisions.simulated_hosts import SimulatedHosts
 from ansible_collections.quorum.etcd.tests.unit.decisions.variable_cache import caching_variables
 from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
@@ -86,7 +87,18 @@ class Project:
         command = " ".join([f"$ ansible-playbook quorum.etcd.{playbook}", *words])
         self.record += ["", Masks(self.directory).apply(command), *self._play(playbook, extra, special).lines]
 
+    def run_site(self, listener: Listener, extra: Values) -> None:
+        """Run the playbook ``site`` with another listener than the recorder, and discard the output."""
+        self._play_role("site", extra, _describe_command_line(), listener, mock.Mock())
+
     def _play(self, playbook: str, extra: Values, special: Values) -> Recorder:
+        recorder = Recorder(self.hosts, self.directory, check_mode=special["ansible_check_mode"])
+        self._play_role(playbook, extra, special, recorder, recorder.display)
+        return recorder
+
+    def _play_role(
+        self, playbook: str, extra: Values, special: Values, listener: Listener, display: t.Callable[..., None]
+    ) -> None:
         inventory_file = str(self.directory / _INVENTORY_FILE)
         common = {
             "groups": {"all": list(self.inventory), "etcd": list(self.inventory)},
@@ -100,16 +112,29 @@ class Project:
         }
         inventory = {host: {**common, **variables} for host, variables in self.inventory.items()}
         play_hosts = special["ansible_limit"].split(",") if "ansible_limit" in special else list(inventory)
-        recorder = Recorder(self.hosts, self.directory, check_mode=special["ansible_check_mode"])
         with contextlib.ExitStack() as stack:
             stack.enter_context(_standard_controller(self.directory))
-            stack.enter_context(mock.patch.object(Display(), "display", recorder.display))
+            stack.enter_context(mock.patch.object(Display(), "display", display))
             stack.enter_context(mock.patch.object(load_extra_vars, "extra_vars", extra, create=True))
             stack.enter_context(mock.patch.object(lineage, "STEP", COARSE_STEP))
             stack.enter_context(caching_variables())
-            player = RolePlayer(inventory, play_hosts, {**special, **extra}, recorder)
+            player = RolePlayer(inventory, play_hosts, {**special, **extra}, listener)
             player.play("main.yml" if playbook == "site" else f"{playbook}.yml")
-        return recorder
+
+
+OpenProject = t.Callable[[t.Callable[[Project], None]], Project]
+
+
+def cache_projects(directory: Path) -> OpenProject:
+    """Return a function that returns a new copy of the project that a starting point creates."""
+
+    @functools.lru_cache(maxsize=None)
+    def create(starting_point: t.Callable[[Project], None]) -> t.Callable[[], Project]:
+        project = Project(directory / "project")
+        starting_point(project)
+        return project.save(directory / starting_point.__name__)
+
+    return lambda starting_point: create(starting_point)()
 
 
 def _describe_command_line(

@@ -76,15 +76,15 @@ class _NoChance(random.Random):
 class _WorldWithTls(World):
     """A world whose servers start with certificates, and publish the client URLs of their settings."""
 
+    def __init__(self, size: int, chance: random.Random) -> None:
+        super().__init__(size, chance)
+        self.machines = {host.name: Machine() for host in self.hosts}
+
     def start(self, host: Host) -> None:
-        environment = host.environment
-        if environment is None:
-            return
-        host.environment = {**environment, "ETCD_TRUSTED_CA_FILE": ""}
         super().start(host)
-        host.environment = environment
         if host.process is not None:
-            host.process.environment = {**environment, **(host.bootstrap or {})}
+            machine = self.machines[host.name]
+            machine.tls_files_at_start, machine.has_old_watches = dict(machine.tls_files), False
 
     def listing(self, config: Data) -> tuple[model.Member, ...]:
         return tuple(
@@ -108,12 +108,16 @@ def address_of(number: int) -> str:
 class Machine:
     """The state of a host that ``World`` lacks.
 
+    :ivar tls_files_at_start: the files from which the server has loaded its trusted CAs.
+    :ivar has_old_watches: whether the server has run since before the last reduction of access.
     :ivar marked_process: the number of the process that ran when the access marker was written.
     """
 
     releases: set[str] = dataclasses.field(default_factory=set)
     public_keys: dict[str, str] = dataclasses.field(default_factory=dict)
     tls_files: dict[str, str] = dataclasses.field(default_factory=dict)
+    tls_files_at_start: dict[str, str] = dataclasses.field(default_factory=dict)
+    has_old_watches: bool = False
     schedule_files: dict[str, str] = dataclasses.field(default_factory=dict)
     backup: model.ObservedBackup | None = None
     closed_ports: tuple[int, ...] | None = None
@@ -129,8 +133,8 @@ class SimulatedHosts:
 
     def __init__(self) -> None:
         self.world = _WorldWithTls(6, _NoChance())
-        self.machines = {host.name: Machine() for host in self.world.hosts}
-        self._users: dict[str, ListedUser] = {}
+        self.machines = self.world.machines
+        self.users: dict[str, ListedUser] = {}
         self._is_auth_enabled = False
 
     def run_module(self, name: str, module: str, options: Values, *, check_mode: bool) -> Values:
@@ -245,7 +249,7 @@ class SimulatedHosts:
         return ObservedAccounts(self._is_auth_enabled, tuple(map(self._observe_user, listed)))
 
     def _observe_user(self, listed: ListedUser) -> ObservedUser:
-        user = self._users.get(listed.name)
+        user = self.users.get(listed.name)
         if user is None:
             return ObservedUser(listed.name)
         login = ""
@@ -347,6 +351,11 @@ class SimulatedHosts:
         initial_cluster = quorum.initial_cluster_for_join(world.members(cluster) or (), member_id, options["name"])
         return {"member": {"id": member_id}, "initial_cluster": initial_cluster}
 
+    def _reconnect(self, host: Host, options: Values) -> None:
+        if not self.world.healthy(host):
+            self.world.stop(host)
+            self.world.reconnect(host, {member_id: tuple(urls) for member_id, urls in options["peer_urls"].items()})
+
     def _switchover(self, host: Host, options: Values) -> None:
         world, cluster = self.world, self._find_serving_cluster()
         while change := next_change(
@@ -356,13 +365,15 @@ class SimulatedHosts:
             apply(cluster, change.member.id)
 
     def _auth(self, host: Host, options: Values) -> Values:
-        was_enabled, previous_users = self._is_auth_enabled, dict(self._users)
+        was_enabled, previous_users = self._is_auth_enabled, dict(self.users)
         self._is_auth_enabled = options.get("state", "enabled" if was_enabled else "disabled") == "enabled"
-        self._users["root"] = ListedUser("root", options.get("new_password") or options.get("password"))
-        self._users.update({user["name"]: ListedUser.from_options(user) for user in options["users"]})
-        self._users = {name: user for name, user in self._users.items() if user.state == "present"}
-        has_changed_user = any(self._users.get(name) != user for name, user in previous_users.items())
+        self.users["root"] = ListedUser("root", options.get("new_password") or options.get("password"))
+        self.users.update({user["name"]: ListedUser.from_options(user) for user in options["users"]})
+        self.users = {name: user for name, user in self.users.items() if user.state == "present"}
+        has_changed_user = any(self.users.get(name) != user for name, user in previous_users.items())
         is_reduced = self._is_auth_enabled and (has_changed_user or not was_enabled)
+        for running in self.world.hosts:
+            self.machines[running.name].has_old_watches |= is_reduced and running.process is not None
         return {"enabled": self._is_auth_enabled, "was_enabled": was_enabled, "access_reduced": is_reduced}
 
     def _discovery_token(self, host: Host, options: Values) -> Values:

@@ -7,35 +7,22 @@
 from __future__ import annotations
 
 import difflib
-import functools
 import inspect
 import os
-import typing as t
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.unit.decisions.project import Project
-from ansible_collections.quorum.etcd.tests.unit.decisions.situations import SITUATIONS, Step
+from ansible_collections.quorum.etcd.tests.unit.decisions.project import OpenProject, cache_projects
+from ansible_collections.quorum.etcd.tests.unit.decisions.situations import SITUATIONS
 
 RECORDS = Path(__file__).parent / "records"
 REMEDY = "If the change is intended, run: REWRITE_SAMPLES=1 .venv/bin/python -m pytest tests/unit/decisions"
 
-OpenProject = t.Callable[[Step], Project]
-
 
 @pytest.fixture(scope="module")
 def open_project(tmp_path_factory: pytest.TempPathFactory) -> OpenProject:
-    """Return a function that returns a new copy of the project that a starting point creates."""
-    directory = tmp_path_factory.mktemp("decisions").resolve()
-
-    @functools.lru_cache(maxsize=None)
-    def create(starting_point: Step) -> t.Callable[[], Project]:
-        project = Project(directory / "project")
-        starting_point(project)
-        return project.save(directory / starting_point.__name__)
-
-    return lambda starting_point: create(starting_point)()
+    return cache_projects(tmp_path_factory.mktemp("decisions").resolve())
 
 
 @pytest.mark.long

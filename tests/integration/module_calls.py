@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.quorum.etcd.tests.integration.module_process import ModuleProcess
 
-Answer = t.Dict[str, t.Any]
+Answer = dict[str, t.Any]
 
 
 def run(module: str, *endpoints: str, **options: t.Any) -> Answer:

@@ -24,7 +24,7 @@ sys.path.insert(0, str(_ROOT / ".cache"))
 
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, eventually, free_port
 
-Answer = t.Dict[str, t.Any]
+Answer = dict[str, t.Any]
 
 
 def ask(url: str, path: str, request: t.Any = None, *, token: str = "", seconds: int = 5) -> Answer:
@@ -44,7 +44,7 @@ def ask(url: str, path: str, request: t.Any = None, *, token: str = "", seconds:
 
 
 def answer_of(answer: Answer) -> dict[str, t.Any]:
-    return t.cast("t.Dict[str, t.Any]", json.loads(answer["body"]))
+    return t.cast("dict[str, t.Any]", json.loads(answer["body"]))
 
 
 def record_one_server(cluster: Cluster) -> dict[str, Answer]:

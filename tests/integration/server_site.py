@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.tests.tools.etcd_versions import EARLIER_ET
 
 OLD, NEW = EARLIER_ETCD_3_6, ETCD_3_6
 KILLED = -signal.SIGKILL
-Result = t.Dict[str, t.Any]
+Result = dict[str, t.Any]
 
 
 class Run:

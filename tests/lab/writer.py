@@ -28,6 +28,7 @@ from __future__ import annotations
 import argparse
 import base64
 import http.client
+import itertools
 import json
 import os
 import secrets
@@ -266,7 +267,7 @@ def longest_gap(record: Record) -> tuple[float, float]:
     moments = sorted(record.acknowledged.values())
     if record.ended is not None:
         moments.append(record.ended)
-    gaps = [(after - before, before) for before, after in zip(moments, moments[1:])]
+    gaps = [(after - before, before) for before, after in itertools.pairwise(moments)]
     return max(gaps, default=(0.0, record.begun))
 
 

@@ -31,7 +31,7 @@ class File(t.NamedTuple):
     content: str
 
 
-Files = t.Dict[str, File]
+Files = dict[str, File]
 
 
 def files_after_power_cut(machine: Machine, directories: t.Iterable[str]) -> Files:

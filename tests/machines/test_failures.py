@@ -10,6 +10,7 @@ The members have TLS, scheduled backups and a separate data disk, and SELinux is
 from __future__ import annotations
 
 import contextlib
+import itertools
 import re
 import time
 import typing as t
@@ -106,7 +107,7 @@ def test_the_playbook_reboots_one_machine_at_a_time(cluster: MachineCluster) -> 
     cluster.play("quorum.etcd.reboot", etcd_reboot="all")
     assert boot_ids.isdisjoint(machine.boot_id() for machine in cluster.machines.values())
     outages = sorted(map(last_outage, cluster.machines.values()))
-    for (_stopped, ready), (next_stopped, _next_ready) in zip(outages, outages[1:]):
+    for (_stopped, ready), (next_stopped, _next_ready) in itertools.pairwise(outages):
         assert ready < next_stopped, "two members were down at the same time"
 
 

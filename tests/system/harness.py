@@ -41,6 +41,7 @@ import contextlib
 import dataclasses
 import fcntl
 import functools
+import itertools
 import json
 import os
 import shlex
@@ -144,7 +145,7 @@ def restarted(before: t.Mapping[str, Server], after: t.Mapping[str, Server]) -> 
     """
     changed = [host for host in after if after[host].pid != before[host].pid]
     hosts = sorted(changed, key=lambda host: after[host].stopped)
-    for first, second in zip(hosts, hosts[1:]):
+    for first, second in itertools.pairwise(hosts):
         assert after[first].started < after[second].stopped, f"{first} and {second} were down at the same time"
     return hosts
 
@@ -504,12 +505,12 @@ class Cluster:
     @property
     def variables(self) -> dict[str, t.Any]:
         """Variables of the group ``etcd``."""
-        return t.cast("t.Dict[str, t.Any]", self.inventory["etcd"]["vars"])
+        return t.cast("dict[str, t.Any]", self.inventory["etcd"]["vars"])
 
     @property
     def members(self) -> dict[str, t.Any]:
         """The hosts of the group ``etcd`` with their variables."""
-        return t.cast("t.Dict[str, t.Any]", self.inventory["etcd"]["hosts"])
+        return t.cast("dict[str, t.Any]", self.inventory["etcd"]["hosts"])
 
     def add(self, host: str, **variables: t.Any) -> None:
         """Add a host of the lab to the group ``etcd``."""
@@ -820,7 +821,7 @@ class Writer:
         command = self._command("verify", "--json")
         verdict = subprocess.run(command, env=self._environment, stdout=subprocess.PIPE, text=True, check=False).stdout
         print(f"writer: {verdict}")
-        return t.cast("t.Dict[str, t.Any]", json.loads(verdict))
+        return t.cast("dict[str, t.Any]", json.loads(verdict))
 
     @property
     def lost(self) -> int:

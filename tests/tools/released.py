@@ -41,7 +41,7 @@ RELEASES = (
 )
 """The commits that users have received, the newest last. What these commits have stored must still open."""
 
-Documentation = t.Dict[str, t.Any]
+Documentation = dict[str, t.Any]
 
 
 def checkout(release: str) -> Path:

@@ -45,7 +45,7 @@ _SKIPPED_BY_PYTEST = re.compile(r"^SKIPPED \[(\d+)\] \S+: (.*)$", re.MULTILINE)
 _PROGRESS_OF_PYTEST = re.compile(r"^([.sxXFE]+) *(?:\[ *(\d+%)\])?$", re.MULTILINE)
 _PROGRESS_INTERVAL_SECONDS = 20.0
 
-Command = t.Tuple[str, ...]
+Command = tuple[str, ...]
 
 
 @dataclasses.dataclass(frozen=True)

@@ -32,7 +32,7 @@ ARCHITECTURES = ("amd64", "arm64", "ppc64le")
 _TIMEOUT_SECONDS = 30
 _VERSION = r"\d+\.\d+\.\d+"
 
-Checksums = t.Dict[str, t.Dict[str, str]]
+Checksums = dict[str, dict[str, str]]
 """SHA-256 checksums by version and architecture."""
 
 

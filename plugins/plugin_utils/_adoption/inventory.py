@@ -497,5 +497,5 @@ def _render_scalar(value: object, *, flow: bool = False) -> str:
         value = "".join(value)  # PyYAML rejects the subclasses of str with which ansible-core tags its values
     container = [value] if flow else value
     text = yaml.safe_dump(container, default_flow_style=True, width=math.inf, allow_unicode=True).rstrip("\n")
-    text = text[: -len("\n...")] if text.endswith("\n...") else text
+    text = text.removesuffix("\n...")
     return text[1:-1] if flow else text

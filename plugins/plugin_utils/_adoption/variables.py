@@ -36,7 +36,7 @@ from .._desired.variables import Connections, MemberSpec, listen_address, revoca
 from .._planner.hosts.adoption import must_move_data, separate_config_dir
 from .managed_unit import find_managed_unit, find_published_address, unit_variables
 
-Variables = t.Dict[str, object]
+Variables = dict[str, object]
 
 CLIENT_PORT, PEER_PORT = 2379, 2380
 _DEFAULT_CLIENT_URL = "http://localhost:2379"  # what etcd advertises by default

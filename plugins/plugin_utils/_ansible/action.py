@@ -32,7 +32,7 @@ from .results import escape_control_characters, filter_result, read_refusals
 from .role_wording import reword_for_role
 from .short_failures import shorten_failure
 
-Result = t.Dict[str, t.Any]
+Result = dict[str, t.Any]
 _PRINTS_LINES = CORE >= (2, 19)  # older versions print a multi-line message as one line of JSON
 _DEFAULT_REMEDY = "Correct what this message names, and run the same command again."
 _NEWER_PYTHON_REMEDY = (

@@ -28,13 +28,13 @@ def list_role_variables(role: str) -> frozenset[str]:
     return frozenset(name for options in _read_entry_points(str(_ROLES / role)).values() for name in options)
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def read_role_defaults(role: str) -> t.Mapping[str, t.Any]:
     """Return the defaults of a role before templating. All callers share the result, and must not change it."""
     return dict(yaml_load((_ROLES / role / "defaults" / "main.yml").read_text(encoding="utf-8")))
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _read_entry_points(role_path: str) -> t.Mapping[str, Options]:
     """Return the options of a role by entry point. All callers share the result, and must not change it."""
     with open(os.path.join(role_path, "meta", "argument_specs.yml"), encoding="utf-8") as file:

@@ -177,7 +177,7 @@ def _remove_omitted(omitted: t.Any, value: t.Any) -> t.Any:
     return mark_unsafe(str(value)) if is_vaulted(value) else value
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _variables_in_template(template: str) -> frozenset[str]:
     """Parse a template with plain Jinja, and return the names of the variables that it reads directly.
 
@@ -204,7 +204,7 @@ def make_variables_getter(task: t.Any, templar: Templar, hostvars: t.Any) -> t.C
     """
     conditions = [*task.when, *(condition for include in enclosing_includes(task) for condition in include.when)]
 
-    @functools.lru_cache(maxsize=None)
+    @functools.cache
     def variables_of(host: str) -> TaskVariables:
         """Return the host's cached ``TaskVariables``, with the ``when`` conditions of the task and its includes."""
         return TaskVariables(templar, task_variables(task, hostvars, host), conditions)

@@ -63,7 +63,7 @@ class ServingHost:
         """Describe a host by its entry in ``hostvars``."""
         planned = ((variables.get(_PLANS) or {}).get("endpoints") or {}).get(host)
         if _DISCOVERY_GROUP in variables.get("group_names", ()):
-            variables = collections.ChainMap(_DISCOVERY_SERVICE, t.cast("t.Dict[str, t.Any]", variables))
+            variables = collections.ChainMap(_DISCOVERY_SERVICE, t.cast("dict[str, t.Any]", variables))
         return cls(host, variables, PlannedHost(**planned) if planned else None)
 
     @property

@@ -28,7 +28,7 @@ from ...module_utils._core.settings.data_directories import is_staging_path
 from .._desired.variables import ObservedHosts
 from .._planner.restore_state import find_unused_ids
 
-HostBackup = t.Tuple[str, ObservedBackup]  # the host is empty for the controller
+HostBackup = tuple[str, ObservedBackup]  # the host is empty for the controller
 
 
 @dataclasses.dataclass(frozen=True)

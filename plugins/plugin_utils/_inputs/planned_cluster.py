@@ -20,7 +20,7 @@ from .._planner.planned_changes import PlannedChange
 from .cluster import Cluster
 
 # Takes a host and its plan as plain data, and returns the unit of the host's proxy, or ``None`` if that is unknown.
-RenderUnit = t.Callable[[str, t.Mapping[str, t.Any]], t.Optional[str]]
+RenderUnit = t.Callable[[str, t.Mapping[str, t.Any]], str | None]
 
 
 class Members(t.NamedTuple):

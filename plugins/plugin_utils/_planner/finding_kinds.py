@@ -29,7 +29,7 @@ class Kind:
     cluster_changes: t.Sequence[str] = ()
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def read_kinds() -> dict[str, Kind]:
     """Return the kinds of findings by code, with the most urgent kind first."""
     entries = yaml_load(t.cast("bytes", pkgutil.get_data(__package__ or "", "findings.yml")))

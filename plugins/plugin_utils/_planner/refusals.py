@@ -18,7 +18,7 @@ from ...module_utils._core.text import escape_unprintable
 from .._desired.errors import format_messages
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def texts() -> dict[str, dict[str, t.Any]]:
     """Return the entries of ``refusals.yml`` by refusal code."""
     sections = yaml.safe_load(t.cast("bytes", pkgutil.get_data(__package__ or "", "refusals.yml")))

@@ -20,7 +20,7 @@ from .._planner.planned_work import PlanRecord
 from .._tls.directory import Directory, Update
 from .._tls.shared import ClusterCADirectory
 
-HostsByAddress = t.Callable[[t.Collection[str]], t.Dict[str, str]]
+HostsByAddress = t.Callable[[t.Collection[str]], dict[str, str]]
 
 
 @dataclasses.dataclass(frozen=True)

@@ -37,7 +37,7 @@ APPLY = "apply"
 INSTALL_CLIENT = "install_client"
 READ_USERS = "read_users"
 
-Parts = t.Dict[str, t.Dict[str, t.Any]]  # for each host its plan as plain data, or the refusal of its cluster
+Parts = dict[str, dict[str, t.Any]]  # for each host its plan as plain data, or the refusal of its cluster
 
 
 def plan_run(

@@ -97,7 +97,7 @@ def ca_file_digest(text: str) -> str:
     return hashlib.sha256(text.encode(errors="replace")).hexdigest()[:12]
 
 
-Trusts = t.Dict[str, Trust]
+Trusts = dict[str, Trust]
 T = t.TypeVar("T")
 
 

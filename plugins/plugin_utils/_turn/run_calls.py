@@ -13,7 +13,7 @@ import typing as t
 from ...module_utils._core.errors import QuorumError
 from .module_calls import Call, Calls
 
-RunModule = t.Callable[[Call], t.Dict[str, t.Any]]
+RunModule = t.Callable[[Call], dict[str, t.Any]]
 
 _MODULES_WITHOUT_LOGIN = ("certificate_files", "proxy", "snapshot_retention")  # all other modules talk to etcd
 

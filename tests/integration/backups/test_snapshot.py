@@ -210,8 +210,9 @@ def test_restic_stores_snapshots_and_gives_them_back(clusters: t.Callable[..., C
         make_password_cheap(program, where)
     os.rename(where["RESTIC_REPOSITORY"], tmp_path / "share")
     new_member = programs(cluster, ETCD_3_6), new
-    with pytest.raises(SnapshotError, match=where["RESTIC_REPOSITORY"]), verify_and_record_store(
-        Restic("etcd", where, program), *new_member
+    with (
+        pytest.raises(SnapshotError, match=where["RESTIC_REPOSITORY"]),
+        verify_and_record_store(Restic("etcd", where, program), *new_member),
     ):
         pass
     os.rename(tmp_path / "share", where["RESTIC_REPOSITORY"])  # nothing was created at that path

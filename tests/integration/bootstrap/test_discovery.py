@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.tests.tools.etcd_versions import (
 from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
 Clusters = t.Callable[..., Cluster]
-Answer = t.Dict[str, t.Any]
+Answer = dict[str, t.Any]
 
 
 class Case(t.NamedTuple):

@@ -65,7 +65,7 @@ def servers(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[t.Callable[[
     """Yield a function that returns the shared server of an etcd version, which starts on first use."""
     with contextlib.ExitStack() as stack:
 
-        @functools.lru_cache(maxsize=None)
+        @functools.cache
         def start(version: str) -> Server:
             cluster = Cluster(tmp_path_factory.mktemp("shared"), version)
             stack.callback(cluster.close)
@@ -210,7 +210,7 @@ def _healthy(client: Client) -> t.Any:
 def _promoted(client: Client, member_id: str) -> bool:
     try:
         client.member_promote(member_id)
-    except (Rejected, Unavailable):
+    except Rejected, Unavailable:
         return False
     return True
 

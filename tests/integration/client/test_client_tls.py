@@ -95,7 +95,7 @@ def test_an_intermediate_authority_is_trusted_without_its_root(
     clusters: Clusters, version: str, tmp_path: Path
 ) -> None:
     """etcd trusts such a CA, so the client must trust it with every Python version."""
-    now = dt.datetime.now(dt.timezone.utc)
+    now = dt.datetime.now(dt.UTC)
     root, issuing = (certificates.generate_ca(name, now) for name in ("root", "issuing"))
     own = certificates.to_pem(certificates.cross_sign(root, issuing, now))
     (tmp_path / "ca.crt").write_text(own)

@@ -36,7 +36,7 @@ from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_6
 from ansible_collections.quorum.etcd.tests.unit.support.plain_restic import PlainRestic
 
 VERSION = ETCD_3_6
-Values = t.Dict[bytes, bytes]
+Values = dict[bytes, bytes]
 
 
 class Machine:

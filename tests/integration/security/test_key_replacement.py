@@ -29,7 +29,7 @@ from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, 
 from ansible_collections.quorum.etcd.tests.unit.support.key_replacement import certify, install_until, run_command
 
 VERSIONS = versions_since(ETCD_3_5)
-NOW = dt.datetime.now(dt.timezone.utc)
+NOW = dt.datetime.now(dt.UTC)
 AUTHORITY = certificates.generate_ca("etcd", NOW - dt.timedelta(days=2000))
 
 pytestmark = [

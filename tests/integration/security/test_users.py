@@ -232,7 +232,7 @@ KEYS_BY_RANGE = {
     "/d": {"/d"},
 }
 ACCESS = ("read", "write", "readwrite")
-Operations = t.Set[t.Tuple[str, str]]
+Operations = set[tuple[str, str]]
 
 
 def list_allowed_operations(access_by_range: t.Mapping[str, str]) -> Operations:

@@ -43,7 +43,7 @@ SAMPLES = {
     "urls": "http://127.0.0.1:1",
 }
 
-Settings = t.Dict[str, t.Any]
+Settings = dict[str, t.Any]
 
 FORBIDDEN = 421  # "misdirected request"
 

@@ -23,7 +23,7 @@ MIRROR = Path(__file__).resolve().parents[3] / ".cache" / "mirror"
 VARIABLES = ("etcd_release_checksums", "proxy_release_checksums")
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _read_checksums() -> dict[str, dict[str, str]]:
     """Return the checksums of all builds, by version and architecture."""
     checksums: dict[str, dict[str, str]] = {}

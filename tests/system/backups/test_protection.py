@@ -164,7 +164,7 @@ def test_point_in_time_recovery_is_not_offered_without_a_wal_archive(cluster: Cl
 
 
 def make_expired_certificate() -> str:
-    past = dt.datetime.now(dt.timezone.utc) - dt.timedelta(days=5 * 365)
+    past = dt.datetime.now(dt.UTC) - dt.timedelta(days=5 * 365)
     return certificates.sign(certificates.generate_ca("past", past), certificates.make_key()[1], ["etcd2"], past)
 
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import itertools
 import json
 import time
 import typing as t
@@ -201,7 +202,7 @@ def test_the_repository_keeps_what_the_disks_cannot_hold(
     listing = f"RESTIC_PASSWORD=restic restic --repo={REPOSITORY} snapshots --no-lock --json --tag=quorum.etcd"
     stored = [snapshot_time(entry) for entry in json.loads(cluster.hosts["etcd1"].run(listing))]
     times = [start, *sorted(taken for taken in stored if taken > start), end]
-    gaps = [later - earlier for earlier, later in zip(times, times[1:])]
+    gaps = [later - earlier for earlier, later in itertools.pairwise(times)]
     print(f"{len(stored)} stored snapshots, at most {max(gaps):.0f} s apart")
     # During an outage, snapshots pause when the disks are full. They resume within two turns.
     assert max(gaps) <= MAX_SNAPSHOT_GAP_SECONDS + (scale.keep_seconds / 3 if has_outages else 0)

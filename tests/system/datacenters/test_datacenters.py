@@ -67,7 +67,7 @@ def voters(cluster: Cluster) -> set[str]:
         for host in cluster.members:
             with contextlib.suppress(HostCommandError):
                 (found,) = cluster.etcdctl("member list", host=host)
-                return t.cast("t.List[t.Dict[str, t.Any]]", found["members"])
+                return t.cast("list[dict[str, t.Any]]", found["members"])
         return []
 
     return {member["name"] for member in eventually(listed, "a member list") if not member.get("isLearner")}

@@ -33,7 +33,7 @@ def answers(host: Host) -> list[str]:
     for name in ("printer.lan", "etcd1.example.com"):
         try:
             found.append(str(resolver.resolve(name)[0]))
-        except (dns.resolver.NXDOMAIN, dns.resolver.NoAnswer, dns.resolver.NoNameservers):
+        except dns.resolver.NXDOMAIN, dns.resolver.NoAnswer, dns.resolver.NoNameservers:
             found.append("")
     return found
 

@@ -81,7 +81,7 @@ class Client:
             connection.close()
         if response.status != http.client.OK:
             raise Unavailable(f"{self._address}: {answer.decode(errors='replace')}")
-        return t.cast("t.Dict[str, t.Any]", json.loads(answer))
+        return t.cast("dict[str, t.Any]", json.loads(answer))
 
     def _connection(self) -> http.client.HTTPConnection:
         directory = self._certificate_directory

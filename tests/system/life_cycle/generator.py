@@ -15,7 +15,7 @@ from .layout import parse_layout
 from .layout_generator import random_layout, with_covering_layouts
 from .sequence import LOSSES, Sequence, Step, Topology, is_possible
 
-Pair = t.Tuple[Step, Step]
+Pair = tuple[Step, Step]
 Goal = Pair | Step
 
 STEPS_PER_SEQUENCE = 8
@@ -135,7 +135,7 @@ def _initial_plans(chance: random.Random) -> list[tuple[Step, ...]]:
 
 def _goals(steps: t.Sequence[Step]) -> list[Goal]:
     """Return what the steps contribute. A routine step only counts if another step can show its consequences."""
-    return [goal for goal in (*zip(steps, steps[1:]), *steps[:-1]) if goal in _NEEDED]
+    return [goal for goal in (*itertools.pairwise(steps), *steps[:-1]) if goal in _NEEDED]
 
 
 def _exchange_goals(counts: t.Counter[Goal], old: t.Sequence[Step], new: t.Sequence[Step]) -> int:

@@ -16,7 +16,7 @@ import typing as t
 from .layout import VALUES, Deployment, Layout, Tls
 from .sequence import Sequence, Step, Topology, suits_layout
 
-_Pair = t.Tuple[enum.Enum, enum.Enum]
+_Pair = tuple[enum.Enum, enum.Enum]
 
 _SETBACK_PROBABILITY = 0.01
 _CHEAPEST_VALUES = (Deployment.SYSTEMD, Tls.NONE)

@@ -17,7 +17,7 @@ import dns.rcode
 import dns.rdatatype
 import dns.rrset
 
-Records = t.Dict[t.Tuple[str, str], t.List[str]]
+Records = dict[tuple[str, str], list[str]]
 """The values of DNS records, by name and record type."""
 
 _PORT = 53

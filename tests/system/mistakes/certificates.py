@@ -31,7 +31,7 @@ class Authority:
 
     def __init__(self, common_name: str) -> None:
         self._issuer = pki.make_issuer(common_name)
-        self._now = dt.datetime.now(dt.timezone.utc)
+        self._now = dt.datetime.now(dt.UTC)
         self.certificate = pki.encode_certificate(self._issuer.sign_ca(self._issuer, self._validity(days_left=3650)))
         self.key = encode_key(self._issuer.key)
 

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import re
 import typing as t
@@ -71,7 +72,7 @@ def test_two_members_are_never_down_at_once(cluster: Cluster, writer: Writer) ->
     assert any(run.code for run in runs), "the changes of one are not there"
     found = downtimes(cluster)
     assert found
-    for first, second in zip(found, found[1:]):
+    for first, second in itertools.pairwise(found):
         assert first.end < second.begin, (first, second)
     assert cluster.etcdctl("get /quorum.etcd/turn")[0].get("count", 0) == 0, "the cluster's lock is released"
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import dataclasses
 import datetime as dt
+import itertools
 import json
 import re
 import shlex
@@ -117,7 +118,7 @@ def colleague(reader: Reader, machines: list[Host], tmp_path_factory: pytest.Tem
     password_file = Path(shutil.copy(find_vault_password_file(reader), directory))
     operator = [(project / CA_DIRECTORY / f"operator.{suffix}").read_text() for suffix in ("key", "crt")]
     credentials = [*read_credentials(machines), Credential("operator", machines[0], CLIENT_PORT, *operator)]
-    now = dt.datetime.now(dt.timezone.utc)
+    now = dt.datetime.now(dt.UTC)
     for kind, port in (("ca", CLIENT_PORT), ("peer-ca", PEER_PORT)):
         stem = project / CA_DIRECTORY / kind
         ca_key = decrypt(stem.with_suffix(".key"), password_file)
@@ -296,6 +297,6 @@ def test_the_application_has_lost_no_write(machines: list[Host]) -> None:
     acknowledged = read_acknowledged(machines[0])
     stored = machines[0].run(f"{etcdctl_command(machines, APPLICATION)} get /app/ --prefix --keys-only").split()
     times = sorted(acknowledged.values())
-    longest_gap_seconds = max(later - earlier for earlier, later in zip(times, times[1:]))
+    longest_gap_seconds = max(later - earlier for earlier, later in itertools.pairwise(times))
     print(f"{len(acknowledged)} acknowledged writes, at most {longest_gap_seconds} s apart")
     assert acknowledged.keys() <= set(stored)

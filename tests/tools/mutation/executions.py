@@ -46,7 +46,7 @@ def read_record(test_file: str) -> list[Execution] | None:
     """Return the executions of the tests in a file, or ``None`` if the file has no valid record."""
     try:
         record = json.loads(_record_path(test_file).read_text())
-    except (FileNotFoundError, ValueError):
+    except FileNotFoundError, ValueError:
         return None
     if any(_digest(path) != digest for path, digest in record["digests"].items()):
         return None
@@ -63,7 +63,7 @@ def _record_path(test_file: str) -> Path:
     return DIRECTORY / f"{test_file.replace('/', '-')}.json"
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _digest(path: str) -> str:
     return hashlib.sha256((ROOT / path).read_bytes()).hexdigest() if (ROOT / path).exists() else ""
 

@@ -129,7 +129,7 @@ def _load_functions(paths: t.Collection[str]) -> dict[tuple[str, str, int], list
     return functions
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _relative_path(filename: str) -> str:
     return os.path.relpath(os.path.realpath(filename), ROOT)
 

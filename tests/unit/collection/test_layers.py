@@ -176,7 +176,7 @@ def layer_of(path: Path) -> str:
     return "/".join(parts[:2]) if parts[0] in {"module_utils", "plugin_utils"} else parts[0]
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def imports_of(path: Path, source: str) -> list[Import]:
     """Return the imports at any depth, except under ``TYPE_CHECKING``. Relative names become absolute."""
     package = ".".join((PREFIX[:-1], *path.relative_to(PLUGINS).parts[:-1]))
@@ -207,7 +207,7 @@ def file_of(name: str) -> Path:
     return PLUGINS.joinpath(*name[len(PREFIX) :].split(".")).with_suffix(".py")
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def impure_imports(path: Path) -> frozenset[str]:
     """Return the imports outside ``PURE`` that a file has, directly or through other files of the collection."""
     found: set[str] = set()
@@ -353,7 +353,7 @@ def find_undocumented_uses(source: str) -> list[str]:
     return found
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def own_private_names() -> frozenset[str]:
     """Return the private methods and attributes that the classes of the collection define."""
     definition = re.compile(r"(?m)def (_\w+)|(?:^    |, )(_\w+)(?=[\w, ]*(?::| = ))|self\.(_\w+)(?=[\w., ]*(?::| = ))")

@@ -48,7 +48,7 @@ MIB = 1 << 20
 CPU_SECONDS = 15
 UNITS = {"KiB": 1 << 10, "MiB": MIB, "levels": 1, "keys": 1}
 
-Reply = t.Tuple[t.Optional[int], t.Iterable[bytes]]
+Reply = tuple[int | None, t.Iterable[bytes]]
 
 
 @contextlib.contextmanager

@@ -128,7 +128,7 @@ OpenProject = t.Callable[[t.Callable[[Project], None]], Project]
 def cache_projects(directory: Path) -> OpenProject:
     """Return a function that returns a new copy of the project that a starting point creates."""
 
-    @functools.lru_cache(maxsize=None)
+    @functools.cache
     def create(starting_point: t.Callable[[Project], None]) -> t.Callable[[], Project]:
         project = Project(directory / "project")
         starting_point(project)

@@ -115,7 +115,7 @@ class Recorder:
 
     def _format_call(self, host: str, module: str, options: Values) -> str:
         """Format a call. After the first call of a module, show only the differences from its previous call."""
-        name = module[len(_COLLECTION) :] if module.startswith(_COLLECTION) else module
+        name = module.removeprefix(_COLLECTION)
         if name == "server_info":
             observed = {option: options[option] for option in _OBSERVATION_OPTIONS if option in options}
             return " ".join([name, *(f"{option}={self._format(value)}" for option, value in observed.items())])
@@ -213,7 +213,7 @@ def _read_files(directory: Path) -> dict[str, _File]:
     return files
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _read_defaults(module: str) -> Values:
     """Return the documented defaults of the options of one of the collection's modules."""
     path = ROOT / f"plugins/modules/{module}.py"

@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.task_variable
 from ansible_collections.quorum.etcd.tests.unit.support import roles
 from ansible_collections.quorum.etcd.tests.unit.support.compat import load_templates
 
-Values = t.Dict[str, t.Any]
+Values = dict[str, t.Any]
 
 _COLLECTION = "quorum.etcd."
 _BUILTIN = "ansible.builtin."
@@ -96,7 +96,7 @@ class _Scope:
         )
 
 
-class _HostVars(t.Dict[str, Values]):
+class _HostVars(dict[str, Values]):
     """A fake of Ansible's ``hostvars`` for an inventory without templates."""
 
     raw_get = dict.__getitem__

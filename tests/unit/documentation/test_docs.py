@@ -35,7 +35,7 @@ TOOL = ROOT / "tests" / "tools" / "variables_page.py"
 MANUAL = sorted(page for page in ROOT.glob("docs/*/*.md") if page.parent.name != "docsite")
 PAGES = [*sorted(ROOT.glob("*.md")), *sorted(ROOT.glob("docs/**/*.md")), *sorted(ROOT.glob("roles/*/README.md"))]
 
-Json = t.Dict[str, t.Any]
+Json = dict[str, t.Any]
 
 TYPES: dict[str, tuple[type, ...]] = {
     "str": (str,),

@@ -44,7 +44,7 @@ BEFORE = {
     for host in HOSTS
 }
 
-Edit = t.Tuple[t.Tuple[str, ...], object]
+Edit = tuple[tuple[str, ...], object]
 """The keys that lead to a value in the snapshot of etcd2, and the new value. ``None`` deletes the value."""
 
 RESTART: Edit = (("processes", "server"), "200")

@@ -51,7 +51,7 @@ def packages(tmp_path: Path, release: str) -> dict[str, list[str]]:
     (tmp_path / "etc/os-release").write_text(release)
     server = {"system": {"os_family": system.observe(root=str(tmp_path)).os_family}}
     return t.cast(
-        "t.Dict[str, t.List[str]]",
+        "dict[str, list[str]]",
         roles.value_of("etcd", "__etcd_family_packages", __etcd_observed={"server": server}),
     )
 

@@ -63,7 +63,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import (
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.support.fake_restic import FakeRestic, Repository
 
-Event = t.Tuple[str, int, int]
+Event = tuple[str, int, int]
 
 RULES = {
     "harm": "no run does what would harm a cluster, whatever it sees",

@@ -21,7 +21,7 @@ from cryptography.exceptions import InvalidSignature
 from ansible_collections.quorum.etcd.tests.unit.decisions.simulated_hosts import SimulatedHosts
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import Host
 
-Certificates = t.Tuple[x509.Certificate, ...]
+Certificates = tuple[x509.Certificate, ...]
 
 
 def find_lockouts(hosts: SimulatedHosts) -> t.Iterator[str]:

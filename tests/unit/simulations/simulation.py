@@ -71,7 +71,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner impor
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._turn.module_calls import Result, Timing, generate_step_calls
 
-Environment = t.Dict[str, str]
+Environment = dict[str, str]
 RELEASES = ("3.5.18", "3.5.19", "3.5.35", "3.6.14", "3.6.16", "3.7.3")
 UNIT = "[Service]\nExecStart=/etc/etcd/release/etcd\n"
 UNWRITABLE_LOG = "/nowhere/etcd.log"  # a setting that passes the validation, but makes etcd exit

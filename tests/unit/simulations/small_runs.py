@@ -200,7 +200,7 @@ def _choose_leader(world: World, serving: Quorum) -> str:
     return next(data.member_id for data in running if data.member_id in data.voter_ids)
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _choose_addresses(data: Data, *, is_healthy: bool, is_for_restore: bool) -> list[fencing.Peer]:
     listed = _list_members(data) if is_healthy else ()
     return choose_addresses(parse_record(data.record), listed, _list_stored_members(data) if is_for_restore else ())
@@ -223,7 +223,7 @@ def _list_stored_members(data: Data) -> tuple[StoredMember, ...]:
     return tuple(StoredMember(member.name, peer_url(member.number)) for member in data.members)
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _observe(layout: Layout, sight: _Sight) -> ObservedHost:
     machine = sight.machine
     desired = layout.desire(machine.number, stands_by=machine.stands_by)
@@ -309,7 +309,7 @@ def read_status(layout: Layout, world: World, inventory: tuple[int, ...]) -> Clu
     return _read_status(layout, inventory, _look(world, inventory))
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _read_status(layout: Layout, inventory: tuple[int, ...], sights: tuple[_Sight, ...]) -> ClusterStatus:
     observed = _observe_all(layout, sights)
     names = {host_name(number): layout.names[number - 1] for number in inventory}
@@ -332,7 +332,7 @@ def choose_latest_backup(layout: Layout, world: World, inventory: tuple[int, ...
     return _choose_latest_backup(layout, sights, backups) if sights else ""
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _choose_latest_backup(layout: Layout, sights: tuple[_Sight, ...], backups: tuple[frozenset[Backup], ...]) -> str:
     observed = {
         host: dataclasses.replace(each, clock=NOW + DAY_SECONDS, backup_parts=tuple(map(_observe_backup, sorted(own))))
@@ -388,7 +388,7 @@ def _plan(layout: Layout, world: World, this_round: _Round) -> _Planned | None:
     return _plan_from_sights(layout, sights, this_round) if sights else None
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _plan_from_sights(layout: Layout, sights: tuple[_Sight, ...], this_round: _Round) -> _Planned | None:
     command = this_round.command
     failover_to = STANDBY if command.playbook == FAILOVER else ""
@@ -439,7 +439,7 @@ def _plan_from_sights(layout: Layout, sights: tuple[_Sight, ...], this_round: _R
     return _Planned(made, frozenset(each.host for each in desired if each.stands_by))
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _make_spec(layout: Layout, number: int, failover_to: str) -> MemberSpec:
     return spec(number, name=layout.names[number - 1], datacenter=layout.datacenter(number), failover_to=failover_to)
 

@@ -160,7 +160,7 @@ def format_record(record: FenceRecord) -> str:
     return json.dumps(encode(record), sort_keys=True)
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def parse_record(text: str) -> FenceRecord:
     return decode(FenceRecord, json.loads(text))
 
@@ -226,7 +226,7 @@ def replicate(world: World, serving: Quorum, members: t.Sequence[Listed] | None 
 # --- Fencing ---
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def describe_member(data: Data, mode: Fencing, absence_seconds: float = LONG_ABSENCE_SECONDS) -> fencing.LocalMember:
     """Return what fencing reads about the member in this data."""
     return fencing.LocalMember(
@@ -241,7 +241,7 @@ def describe_member(data: Data, mode: Fencing, absence_seconds: float = LONG_ABS
     )
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _choose_peers(number: int, data: Data) -> tuple[fencing.Peer, ...]:
     listed = [
         fencing.Peer(member.name, peer_url(member.number), True, "" if member.is_learner else member.id)

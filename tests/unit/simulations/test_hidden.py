@@ -30,8 +30,10 @@ DECISIONS += ["not restored", "stored", "not stored", "operated", "not operated"
 
 
 def play(seed: int, history: t.Iterable[Event]) -> HiddenWorld:
-    with tempfile.TemporaryDirectory() as directory, mock.patch.object(os, "fsync"), mock.patch.object(
-        _absence, "set_drained"
+    with (
+        tempfile.TemporaryDirectory() as directory,
+        mock.patch.object(os, "fsync"),
+        mock.patch.object(_absence, "set_drained"),
     ):
         world = HiddenWorld(Path(directory), seed)
         world.play(history)

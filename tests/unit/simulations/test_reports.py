@@ -35,7 +35,7 @@ EVENTS = [
     *["kill", "outage", "reboot", "wipe", "unreachable", "desired", "bad", "grow", "shrink", "replace", "move", "keep"],
     *["reinstall", "add_again_by_hand", "reuse_address", "replace_machine", "come_back", "lose_majority", "rename"],
 ]
-History = t.Sequence[t.Tuple[str, int, int]]
+History = t.Sequence[tuple[str, int, int]]
 
 
 class Truth:

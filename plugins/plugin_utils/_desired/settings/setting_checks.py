@@ -108,7 +108,7 @@ def _check_name(name: str, value: object, version: Version) -> ValidationError |
 def _unknown_name(name: str, version: Version) -> ValidationError:
     """Build the error for an unknown setting, and suggest the correct spelling or a similar name."""
     plain = name.strip().lstrip("-").lower().replace("_", "-")
-    for spelling in (plain, plain[len("etcd-") :] if plain.startswith("etcd-") else plain):
+    for spelling in (plain, plain.removeprefix("etcd-")):
         if spelling in table.SETTINGS:
             return ValidationError(
                 name, "is not the name of a setting.", f"Use {spelling}, the flag's name without leading dashes."

@@ -18,7 +18,7 @@ from ..refusals import make_refusal
 from ..view import ClusterView
 
 # The reasons against replacing each member that has lost its data, by host. Without reasons, it is replaced.
-ObstaclesByHost = t.Mapping[str, t.Tuple[str, ...]]
+ObstaclesByHost = t.Mapping[str, tuple[str, ...]]
 
 
 def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> ObstaclesByHost:

@@ -17,7 +17,7 @@ from ....module_utils._core.identity import known_ids
 from ....module_utils._core.model import ObservedHost
 
 # The ID and the peer URLs of a member.
-_Entry = t.Tuple[str, t.FrozenSet[str]]
+_Entry = tuple[str, frozenset[str]]
 
 
 class _View(t.NamedTuple):

@@ -28,7 +28,7 @@ class NotChecked:
         return f"{self.subject}, because {self.reason}"
 
 
-Results = t.Iterator[t.Union[Problem, NotChecked]]
+Results = t.Iterator[Problem | NotChecked]
 
 
 class Diagnosis(t.NamedTuple):

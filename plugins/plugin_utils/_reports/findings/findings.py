@@ -190,7 +190,7 @@ def diagnose_cluster(cluster: str, servers: t.Sequence[Server]) -> tuple[Problem
 
 
 # The code of a finding, the member (empty for the whole cluster), and the evidence.
-_Evidence = t.Iterator[t.Tuple[str, str, str]]
+_Evidence = t.Iterator[tuple[str, str, str]]
 
 
 def _check_open_files(server: Server) -> str:

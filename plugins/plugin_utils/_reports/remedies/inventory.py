@@ -79,7 +79,7 @@ class Inventory:
             ) as process:
                 for line in process.stdout or ():
                     show(line.rstrip("\n"))
-            return t.cast("t.Dict[str, t.Any]", json.loads(read_text(outcome) or "{}"))
+            return t.cast("dict[str, t.Any]", json.loads(read_text(outcome) or "{}"))
 
     def run_status_playbook(self, cluster: str) -> dict[str, t.Any]:
         """Run ``quorum.etcd.status`` while showing its output, and return the cluster's status as a dictionary.

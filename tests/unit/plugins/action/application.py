@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch
 
 NOW = dt.datetime.now(dt.timezone.utc)
 
-Result = t.Dict[str, t.Any]
+Result = dict[str, t.Any]
 
 
 class Plugin(ActionModule):

@@ -65,7 +65,7 @@ class Calls:
             self.others[code.co_name] += 1
 
 
-class HostVars(t.Dict[str, t.Dict[str, t.Any]]):
+class HostVars(dict[str, dict[str, t.Any]]):
     raw_get = dict.__getitem__
 
 

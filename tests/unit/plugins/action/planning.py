@@ -69,7 +69,7 @@ def described(number: int, **changes: t.Any) -> dict[str, t.Any]:
     }
 
 
-class HostVars(t.Dict[str, t.Dict[str, t.Any]]):
+class HostVars(dict[str, dict[str, t.Any]]):
     """A fake of Ansible's ``HostVars``, whose ``raw_get`` returns the variables of a host without templating."""
 
     raw_get = dict.__getitem__
@@ -139,7 +139,7 @@ def act(hosts: t.Sequence[str], known: t.Mapping[str, t.Any], **arguments: t.Any
         return plugin.act({**options, "hosts": hosts, **first_plan, **arguments}, given)
 
 
-class Factless(t.Dict[str, t.Any]):
+class Factless(dict[str, t.Any]):
     """Host variables in which the value ``...`` marks a variable that fails because facts were not gathered."""
 
     def get(self, key: str, default: t.Any = None) -> t.Any:

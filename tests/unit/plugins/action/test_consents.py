@@ -54,7 +54,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.support.stored_snapshots import write
 
-Fields = t.Dict[str, t.Any]
+Fields = dict[str, t.Any]
 
 # For each case, the operation and the variables that all hosts share.
 OPERATIONS: dict[str, tuple[str, Fields]] = {

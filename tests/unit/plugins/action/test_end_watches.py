@@ -33,7 +33,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.action.planning import (
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._run.host_plans import task_options
 
-Result = t.Dict[str, t.Any]
+Result = dict[str, t.Any]
 
 READS_A = (ObservedPermission("read", "YQ=="),)
 ACCOUNTS = ObservedAccounts(True, (ObservedUser("root", ("root",)), ObservedUser("app", ("app",), READS_A, "accepted")))

@@ -50,7 +50,7 @@ def test_rules_of_the_role_are_checked_once_types_are_right() -> None:
 
 def options(role: str) -> dict[str, t.Any]:
     specs = yaml.safe_load((ROLE.parent / role / "meta" / "argument_specs.yml").read_text())["argument_specs"]
-    return t.cast("t.Dict[str, t.Any]", specs["main"]["options"])
+    return t.cast("dict[str, t.Any]", specs["main"]["options"])
 
 
 @pytest.mark.parametrize(

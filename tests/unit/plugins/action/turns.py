@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan_data imp
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import make_desired
 
 
-class HostVars(t.Dict[str, t.Dict[str, t.Any]]):
+class HostVars(dict[str, dict[str, t.Any]]):
     raw_get = dict.__getitem__
 
 

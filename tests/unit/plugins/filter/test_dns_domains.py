@@ -12,7 +12,7 @@ from ansible.errors import AnsibleError, AnsibleUndefinedVariable
 from ansible_collections.quorum.etcd.plugins.filter.dns_domains import dns_domains
 
 
-class Factless(t.Dict[str, t.Any]):
+class Factless(dict[str, t.Any]):
     """Variables that are made of facts that were not gathered."""
 
     def get(self, key: str, default: t.Any = None) -> t.Any:

@@ -22,7 +22,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import Wo
 from ansible_collections.quorum.etcd.tests.unit.support.compat import OMIT, trust_as_template
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
-Variables = t.Dict[str, t.Any]
+Variables = dict[str, t.Any]
 
 KNOWN = {"etcd_address": "192.0.2.1", "etcd_tls": True}
 BY_DNS = {"etcd_bootstrap": "dns", "etcd_dns_domain": "example.com", "etcd_tls": True}

@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client import keys as
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unreachable
 from ansible_collections.quorum.etcd.tests.unit.support.fakes import FakeCluster
 
-Lookup = t.Callable[..., t.List[t.Any]]
+Lookup = t.Callable[..., list[t.Any]]
 
 
 @pytest.fixture

@@ -39,7 +39,7 @@ _POLL_INTERVAL_SECONDS = 0.05
 _REQUEST_TIMEOUT_SECONDS = 5
 _OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
-Settings = t.Dict[str, str]
+Settings = dict[str, str]
 """The environment variables of a server."""
 
 

@@ -40,7 +40,7 @@ OPTIONS = PlanOptions("etcd")
 CHANGED = {"ETCD_SNAPSHOT_COUNT": "5"}  # a setting that needs a restart
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def _pickled_world(size: int, version: str, *, formed: bool) -> bytes:
     """Return a new world. Unpickling it is much faster than simulating the bootstrap for each test."""
     world = World(size, random.Random(7))

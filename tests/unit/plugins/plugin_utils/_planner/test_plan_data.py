@@ -33,7 +33,7 @@ MODULES = Path(__file__).resolve().parents[5] / "plugins" / "modules"
 PLAN = HostPlan(make_desired(1), spec={"backup_restic": []})
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def accepted_options(module: str) -> set[str]:
     """Return the names of a module's documented options."""
     documentation, _results = documentation_of(MODULES / f"{module}.py")

@@ -103,7 +103,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import ho
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import assert_mentions, terms_of
 
-Options = t.Dict[str, t.Any]
+Options = dict[str, t.Any]
 Follow = t.Callable[[t.Any], t.Any]
 SURVIVOR = Source("data", "what is left", "/tmp/x", "etcd2", "/var/lib/etcd")
 OWN_ID = Scene().observed["etcd1"].data.cluster_id

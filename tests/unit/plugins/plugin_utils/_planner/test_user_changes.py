@@ -35,7 +35,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_chang
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.users import empty_accounts, plan_users
 from ansible_collections.quorum.etcd.tests.unit.support.fake_users import ClusterWithUsers, FakeUser
 
-Access = t.Dict[str, t.List[str]]
+Access = dict[str, list[str]]
 
 APP = ListedUser("app", "app-secret", access={"read": ["/app/*"]})
 REQUEST = AuthRequest("enabled", "root", "root-secret", users=(APP,))

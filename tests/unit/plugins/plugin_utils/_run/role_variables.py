@@ -21,7 +21,7 @@ HOSTS = ["etcd1", "etcd2", "etcd3"]
 OBSERVE = {"spec": "__etcd_spec"}
 
 
-class HostVars(t.Dict[str, t.Dict[str, t.Any]]):
+class HostVars(dict[str, dict[str, t.Any]]):
     raw_get = dict.__getitem__
 
 

@@ -55,7 +55,7 @@ def authority_with(key: t.Any, name: str = "etcd-ca") -> certificates.SigningCA:
     return certificates.SigningCA(certificates._build_ca_certificate(own, own, key, NOW, 10 * YEAR), key)
 
 
-@functools.lru_cache(maxsize=None)
+@functools.cache
 def rsa_key(_name: str = "") -> rsa.RSAPrivateKey:
     """Return an RSA key, cached by name because generating a key takes longer than most tests."""
     return rsa.generate_private_key(65537, 2048)

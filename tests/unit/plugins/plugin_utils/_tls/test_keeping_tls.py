@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builders import blank_host, ca_texts
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
-Values = t.Dict[str, t.Any]
+Values = dict[str, t.Any]
 
 HARDENED = {"settings": {"client-cert-auth": True}}
 LOOPBACK = {"address": "127.0.0.1"}

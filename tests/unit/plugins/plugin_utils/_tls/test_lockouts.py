@@ -32,7 +32,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builde
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils.catalog import refusal_cases
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
-Values = t.Dict[str, t.Any]
+Values = dict[str, t.Any]
 
 ALLOWED = "client-cert-allowed-hostname"
 OWN = own_certificates.SETTINGS

@@ -30,7 +30,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builde
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import World, make_desired, run
 from ansible_collections.quorum.etcd.tests.unit.support.desired import spec
 
-Values = t.Dict[str, t.Any]
+Values = dict[str, t.Any]
 
 HARDENING = {"client-cert-auth": True, "peer-client-cert-auth": "true"}
 HTTPS_URLS = {

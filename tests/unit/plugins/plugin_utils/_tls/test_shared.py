@@ -76,7 +76,7 @@ class Neighbour(Cluster):
         return certificates.sign(authority, certificates.make_key()[1], ["app"], NOW, server=False)
 
 
-Pair = t.Tuple[Neighbour, Neighbour]
+Pair = tuple[Neighbour, Neighbour]
 
 
 @pytest.fixture

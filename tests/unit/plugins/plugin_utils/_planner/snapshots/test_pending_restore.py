@@ -47,7 +47,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sn
 )
 from ansible_collections.quorum.etcd.tests.unit.simulations.fencing_world import COARSE_STEP
 
-Servers = t.Tuple[ServerAtLeftBehindAddress, ...]
+Servers = tuple[ServerAtLeftBehindAddress, ...]
 UNRELATED_ID = f"{int(PREVIOUS_ID, 16) ^ 1 << 63:x}"
 RUNS: dict[str, tuple[t.Callable[[Servers], Scene], t.Callable[[Scene], dict[str, t.Any]]]] = {
     "first restore": (before_restore, restore_options),

@@ -40,7 +40,7 @@ from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 DNS_ADDRESS = "192.0.2.53"
 WITHOUT_DNSMASQ = dataclasses.replace(stopped(5, data="absent"), internal=InternalObservations(runs_dnsmasq=False))
 # ``None`` stands for an unreachable host.
-Hosts = t.Mapping[str, t.Optional[ObservedHost]]
+Hosts = t.Mapping[str, ObservedHost | None]
 
 
 def proxy(*, running: bool) -> ObservedHost:

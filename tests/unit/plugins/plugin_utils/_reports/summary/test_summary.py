@@ -57,7 +57,7 @@ REFUSED = {"failed": True, "msg": "…", "refusals": [{"code": "port-taken", "re
 UNREACHABLE = {"unreachable": True, "msg": "No route to host"}
 REMOVAL = Work("remove etcd3 from the cluster", "etcd1", 0, removes="etcd3", removed_id=Scene().ids[3])
 
-Result = t.Dict[str, t.Any]
+Result = dict[str, t.Any]
 
 
 class Run:

@@ -67,11 +67,13 @@ def plan_schedules(planned: PlannedCluster) -> t.Iterator[HostTask]:
     schedules = {spec.host: plan_schedule(spec, observed, host.own_steps) for spec, observed, host in members}
     changing = [spec for spec, _observed, _host in members if schedules[spec.host]]
     changes = list(_list_schedule_changes(planned, changing))
+    required_by_users = (host for task in planned.tasks.get("manage_users", ()) for host in task.required_hosts)
+    password_hosts = tuple(dict.fromkeys([*(first.host for first in planned.staying[:1]), *required_by_users]))
     for spec in changing:
         options = schedules[spec.host]
         phrase = f"{'update' if options['every'] else 'remove'} the backup schedule on {{}}"
         # If setting a new password fails, the timers must keep the previous password.
-        required_hosts = tuple(first.host for first in planned.staying[:1] if spec.auth_new_password)
+        required_hosts = password_hosts if spec.auth_new_password else ()
         own_changes = tuple(change for change in changes if spec.host in change.hosts)
         yield HostTask(spec.host, options, own_changes, (phrase,), required_hosts)
 

@@ -18,12 +18,17 @@ from .._desired.spec_fields import cluster_values
 from .._inputs.cluster import Cluster
 from .._inputs.planned_cluster import HostTask, PlannedCluster
 from .._planner.clients.open_watches import ENDS_WATCHES, find_missed_marker, has_old_watches
-from .._planner.plan import CONVERGE, PlanKind
+from .._planner.plan import CONVERGE
 from .._planner.planned_changes import PlannedChange
 from .._planner.users import AccessReduction
-from .plan_users import MARK_MEMBERS, find_access_reduction, find_accounts, has_marked_members
+from .plan_users import (
+    MARK_MEMBERS,
+    find_access_reduction,
+    has_marked_members,
+    is_new_cluster,
+    leaves_markers_to_next_round,
+)
 
-_NEW_CLUSTER_KINDS: tuple[PlanKind, ...] = ("bootstrap", "resume")
 _NEEDS_DOWNTIME = (
     "a restart would interrupt writes, so open watches continue unless you add -e etcd_allow_downtime=true"
 )
@@ -35,10 +40,8 @@ def plan_markers(planned: PlannedCluster) -> t.Iterator[HostTask]:
     The option ``missed`` has the marker that the host needs even if this run reduces no access.
     """
     cluster = planned.cluster
-    if has_marked_members(cluster) or (cluster.first_kind or planned.plan.kind) in _NEW_CLUSTER_KINDS:
+    if has_marked_members(cluster) or is_new_cluster(planned) or leaves_markers_to_next_round(planned):
         return
-    if planned.has_remaining_steps and find_accounts(cluster, planned.plan) is None:
-        return  # the next plan decides, because it can read the users
     staying = [spec.host for spec in planned.staying]
     missed, reduction = _find_missed_markers(cluster, staying), find_access_reduction(planned)
     markers = missed if reduction is None else dict.fromkeys(staying, _make_marker(cluster, planned.now))

@@ -14,11 +14,12 @@ from .._desired.users import build_auth_request
 from .._desired.variables import observed_cluster_id
 from .._inputs.cluster import Cluster
 from .._inputs.planned_cluster import HostTask, PlannedCluster
-from .._planner.plan import RESTORE, Plan
+from .._planner.plan import RESTORE, Plan, PlanKind
 from .._planner.planned_changes import PlannedChange
 from .._planner.users import AccessReduction, UsersPlan, empty_accounts, plan_users
 
 MARK_MEMBERS = "mark_members"
+_NEW_CLUSTER_KINDS: tuple[PlanKind, ...] = ("bootstrap", "resume")
 
 
 def plan_user_changes(planned: PlannedCluster) -> t.Iterator[HostTask]:
@@ -26,7 +27,22 @@ def plan_user_changes(planned: PlannedCluster) -> t.Iterator[HostTask]:
     users = _plan_managed_users(planned)
     if users is not None and users.changes:
         options = {"names": list(users.names)}
-        yield HostTask(planned.staying[0].host, options, users.changes, ("update authentication and users",))
+        # If a step fails, no next round marks the members, and no later run would end the open watches.
+        acting = tuple(host.desired.host for host in planned.hosts if any(host.steps))
+        required_hosts = acting if leaves_markers_to_next_round(planned) else ()
+        phrases = ("update authentication and users",)
+        yield HostTask(planned.staying[0].host, options, users.changes, phrases, required_hosts)
+
+
+def is_new_cluster(planned: PlannedCluster) -> bool:
+    """Return whether this run has created the cluster, or will create it."""
+    return (planned.cluster.first_kind or planned.plan.kind) in _NEW_CLUSTER_KINDS
+
+
+def leaves_markers_to_next_round(planned: PlannedCluster) -> bool:
+    """Return whether only the next plan can read the users of an existing cluster, as after a cold start."""
+    is_unread = find_accounts(planned.cluster, planned.plan) is None
+    return planned.has_remaining_steps and is_unread and not is_new_cluster(planned)
 
 
 def forecast_user_changes(planned: PlannedCluster) -> tuple[PlannedChange, ...]:

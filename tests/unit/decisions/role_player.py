@@ -126,7 +126,8 @@ class RolePlayer:
             {host: {**variables, **overrides, "inventory_hostname": host} for host, variables in inventory.items()}
         )
         self._hostvars._variable_manager = types.SimpleNamespace(
-            get_vars=lambda host, **_context: self._collect_variables(host.name, self._scope)
+            get_vars=lambda host, **_context: self._collect_variables(host.name, self._scope),
+            _nonpersistent_fact_cache={},
         )
         self._hostvars._inventory = InventoryData()
         for host, variables in inventory.items():

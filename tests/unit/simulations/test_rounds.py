@@ -198,7 +198,7 @@ def test_a_seeded_history_breaks_no_rule(name: str, number: int, open_project: O
     """Runs end at any module call, servers stop between the runs, and a second change may be pending."""
     chance = random.Random(f"{name} {base_seed + number}")
     history = begin(name, open_project, base_seed + number)
-    others = [change_setting]
+    others = [change_setting, start_cold]
     if CHANGES[name].starting_point is old_cluster_with_users:
         others += [reduce_access, upgrade_in_steps]
     events: list[object] = []
@@ -215,6 +215,19 @@ def test_a_seeded_history_breaks_no_rule(name: str, number: int, open_project: O
         events += [interruption, event]
     history.finish()
     assert not history.violations, "\n".join([str(events), *history.violations])
+
+
+@pytest.mark.long
+def test_the_users_stay_unchanged_if_a_cold_start_fails_on_one_member(open_project: OpenProject) -> None:
+    """Only the next round could have marked the members, so no later run would end the open watches."""
+    history = History(open_project(old_cluster_with_users), 0)
+    history.cause(OUTAGE)
+    reduce_access(history)
+    history.extra["etcd_auth_new_password"] = "new-secret"
+    interrupted = history.run(Interruption(FAIL, 0, OBSERVATION_COUNT + 1))
+    history.run()
+    assert history.violations == []
+    assert {module for _host, module in interrupted.completed} == {"server"}
 
 
 # --- Faults in the product that the checks must find ---

@@ -118,6 +118,7 @@ PARTS = (
             f"--hypothesis-seed={_SEED}",
             "tests/unit/simulations/test_simulation.py",
             "tests/unit/simulations/test_reports.py",
+            "tests/unit/simulations/test_rounds.py",
             variables=["HYPOTHESIS_PROFILE=search"],
         ),
     ),

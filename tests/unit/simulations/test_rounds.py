@@ -10,6 +10,7 @@ import dataclasses
 import random
 import shutil
 import typing as t
+from unittest import mock
 
 import pytest
 
@@ -80,11 +81,22 @@ class History:
 
     def finish(self) -> None:
         """Repeat the command once, and check that a further run has nothing to do."""
-        self.violations += [f"unfinished: {failure}" for failure in self.run().failures]
+        repeated = self.run()
+        if repeated.refusal_codes == {"snapshot-needs-quorum"}:
+            self._start_with_installed_releases()
+            repeated = self.run()
+        self.violations += [f"unfinished: {failure}" for failure in repeated.failures]
         self.extra = {}
         further = self.run()
         if further.completed or further.failures:
             self.violations.append(f"unfinished: a further run has {sorted(further.completed)} {further.failures}")
+
+    def _start_with_installed_releases(self) -> None:
+        """Follow the remedy for an outage before an upgrade to 3.7 that needs a Raft snapshot."""
+        inventory = self.project.inventory
+        versions = {name: {"etcd_version": str(self.world.host(name).release).rpartition("/")[2]} for name in inventory}
+        with mock.patch.dict(inventory, versions), mock.patch.object(self, "goals", []):
+            self.run()
 
     def _list_hosts_without_change(self) -> t.Iterator[str]:
         for host in map(self.world.host, self.project.inventory):

@@ -60,6 +60,7 @@ class WatchedRun:
         self.is_interrupted = False
         self.lockouts: list[str] = []
         self.failures: list[str] = []
+        self.refusal_codes: set[str] = set()
         self.completed: t.Counter[tuple[str, str]] = collections.Counter()
         self.summary: Summary | None = None
         self._project = project
@@ -120,6 +121,7 @@ class WatchedRun:
         for host, result in failed.items():
             assert "This is a bug" not in str(result.get("msg")), result
             self.failures.append(f"{host}: {result.get('msg')}")
+            self.refusal_codes.update(refusal["code"] for refusal in result.get("refusals", ()))
         self.completed.update((host, module) for host, module in self._work_of_task if host not in failed)
 
     def run_module(self, host: str, module: str, options: Values) -> Values:

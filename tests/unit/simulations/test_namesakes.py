@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import re
 import socket
+import types
 import typing as t
 from pathlib import Path
 
@@ -24,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.metrics import remove_metrics, write_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.repository import verify_and_record_store
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.scheduled import _first_attempt_path
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.stored_note import (
     StoreOutcome,
     note_path,
@@ -207,6 +209,12 @@ def differences(place: Path) -> None:
     assert read_difference(str(place), "a1") == difference
 
 
+def attempts(place: Path) -> None:
+    config = BackupConfig.parse(files_of(options_of("etcd", place))["config"])
+    voters: list[t.Any] = [types.SimpleNamespace(ids=cluster.ids, member="n1") for cluster in BOTH]
+    assert len({_first_attempt_path(config, voter) for voter in voters}) == 2
+
+
 PLACES = {
     "`.etcd/pki/CLUSTER`": authorities,
     "`.etcd/backups/CLUSTER`": copies,
@@ -217,6 +225,7 @@ PLACES = {
     "`CLUSTER.log`": logs,
     "`CLUSTER-SERVICE.stored`": notes,
     "`.CLUSTER_ID.difference`": differences,
+    "`.CLUSTER_ID-MEMBER.attempted`": attempts,
     "the restic repository": repository,
     "`restored`": data,
     "`backup.json` and `backup.env`": schedules,

@@ -13,8 +13,9 @@ breaking_changes:
     ``etcd_restore_keys_expired`` to ``true``, with prefixes that contain no locks.
   - >-
     etcd role, client_certificate - a path below ``pki`` or ``backups`` that does not exist no longer stands for the
-    same path below ``.etcd``. If ``authority``, ``etcd_tls_dir``, ``etcd_backup_fetch_dir`` or ``etcd_restore`` has such
-    a path, insert ``.etcd/``, as in ``.etcd/pki/etcd``. Directories that still are at their earlier place stay in use.
+    same path below ``.etcd``. If ``authority``, ``etcd_tls_dir``, ``etcd_backup_fetch_dir`` or ``etcd_restore`` has
+    such a path, insert ``.etcd/``, as in ``.etcd/pki/etcd``. Directories that still are at their earlier place stay in
+    use.
 minor_changes:
   - >-
     roles - the task that gathers facts, and the turns of hosts without a step, report ``ok`` instead of ``skipping``,

@@ -14,6 +14,6 @@ minor_changes:
   - resolv_conf - add the return value ``resolver``.
 breaking_changes:
   - >-
-    site - a run that removes or replaces a DNS host is refused with ``member-cannot-be-spared`` if a container asks that
-    host, and its restart would end the quorum. For a cluster with two voters, add ``-e etcd_allow_downtime=true`` to
-    that run. You no longer have to restart the containers yourself afterwards.
+    site - a run that removes or replaces a DNS host is refused with ``member-cannot-be-spared`` if a container asks
+    that host, and its restart would end the quorum. For a cluster with two voters, add ``-e etcd_allow_downtime=true``
+    to that run. You no longer have to restart the containers yourself afterwards.

@@ -25,8 +25,8 @@ security_fixes:
   - client_certificate - an application got a certificate from another cluster's CA if a host in its inventory had an
     address that this cluster's record still listed. If only the recorded addresses are outdated, the inventory file now
     decides.
-  - etcd role - a reused address no longer leads to another cluster's CAs or snapshot copies, gives a copy the CAs of its
-    original, or lets ``-e etcd_tls_dir`` delete another cluster's ``cluster.json``.
+  - etcd role - a reused address no longer leads to another cluster's CAs or snapshot copies, gives a copy the CAs of
+    its original, or lets ``-e etcd_tls_dir`` delete another cluster's ``cluster.json``.
   - etcd role - a revoked certificate still passed the peer port if one CA signed the certificates of clients and peers.
     The new finding ``revocation-incomplete`` reports earlier revocations that a port does not check.
 minor_changes:

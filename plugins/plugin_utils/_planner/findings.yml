@@ -444,11 +444,11 @@ backup-metrics-missing:
 
 ca-key-missing:
   page: |
-    The [CA directory](../guides/tls.md#the-ca-directory) has the CA certificates, but lacks a key. Git ignores keys that
-    are not [encrypted](../guides/tls.md#encrypt-the-ca-keys-with-ansible-vault), so another clone may have their only
-    copy. Without the keys, a run can neither add a member nor revoke a certificate, and a restore on empty machines
-    needs [new CAs](../guides/tls.md#if-the-ca-directory-is-lost). Accept the finding on a controller that only monitors
-    the cluster. CAs in `etcd_tls_authorities` cause no finding.
+    The [CA directory](../guides/tls.md#the-ca-directory) has the CA certificates, but lacks a key. Git ignores keys
+    that are not [encrypted](../guides/tls.md#encrypt-the-ca-keys-with-ansible-vault), so another clone may have their
+    only copy. Without the keys, a run can neither add a member nor revoke a certificate, and a restore on empty
+    machines needs [new CAs](../guides/tls.md#if-the-ca-directory-is-lost). Accept the finding on a controller that
+    only monitors the cluster. CAs in `etcd_tls_authorities` cause no finding.
   problem: no certificate can be issued or renewed
   remedy: >-
     Copy the keys from a backup, or from the controller that has created them. If they are lost, rotate the CA with

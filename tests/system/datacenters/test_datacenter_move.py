@@ -78,7 +78,7 @@ def test_a_cluster_switches_over_fails_over_and_drops_a_data_center(make_cluster
     returned = cluster.hosts["etcd1"]
     new_id = cluster.etcdctl("member list", host="etcd2")[0]["header"]["cluster_id"]
     eventually(lambda: f"{new_id:x}" in returned.run("journalctl --unit=etcd"), "fencing names the new cluster")
-    eventually(lambda: returned.run("systemctl is-active etcd", check=False) == "inactive\n", "the start is skipped")
+    eventually(lambda: returned.run("systemctl is-active etcd", check=False) == "failed\n", "the start is refused")
     assert returned.run("podman ps --quiet") == ""
     cluster.site()
     assert voters(cluster, "etcd2") == {"etcd2", "etcd3"}

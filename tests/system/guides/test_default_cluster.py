@@ -38,7 +38,7 @@ def test_a_lost_majority_accepts_no_write_and_an_earlier_snapshot_restores() -> 
 
         machines.power_on(lost)
         for host in lost:
-            assert host.run("systemctl show etcd --property=ActiveState,MainPID --value").split() == ["0", "inactive"]
+            assert host.run("systemctl show etcd --property=ActiveState,MainPID --value").split() == ["0", "failed"]
             assert not host.run("etcdctl --command-timeout=2s put greeting lost", check=False)
 
         walkthrough.run(f"{RESTORE} -e etcd_restore=latest@{snapshot['cluster_id']} -e etcd_allow_data_loss=true")

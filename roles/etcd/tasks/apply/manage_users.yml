@@ -12,6 +12,13 @@
   when: "'mark_members' in __etcd_due_tasks"
 
 - name: Manage authentication and users, and update the markers
+  vars:
+    __etcd_marker: "{{ __etcd_plan.tasks.update_markers.options }}"
+    # Without an answer, as after a lost connection, access may have been reduced.
+    __etcd_final_marker: >-
+      {{ __etcd_marker
+      if hostvars[__etcd_marker.users_host]['__etcd_managed_users']['access_reduced'] | default(true)
+      else __etcd_marker.missed }}
   block:
     # Runs on one host of a cluster, if the plan changes authentication or users.
     - name: Manage authentication and users
@@ -49,10 +56,3 @@
       when:
         - __etcd_first_marker.replacement is defined
         - __etcd_final_marker | length == 0
-  vars:
-    __etcd_marker: "{{ __etcd_plan.tasks.update_markers.options }}"
-    # Without an answer, as after a lost connection, access may have been reduced.
-    __etcd_final_marker: >-
-      {{ __etcd_marker
-      if hostvars[__etcd_marker.users_host]['__etcd_managed_users']['access_reduced'] | default(true)
-      else __etcd_marker.missed }}

@@ -116,7 +116,8 @@ class ReportedRun(Run):
         self.desired_hosts.update((plan.desired.host, plan.desired) for plan in plans)
         steps_by_turn = zip(*(plan.steps for plan in plans))
         turns = tuple(Turn(tuple(own.step for own in steps if own), "") for steps in steps_by_turn)
-        made = Plan("etcd", plans[0].kind, turns)
+        assert decision.record.kind
+        made = Plan("etcd", decision.record.kind, turns)
         self._verify(made, self.observed)
         self.turn_number = 0
         for _turn in self.turns(made):

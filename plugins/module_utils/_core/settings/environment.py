@@ -26,7 +26,8 @@ FILE_DIGEST = "QUORUM_DIGEST_"
 # The entries of /etc/hosts for which a container was last restarted. A new value causes that restart.
 HOSTS_ENTRIES = "QUORUM_HOSTS_ENTRIES"
 
-# The nameservers for whose removal a container was last restarted. A new value causes that restart.
+# Lists nameservers that a run has removed while a container still used them. A new value restarts the container,
+# which then gets a current copy of resolv.conf.
 DROPPED_NAMESERVERS = "QUORUM_DROPPED_NAMESERVERS"
 
 STANDS_BY = "QUORUM_STANDS_BY"

@@ -31,7 +31,8 @@ _MANAGED_PREFIXES = ("ETCD_", "QUORUM_")
 _RESUME_LINES = re.compile(r"(?m)^# .*-resume .*\nExecStopPost=(?:.*\\\n)*.*\n")
 # All of ``units/fence.conf``, as any release has written it.
 _FENCE_LINES = re.compile(r"(?m)^(?:#.*\n)*Exec\w+=.*/away --fence\b.*\n(?:#.*\n)*ExecStartPre=(?:.*\\\n)*.*\n")
-# The lines for strict fencing are part of the digests in running processes, so they count in this earlier form.
+# Running servers with strict fencing have a digest of these lines as release 2.0.0 wrote them. Each pair turns a
+# current line back into that form, so that the digest stays the same and no member restarts.
 _FENCE_LINES_IN_DIGESTS = (
     (re.compile(r"(?m)^ExecStartPre=(?=.*/away --fence;)"), "ExecCondition="),
     (re.compile(r"(?m)^  for restart in .*\n  (?=systemd-run )"), "  exec "),

@@ -31,7 +31,7 @@ def read_completions(snapshots: t.Iterable[Snapshot]) -> dict[str, Completion]:
 
 
 def list_timestamps(snapshots: t.Iterable[Snapshot], completions: t.Mapping[str, Completion]) -> list[float]:
-    """Return the dates in a backup directory whose age the record of the clock has to tell."""
+    """Return the times from which retention measures an age, also across jumps of the host's clock."""
     return [*(snapshot.time for snapshot in snapshots), *(completion.time for completion in completions.values())]
 
 

@@ -153,7 +153,7 @@ def _describe_command_line(
 
 @contextlib.contextmanager
 def _standard_controller(directory: Path) -> t.Iterator[None]:
-    """Use ``directory`` as the working directory, the umask 022, and UTC.
+    """Use ``directory`` as the working directory, the umask 022, UTC, and no other environment variable.
 
     The directory is masked before a summary is wrapped, because the length of its path would move the line breaks.
     """
@@ -168,6 +168,6 @@ def _standard_controller(directory: Path) -> t.Iterator[None]:
         os.chdir(directory)
         stack.callback(os.umask, os.umask(0o022))
         stack.callback(time.tzset)
-        stack.enter_context(mock.patch.dict(os.environ, TZ="UTC"))
+        stack.enter_context(mock.patch.dict(os.environ, TZ="UTC", clear=True))
         time.tzset()
         yield

@@ -47,8 +47,9 @@ build_ignore:
   - r[!o]*
   - playbook.*
   - example.*
-  # An example has only ansible.cfg, inventories and site.yml.
-  - examples/*/[!ais]*
+  # An example has only ansible.cfg, inventories and site.yml. The files of an inventory directory have numbers.
+  - examples/*/[!ais1-3]*
+  - examples/*/[1-3][!-]*
   - examples/*/a[!n]*
   - examples/*/s[!i]*
   # The sources of the documentation site.

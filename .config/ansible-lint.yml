@@ -14,6 +14,7 @@ exclude_paths:
 # the first that fits counts
 kinds:
   - inventory: "**/inventory*.yml"
+  - yaml: "examples/*/inventory/*.yml"
   - yaml: "molecule/*/molecule.yml"
   # ansible-lint would take this data file for a playbook because of its name.
   - yaml: "tests/tools/playbooks_page.yml"

@@ -31,6 +31,17 @@ def test_the_tutorial_writes_the_files_of_the_production_example() -> None:
     assert page.read_example_files() == {path.name: read_without_header(path) for path in files}
 
 
+@pytest.mark.parametrize("name", ["inventory/2-groups.yml", "inventory/3-cluster.yml"])
+def test_the_guide_to_cloud_machines_shows_the_files_of_its_example(name: str) -> None:
+    guide = (EXAMPLES.parent / "docs/guides/cloud.md").read_text()
+    assert f"# {name}\n{read_without_header(EXAMPLES / 'cloud' / name)}```" in guide
+
+
+def test_the_cloud_example_builds_the_group_from_tags() -> None:
+    hosts, _variables = load_inventory(str(EXAMPLES / "cloud/inventory"), DataLoader(), "etcd")
+    assert list(hosts) == ["ip-192-0-2-11", "ip-192-0-2-12", "ip-192-0-2-13"]
+
+
 def test_the_tutorial_uses_one_etcd_version() -> None:
     versions = re.findall(r"(?:etcd_version: |/opt/etcd/)([\d.]+)", page.PAGE.read_text())
     assert len(set(versions)) == 1

@@ -137,7 +137,7 @@ host-unreachable:
 dns-host-down:
   page: |
     A [DNS host](../guides/dns.md#choose-the-dns-hosts) is unreachable, runs no dnsmasq, or
-    [does not answer the members](../explanations/connections.md#while-the-cluster-runs). Start the machine or
+    [does not answer the members](#nameserver-down). Start the machine or
     [replace it](../guides/dns.md#replace-a-dead-dns-host), and run `quorum.etcd.site`.
 
     The finding says whether the members still resolve their peers. If they do not, **restart no member until DNS works
@@ -150,6 +150,10 @@ nameserver-down:
     A nameserver that is not a DNS host of the inventory does not answer the members. Repair that nameserver, or give
     the members another nameserver. If it is the first nameserver,
     [new members may be unable to join](../guides/dns.md#while-a-nameserver-is-down).
+
+    The host of each running member looks up a peer's name at each nameserver that its server uses. The host skips this
+    test if `/etc/hosts` has the names of all peers, and skips the nameservers after a loopback address in
+    `/etc/resolv.conf`.
   problem: a nameserver does not respond
   remedy: Repair that nameserver, or give the members another nameserver.
 
@@ -169,8 +173,10 @@ peer-name-unresolved:
     With `dnsmasq_manage_resolv_conf: true`, a run of `quorum.etcd.site` that includes the host repairs that file.
 
     This finding and the next two can appear
-    [although all members are healthy](../explanations/connections.md). Repair the connection before
-    you restart a member.
+    [although all members are healthy](../guides/plan.md#connections-between-members). Repair the connection before you
+    restart a member. The host of each running member connects to every other member, with the resolver, the network and
+    the peer certificates of its server. A failed connection to a member that is down, or that may be down, is not a
+    finding.
   problem: the name of a peer has no address
   remedy: "{link_remedy}"
 

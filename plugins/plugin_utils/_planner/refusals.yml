@@ -195,6 +195,20 @@ Variables:
   variable-invalid:
     page: |
       A variable has an invalid value, or the variables of several members contradict each other.
+
+      If the hosts of a cluster disagree about a variable that permits harm, the result depends on the playbook:
+
+      * `site`, a full `restore`, `switchover` and `failover` are refused if the hosts disagree about `etcd_allow_*`,
+        `etcd_remove_members`, `etcd_replace_*`, `etcd_tls_new_authority`, or whether `etcd_auth_new_password` is set.
+      * A `restore` of keys is refused if the hosts disagree about `etcd_restore` or `etcd_restore_keys*`, and a
+        `restore` from restic if they disagree about `etcd_restore_skip_entries`.
+      * `destroy` is refused if the hosts disagree about `etcd_destroy` or `etcd_destroy_data`.
+      * `defragment`, `reboot` and `unadopt` allow no downtime if the hosts disagree about `etcd_allow_downtime`.
+      * `reboot` fails before any change if a host is only selected by the `etcd_reboot` of other hosts.
+      * `stop` asks for a confirmation if the hosts disagree about `etcd_stop`.
+
+      None of these disagreements blocks a backup. A host that is unreachable or excluded with `--limit` disagrees only
+      if the inventory explicitly sets a boolean variable to `false` for that host. `stop` ignores such hosts.
     tls-dir:
       reason: >-
         etcd_tls_dir is empty because the hosts are not in an inventory file, and TLS needs a directory for the
@@ -657,6 +671,13 @@ Data:
       [regain the quorum](../guides/disaster.md#the-quorum-is-lost-permanently). A member whose host you have deleted
       from the inventory counts for the quorum until you
       [remove the member](../guides/membership.md#remove-a-member-scale-down).
+
+      In a [cold start](../guides/plan.md#cold-start), a new voter counts towards the majority in two cases:
+
+      * **A voter that has started, but has received no data since**, counts if the run can observe all members.
+        Otherwise, an unobserved member might have the only copy of a write.
+      * **A voter that was added, but has never started**, counts if at least half of the voters have their data. The
+        other voters are then too few to have acknowledged a write on their own.
     not-in-inventory:
       reason: "the inventory has no host for these voters, which still count for the quorum: {members}"
       remedy: >-
@@ -1138,8 +1159,28 @@ Members that join, move or leave:
 
   peer-unreachable:
     page: |
-      A running member cannot [open a new connection](../explanations/connections.md) to another
-      member, as it must after a restart. Or a host cannot resolve or reach the peer URL of a new member.
+      A running member cannot [open a new connection](../guides/plan.md#connections-between-members) to another member,
+      as it must after a restart. Or a host cannot resolve or reach the peer URL of a new member. A member that reaches
+      a voter's current client URL also tests the voter's new client URL.
+
+      A temporary listener stands in for a server that does not listen at its new URL yet, or that exits before it is
+      replaced. A dry run starts no listener, so it takes a refused connection for an open port.
+
+      A reboot, or a restart with other peer settings, may repair a connection, so the member with the most failing
+      connections goes first. A member that is down or unhealthy is started without tests, unless it joins or moves.
+
+      The tests have these limits:
+
+      * Behind NAT, only etcd's log shows which peer has connected. With a `log-level` above `info`, or a log file, any
+        connection from an unknown address counts for all peers.
+      * Members at several addresses of one machine all connect from the same address. The peer's own metrics then show
+        whether it has connected. If etcd's log does not show that after a restart, the turn first
+        [waits for the connections](../guides/plan.md#a-turn-of-a-rolling-restart) until its timeout.
+      * A container engine publishes ports past the host's firewall. With more than two voters, a new port of a
+        container in a bridge network is therefore only tested after the restart.
+      * Hosts outside the run, as with `--limit` or `serial`, test no new URL. A restart still proves the URL
+        afterwards. If the member needs no restart, the plan warns.
+      * Members that reach their peers through an HTTP proxy are not checked.
     restart:
       reason: "{problem}, so a restart would end connections that cannot be opened again"
       remedy: "{repair} If you are sure that the members can connect, set etcd_verify_ports: false."
@@ -1576,7 +1617,20 @@ Start checks on a host:
 
   container-cannot-start:
     page: |
-      Docker or Podman does not work, or lacks the image or the source of a volume.
+      Docker or Podman does not work, or lacks the image or the source of a volume. Before a restart, the host runs
+      `etcd --version` in a test container with the member's image and kind of network.
+
+      | Fault | Blocks a restart | Blocks a reboot |
+      |---|---|---|
+      | The engine does not answer, or cannot start the test container | yes | no |
+      | The engine or the image is missing | yes | yes |
+      | With Podman, the source of a mount is missing. Docker creates an empty directory instead. | yes | yes |
+      | `/etc/docker/daemon.json` is not valid JSON | no | yes |
+
+      A dry run starts no test container. The test container has none of your limits or mounts. Of your
+      `etcd_container_options`, it gets only `--userns=host`, which Docker's `userns-remap` requires on the host's
+      network. Certificates and other files are checked on the host if `etcd_container_mounts` provides them, but not if
+      they come from the image or from another option.
 
   binary-unusable:
     page: |

@@ -1713,19 +1713,48 @@ DNS:
   dns-address-wrong:
     page: |
       A changed record would point a member's name at an address at which the member does not answer. The inventory may
-      be [outdated](../explanations/name-resolution.md#an-outdated-inventory), and have a machine that was replaced.
+      be [outdated](../guides/dns.md#an-outdated-inventory), and have a machine that was replaced.
+
+      Other differences between the inventory and the member list are not refused:
+
+      * A host that is not a member gets its address record, but no SRV records until it has joined.
+      * A member that is not in the inventory keeps its address record. It keeps its SRV records too, unless it is down
+        or the cluster has no quorum.
+
+      The comparison ignores the member lists of hosts that have missed a restore, and has these limits:
+
+      * The run must reach a current member. It cannot recognize a previous cluster that has a quorum from that
+        cluster's hosts alone.
+      * Without a quorum, a host only loses its SRV records if it has data, and the host with the longest log does not
+        list it.
+      * A new address on an absent host is accepted if a server answers there, because the member may have both
+        addresses.
+      * The refusal needs the [connection tests](../guides/plan.md#turn-the-connection-tests-off).
 
   dns-record-in-use:
     page: |
-      The run would remove the records of members that are not in this inventory, and that may be running.
+      The run would remove the records of members that are not in this inventory, and that may be running. These members
+      count as stopped only if all their peer ports refuse connections from the DNS host, and none of their client ports
+      is open. A firewall that rejects the DNS host at both ports therefore defeats this check.
 
   dns-name-taken:
     page: |
-      A restore or a failover would point the names of another cluster's members at new machines.
+      A restore or a failover would point the names of another cluster's members at new machines. A name gets a new
+      address only if neither its previous member nor any of that member's peers outside the inventory accepts
+      connections from the DNS host. With `etcd_restore_as: copy`, no name gets a new address.
 
   nameserver-in-use:
     page: |
-      Members may depend on a nameserver that the run would remove, move or stop using.
+      Members may depend on a nameserver that the run would remove, move or stop using. While members use the names,
+      `dnsmasq_state: absent` is refused in any of these cases:
+
+      * No other nameserver resolves the names.
+      * A member's host or container still has the DNS host as a nameserver.
+      * A member's host is absent, so its nameservers are unknown.
+
+      If the role `dnsmasq` does not know the members' URLs, it assumes that the members need the names, unless all
+      their peer ports refuse connections, and the host itself has no member with these names. On a member's host, the
+      role also refuses to set or restore nameservers that lack a name in the cluster's URLs.
 
   nameserver-unusable:
     page: |
@@ -1741,4 +1770,9 @@ DNS:
 
   dns-service-conflicts:
     page: |
-      The host already has a DNS service that the role can neither extend nor replace.
+      The host already has a DNS service that the role can neither extend nor replace:
+
+      * The configuration of its dnsmasq has no `conf-dir`.
+      * Its `dnsmasq.service` serves only DHCP, is masked, or was written by hand. To run a dedicated dnsmasq next to
+        that service, set `dnsmasq_service` to another name.
+      * `dnsmasq_service` has changed while the role's own dnsmasq runs.

@@ -557,9 +557,17 @@ argument_specs:
         description:
           - The names or IDs of members to remove. Their servers are stopped and disabled, and their data is moved
             aside.
+          - The O(etcd_name) of a host decommissions that host, and a new or restored cluster leaves the host out.
           - Also the names or peer addresses (C(HOST:PORT)) of members that a restore or a failover has left behind, and
-            that the cluster may forget. A restore or a failover forgets no member.
+            that the cluster may forget. A restore or a failover forgets no member, because a dead machine can still
+            return with its data.
+          - An address never removes a current member. Once another member or host has had the name of a left-behind
+            member, only the address refers to the left-behind member, so a repeated removal does not forget it.
           - A name that matches no member only causes a note, so that the run can be repeated.
+          - A run decides once what each value refers to. If the run first has to start a cluster without a quorum, the
+            plan after that start decides.
+          - If O(etcd_name) depends on the position of a host in the inventory, deleting a host renames the later hosts.
+            That rename waits for a run without this variable, so that a repeated run cannot remove the wrong member.
         type: list
         elements: str
         default: []

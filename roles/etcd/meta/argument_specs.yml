@@ -541,7 +541,7 @@ argument_specs:
       etcd_python_client:
         description:
           - How to install the Python gRPC client library C(etcd3) on the host. The library is only needed if etcd's
-            HTTP gateway cannot be used; see the guide on transports. The role verifies that the library can be
+            HTTP gateway cannot be used; see the guide on the modules. The role verifies that the library can be
             imported.
           - V(package) installs Debian's C(python3-etcd3). V(venv) creates a virtual environment in C(/opt/etcd/python),
             where the modules find the library.

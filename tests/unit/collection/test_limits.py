@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test that input above each limit in ``docs/reference/limits.md`` is refused with little memory and time."""
+"""Test that input above each limit in ``docs/guides/modules.md`` is refused with little memory and time."""
 
 from __future__ import annotations
 
@@ -228,7 +228,7 @@ def test_input_above_a_limit_is_refused_quickly(case: Case, tmp_path: Path) -> N
 
 
 def test_the_table_states_the_tested_limits() -> None:
-    rows = re.findall(r"(?m)^\| (.*?) \| ([\d,]+) (\w+) \|", (ROOT / "docs/reference/limits.md").read_text())
+    rows = re.findall(r"(?m)^\| (.*?) \| ([\d,]+) (\w+) \|", (ROOT / "docs/guides/modules.md").read_text())
     for subject, number, unit in rows:
         tested = {case.limit for case in CASES if subject.startswith(case.row)}
         assert tested == {int(number.replace(",", "")) * UNITS[unit]}, subject

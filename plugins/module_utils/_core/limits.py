@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Limit the size and the nesting of input, as ``docs/reference/limits.md`` states. This module does no I/O."""
+"""Limit the size and the nesting of input, as ``docs/guides/modules.md`` states. This module does no I/O."""
 
 from __future__ import annotations
 

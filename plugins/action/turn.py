@@ -54,4 +54,4 @@ class ActionModule(TransferringAction):
             return open_ca_directory(self._loader, self._templar, variables, path)
 
         request = dataclass_from_mapping(TurnRequest, arguments, check_mode=self._task.check_mode)
-        return run_step(request, variables, TurnIo(run_module, open_directory, show, self._progress.show))
+        return run_step(request, variables, TurnIo(run_module, open_directory, show))

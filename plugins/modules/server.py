@@ -446,7 +446,7 @@ progress:
   returned: success
   type: str
   version_added: 1.1.0
-  sample: etcd4 has received 512.0 MiB of 2.0 GiB
+  sample: the server has received 512.0 MiB of 2.0 GiB
 downtime:
   description: Whether the cluster could not accept writes during the restart.
   returned: success
@@ -714,7 +714,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
     def progress() -> str:
         """Describe how much of its data the member has copied, or return an empty string if no copy is running."""
         copied = describe_progress(os.path.join(params["config_dir"], PREVIOUS))
-        return f"{params['environment'].get('ETCD_NAME', '')} has copied {copied} of its data" if copied else ""
+        return f"copying the member's data: {copied} so far" if copied else ""
 
     if params["state"] == "unadopted" and params["deployment"] != "procfile":
         # The playbook unadopt has no observation that could refuse the run.

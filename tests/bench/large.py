@@ -44,7 +44,7 @@ VALUE_BYTES = MIB
 DISK_SPACE_FACTOR = 9
 SAMPLE_INTERVAL_SECONDS = 0.25
 PLAYBOOK_TIMEOUT_SECONDS = 3600.0
-MAX_SILENCE_SECONDS = 45.0  # progress is due every 30 s, and a busy machine may be late
+MAX_SILENCE_SECONDS = 315.0  # progress is due at least every 5 min, and a busy machine may be late
 MAX_MEMORY_GROWTH = 1.5  # between the smallest and the largest database
 
 

@@ -292,14 +292,14 @@ class Wait:
         return measure_progress(usage, stored, received_size(self.request.data_dir))
 
     def _describe_progress(self) -> str:
-        """Return "NAME has received SIZE of TOTAL" for a snapshot from the leader, or else what the server is doing."""
-        name, received = self.request.environment.get("ETCD_NAME", ""), received_size(self.request.data_dir)
+        """Return how much of the leader's snapshot the server has received, or else what the server is doing."""
+        received = received_size(self.request.data_dir)
         if not received:
             has_much_data = stored_size(self.request.places) > _QUICKLY_READ_BYTES
-            return f"{name} is reading its data" if has_much_data else f"{name} is waiting for its peers"
+            return "the server is reading its data" if has_much_data else "the server is waiting for its peers"
         peers = self.context.check_endpoints(self.servers.usable_clients(self.request.peers), CHECK_TIMEOUT_SECONDS)
         whole = max((peer.status.db_size for peer in peers if peer.status is not None), default=0)
-        return f"{name} has received {format_size(received)}" + (f" of {format_size(whole)}" if whole else "")
+        return f"the server has received {format_size(received)}" + (f" of {format_size(whole)}" if whole else "")
 
     def _commit_noop(self) -> None:
         """Commit an entry that changes no key, by granting a short lease through any of the peers. Ignore errors.

@@ -99,6 +99,7 @@ class Action(ActionBase):
             if forget_missing_interpreter(answer, variables):
                 answer = self._execute(module, options, variables)
             result = filter_result(module, answer)
+            self._progress.note_result(result)
         if login_warnings:
             result["warnings"] = [*result.get("warnings", ()), *login_warnings]
         outcome = describe_module_result(module, options, result, time.monotonic() - began)

@@ -18,7 +18,8 @@ import typing as t
 from ...module_utils._core.duration import duration_text
 from .output import show
 
-MAX_SILENCE_SECONDS = 30.0
+_FIRST_SILENCE_SECONDS = 30.0
+_MAX_SILENCE_SECONDS = 300.0  # some CI services end a job that has printed nothing for ten minutes
 
 _PLAIN_CHOICE = re.compile("[a-z]+=[a-z_]{1,12}")
 _UNKNOWN_ACTIVITY = "the task is still running"
@@ -72,24 +73,28 @@ def describe_module_result(
     return f"{' '.join(words)}: {outcome} after {seconds:.1f} s"
 
 
+def _choose_silence_seconds(elapsed_seconds: float) -> float:
+    """Return the time until the next line of progress, which grows with the time that the task has taken."""
+    return min(max(elapsed_seconds, _FIRST_SILENCE_SECONDS), _MAX_SILENCE_SECONDS)
+
+
 class ProgressReporter:
-    """Prints the current activity of a task whenever the task has been silent for ``MAX_SILENCE_SECONDS``."""
+    """Prints all lines of progress of one task on one host, at growing intervals."""
 
     def __init__(self) -> None:
-        """Start with a generic activity, and count the silence from now."""
+        """Start with a generic activity."""
         self._describe: t.Callable[[], str] = lambda: _UNKNOWN_ACTIVITY
-        self._last_output_time = time.monotonic()
+        self._module_report = ""
 
     @contextlib.contextmanager
     def watching(self, host: str) -> t.Iterator[None]:
         """Print progress lines from a background thread for the duration of the context."""
-        began = self._last_output_time = time.monotonic()
+        began = time.monotonic()
         has_ended = threading.Event()
 
         def watch() -> None:
-            while not has_ended.wait(self._seconds_until_due()):
-                if self._seconds_until_due() <= 0:
-                    self.show(f"{host}: {self._current_activity()} ({duration_text(time.monotonic() - began)})")
+            while not has_ended.wait(_choose_silence_seconds(time.monotonic() - began)):
+                show(f"{host}: {self._current_activity()} ({duration_text(time.monotonic() - began)})")
 
         thread = threading.Thread(target=watch, daemon=True)
         thread.start()
@@ -111,18 +116,13 @@ class ProgressReporter:
         finally:
             self._describe = previous
 
-    def show(self, text: str) -> None:
-        """Print a line of progress now, which postpones the next line of the background thread."""
-        self._last_output_time = time.monotonic()
-        show(text)
-
-    def _seconds_until_due(self) -> float:
-        """Return the seconds until the silence reaches ``MAX_SILENCE_SECONDS``, which are negative after that time."""
-        return self._last_output_time + MAX_SILENCE_SECONDS - time.monotonic()
+    def note_result(self, result: t.Mapping[str, t.Any]) -> None:
+        """Use the progress that an unfinished module reports in place of the activity, until the next result."""
+        self._module_report = str(result.get("progress") or "") if result.get("waiting") else ""
 
     def _current_activity(self) -> str:
         """Return the text of the current activity, or a generic text if describing it raises ``OSError``."""
         try:
-            return self._describe()
+            return self._module_report or self._describe()
         except OSError:  # the file that is being copied does not exist yet, or has been renamed
             return _UNKNOWN_ACTIVITY

@@ -20,14 +20,12 @@ import shlex
 import shutil
 import tarfile
 import tempfile
-import time
 import typing as t
 import urllib.parse
 
 from ...module_utils._backup.formats.recognize import list_member_files
 from ...module_utils._backup.snapshot.files import required_space
 from ...module_utils._core.address import parse_url
-from ...module_utils._core.duration import duration_text
 from ...module_utils._core.errors import Refused
 from ...module_utils._core.model import format_size
 from ...module_utils._core.version import Version
@@ -48,7 +46,7 @@ from .inventory_dir import ignore_snapshots_in_git
 from .leftovers import MARK, filter_abandoned, find_abandoned, process_mark
 from .team_access import access_error, make_secret_directory, secret_file_mode
 
-_PROGRESS_INTERVAL_SECONDS = 20.0  # shorter than MAX_SILENCE_SECONDS, so that the module's own report comes first
+_PROGRESS_INTERVAL_SECONDS = 20.0  # short enough that the first line of progress has the module's own report
 _SNAPSHOT_FILE = re.compile(r"\w[\w.-]*\.db(\.json|\.ids)?", re.ASCII)
 _ARCHITECTURE = re.compile(r"-linux-([a-z0-9]+)\.tar\.gz\Z")
 
@@ -220,16 +218,13 @@ class CopyingAction(_RemoteDirectoryAction):
                     return explain_failure(self.module, {"failed": True, "msg": message, "remedy": remedy}, variables)
 
     def _call_in_background(self, options: Result, variables: Result) -> Result:
-        """Run the module, poll its background job while showing its progress, and return the final result."""
-        began = time.monotonic()
+        """Run the module, poll its background job for its progress, and return the final result."""
         job: dict[str, str] = {}
         while True:
             result = self.call(self.module, {**options, "return_after": _PROGRESS_INTERVAL_SECONDS, **job}, variables)
             if not result.get("waiting"):
                 return result
             job = {"job": result["job"]}
-            passed = duration_text(time.monotonic() - began)
-            self._progress.show(f"{variables['inventory_hostname']}: {result['progress']} ({passed})")
 
     def _upload_source(self, path: str, temporary: str) -> str:
         """Upload a controller file to the host's directory ``temporary``, and return the copy's ``file://`` URL.

@@ -75,8 +75,8 @@ _SERVER_OPTION_TYPES = (RestoreOptions, DestroyOptions, StartWithoutWaiting, Sta
 _SERVER_ACTIONS: dict[StepAction, str] = {"join": "bootstrap", RESTORE: "start"}
 # How long a join waits for members outside the inventory, which may be permanently down.
 _UNKNOWN_MEMBER_WAIT_SECONDS = 20.0
-# How often a run reports the progress of a server that copies or reads much data. It is shorter than the silence after
-# which a task prints a less specific line.
+# How often a run asks for the progress of a server that copies or reads much data. It is short enough that the first
+# line of progress has the server's own report.
 _PROGRESS_INTERVAL_SECONDS = 20.0
 Calls = t.Generator[Call, Result, None]
 

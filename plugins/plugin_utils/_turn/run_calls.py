@@ -35,7 +35,7 @@ class RunOptions:
 
 
 def run_calls(
-    calls: Calls, run_options: RunOptions, run_module: RunModule, show_progress: t.Callable[[str], None]
+    calls: Calls, run_options: RunOptions, run_module: RunModule, show: t.Callable[[str], None]
 ) -> dict[str, t.Any]:
     """Run each call and send its result back to ``calls``, until a module fails or the host is unreachable.
 
@@ -57,8 +57,8 @@ def run_calls(
             for name in lists:
                 value = result.get(name) or []
                 lists[name] += value if isinstance(value, list) else [value]
-            if result.get("progress"):
-                show_progress(result["progress"])
+            if result.get("progress") and not result.get("waiting"):  # ProgressReporter prints unfinished work
+                show(result["progress"])
             if result.get("failed") or result.get("unreachable"):
                 result = _undo(call, result, run_options, run_module)
                 break

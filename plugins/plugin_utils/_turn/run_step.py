@@ -54,7 +54,6 @@ class TurnIo:
     run_module: RunModule
     open_ca_directory: t.Callable[[str], Directory]
     show: t.Callable[[str], None]
-    show_progress: t.Callable[[str], None]
 
 
 def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo) -> dict[str, t.Any]:
@@ -88,7 +87,7 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         public_keys=_read_created_keys(plan, variables) if step.action == CERTIFY and not request.check_mode else None,
         check_mode=request.check_mode,
     )
-    result = run_calls(calls, _collect_run_options(request, plan, variables), io.run_module, io.show_progress)
+    result = run_calls(calls, _collect_run_options(request, plan, variables), io.run_module, io.show)
     result = with_remedy(result, step.action)
     if result["changed"] and not request.check_mode:
         result.pop("refusals", None)  # a step that stops halfway has failed

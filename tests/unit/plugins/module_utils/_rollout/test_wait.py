@@ -92,7 +92,7 @@ def test_start_timeout_counts_only_the_time_without_progress(
     )
     request = request_for(formed, settings={"ETCD_X": "1"}, return_after=30.0, wait_for_quorum=False)
     shown = ServerUpdate(context, request).run()
-    assert (shown.waiting, shown.progress) == (True, "infra1 has received 2.0 KiB" if moves else "")
+    assert (shown.waiting, shown.progress) == (True, "the server has received 2.0 KiB" if moves else "")
     again = ServerUpdate(context, dataclasses.replace(request, return_after=0.0), phase="wait")
     if moves:
         again.run()

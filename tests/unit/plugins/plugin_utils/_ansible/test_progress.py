@@ -14,8 +14,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible import progress
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.action import Action, Result
+from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.transfer import CopyingAction
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
-from ansible_collections.quorum.etcd.tests.unit.support.fake_clock import FakeMonotonicClock
 
 TIMEOUT_SECONDS = 60.0
 
@@ -24,7 +24,7 @@ TIMEOUT_SECONDS = 60.0
 def lines(monkeypatch: pytest.MonkeyPatch) -> queue.Queue[str]:
     """Collect the lines of progress, which are due after a hundredth of a second."""
     shown: queue.Queue[str] = queue.Queue()
-    monkeypatch.setattr(progress, "MAX_SILENCE_SECONDS", 0.01)
+    monkeypatch.setattr(progress, "_MAX_SILENCE_SECONDS", 0.01)
     monkeypatch.setattr(progress, "show", shown.put)
     return shown
 
@@ -84,7 +84,7 @@ def test_slow_work_on_the_controller_is_reported(lines: queue.Queue[str]) -> Non
 def test_a_fast_task_prints_nothing_and_leaves_no_thread(
     lines: queue.Queue[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(progress, "MAX_SILENCE_SECONDS", 3600.0)
+    monkeypatch.setattr(progress, "_MAX_SILENCE_SECONDS", 3600.0)
     threads = set(threading.enumerate())
     run_action(lambda plugin: plugin.call("snapshot", {}, {}))
     assert lines.empty()
@@ -102,13 +102,42 @@ def test_reporting_continues_if_a_file_cannot_be_measured(lines: queue.Queue[str
             wait_for_line(lines, "copying")
 
 
-def test_a_line_of_the_task_postpones_the_next_report(lines: queue.Queue[str], monkeypatch: pytest.MonkeyPatch) -> None:
-    clock = FakeMonotonicClock(100.0)
-    monkeypatch.setattr(progress, "time", clock)
-    monkeypatch.setattr(progress, "MAX_SILENCE_SECONDS", 30.0)
-    reporter = progress.ProgressReporter()
-    clock.now = 120.0
-    assert reporter._seconds_until_due() == 10
-    reporter.show("etcd2 has copied 1.0 GiB of 4.0 GiB of its data")
-    assert reporter._seconds_until_due() == 30
-    assert lines.qsize() == 1
+def test_the_lines_become_rarer_until_they_come_every_five_minutes() -> None:
+    times = [0.0]
+    for _line in range(7):
+        times.append(times[-1] + progress._choose_silence_seconds(times[-1]))
+    assert [seconds / 60 for seconds in times[1:]] == [0.5, 1, 2, 4, 8, 13, 18]
+
+
+def test_the_report_of_a_module_replaces_its_activity_until_the_module_has_finished(lines: queue.Queue[str]) -> None:
+    def wait_for_text(text: str) -> None:
+        while text not in lines.get(timeout=TIMEOUT_SECONDS):
+            pass
+
+    def answer_calls() -> t.Iterator[Result]:
+        yield {"waiting": True, "job": "a", "progress": "builds etcd"}
+        wait_for_text("builds etcd")
+        assert all("etcd2: builds etcd (" in lines.get(timeout=TIMEOUT_SECONDS) for _line in range(3))
+        yield {"changed": True}
+        wait_for_text("snapshot")
+        yield {"changed": True}
+
+    def act(plugin: Action) -> Result:
+        plugin.call("release", {}, {})
+        plugin.call("release", {"job": "a"}, {})
+        return plugin.call("snapshot", {}, {})
+
+    answers = answer_calls()
+    assert run_action(act, lambda: next(answers)) == {"changed": True}
+
+
+def test_polling_a_module_prints_no_line_of_its_own(lines: queue.Queue[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(progress, "_MAX_SILENCE_SECONDS", 3600.0)
+    answers = iter([*[{"waiting": True, "job": "a", "progress": "builds etcd"}] * 3, {"changed": True}])
+
+    def act(plugin: t.Any) -> Result:
+        plugin.module = "release"
+        return CopyingAction._call_in_background(plugin, {}, {"inventory_hostname": "etcd2"})
+
+    assert run_action(act, lambda: next(answers)) == {"changed": True}
+    assert lines.empty()

@@ -262,3 +262,11 @@ def test_a_failed_move_lists_the_member_where_its_server_listens(
 def test_a_new_peer_url_does_not_promote_a_standby() -> None:
     plan = dataclasses.replace(PLAN, desired=make_desired(1, stands_by=True))
     assert summary(calls_of(MOVE, plan=plan)) == ["server check", "member learner", "server turn"]
+
+
+def test_a_step_prints_the_report_of_a_finished_module_but_not_of_each_poll() -> None:
+    results = iter([{"waiting": True, "progress": "1 of 9"}, {"progress": "all data is there"}])
+    shown: list[str] = []
+    calls = generate_step_calls(PLAN, Step("etcd1", "start", "x"), Timing())
+    run_calls(calls, RunOptions({}, {}, None, 0.0), lambda _call: dict(next(results)), shown.append)
+    assert shown == ["all data is there"]

@@ -1,0 +1,5 @@
+---
+minor_changes:
+  - >-
+    roles, modules - a long task prints one line of progress for each host at a time. The lines come after 30 seconds,
+    after 1, 2, 4 and 8 minutes, and then every 5 minutes.

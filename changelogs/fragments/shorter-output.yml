@@ -3,3 +3,6 @@ minor_changes:
   - >-
     roles, modules - a long task prints one line of progress for each host at a time. The lines come after 30 seconds,
     after 1, 2, 4 and 8 minutes, and then every 5 minutes.
+  - playbooks - the summary has one action on each line of ``done``, ``not done`` and its other lists of work.
+bugfixes:
+  - playbooks - the summary no longer says that a DNS host was changed several times if several of its records changed.

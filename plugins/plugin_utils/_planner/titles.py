@@ -71,10 +71,15 @@ def step_phrase(step: Step) -> str:
 
 def join_phrases(work: t.Iterable[tuple[str, str]]) -> str:
     """Join pairs of a phrase and a host to a text such as ``start etcd1; restart etcd2, etcd3``."""
+    return "; ".join(list_actions(work))
+
+
+def list_actions(work: t.Iterable[tuple[str, str]]) -> list[str]:
+    """Return each distinct phrase with the names of its hosts, such as ``restart etcd2, etcd3``."""
     hosts: dict[str, list[str]] = {}
     for phrase, host in work:
         hosts.setdefault(phrase, []).append(host)
-    return "; ".join(phrase.replace("{}", name_hosts(names)) for phrase, names in hosts.items())
+    return [phrase.replace("{}", name_hosts(names)) for phrase, names in hosts.items()]
 
 
 def name_hosts(hosts: t.Iterable[str]) -> str:

@@ -19,7 +19,7 @@ _ENTRY = re.compile(r".+\n(?: {14}.*\n)*")
 _DETAIL_INDENTATION = " " * 4
 _MIN_SIMILARITY = 0.7
 
-_CONTINUATION = re.compile(r"\n {14}")
+_CONTINUATION = re.compile(r"\n {14,}")
 _MEMBER = r"\betcd\d\b"
 _MEMBER_LIST = re.compile(rf"{_MEMBER}(?:, {_MEMBER})+")
 _ROLLING_TURN = re.compile(rf"^  turn \d+: (?:restart|reboot|defragment) ({_MEMBER}) .*\n(?:    .*\n)*", re.MULTILINE)

@@ -132,7 +132,8 @@ def _with_srv_advice(dns: Summary, clusters: t.Sequence[Summary], variables: Var
 def _summarize_dns(position: str, operation: Operation, variables: Variables, *, check_mode: bool) -> Summary:
     """Return the changes to DNS, and the failures of the DNS hosts and of the play's hosts."""
     plan = variables.get(DNS_PLAN) or {}
-    work = tuple(
+    # A plan has a change for each record and each package, but a host applies them together.
+    work = dict.fromkeys(
         Work(phrase, host, STAGES["install"])
         for code, phrase in _PHRASES.items()
         for change in decode_changes(plan)
@@ -159,7 +160,12 @@ def _summarize_dns(position: str, operation: Operation, variables: Variables, *,
                 failures.pop(host, None)
     command = playbook_command("quorum.etcd.{}", variables)
     return Summary(
-        "DNS", operation, failures=tuple(failures.values()), check_mode=check_mode, command=command, dns_work=work
+        "DNS",
+        operation,
+        failures=tuple(failures.values()),
+        check_mode=check_mode,
+        command=command,
+        dns_work=tuple(work),
     )
 
 

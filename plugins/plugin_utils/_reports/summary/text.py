@@ -16,7 +16,7 @@ from ..._planner.member_options import advise_on_combining
 from ..._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE, STOP, UNADOPT, Operation
 from ..._planner.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
 from ..._planner.snapshots.restore import CLIENT_ADVICE
-from ..._planner.titles import join_phrases, name_hosts
+from ..._planner.titles import list_actions, name_hosts
 from ..._turn.reports import LEFT_OUT_PREFIX
 from .judge import IN_OTHER_CLUSTER, MEMBER_STATES, REMOVED_EARLIER, ClusterState, Failure, Progress
 
@@ -140,9 +140,10 @@ def _hosts(progress: Progress) -> set[str]:
 
 
 def _format_work(label: str, work: t.Iterable[Work]) -> list[str]:
+    """Give each action its own line, and indent the rest of an action that is too long for that line."""
     counts = collections.Counter((each.phrase, each.host) for each in work)
     counted = [(phrase + (f" ({count} times)" if count > 1 else ""), host) for (phrase, host), count in counts.items()]
-    return _paragraphs(label, [join_phrases(counted)])
+    return _label(label, _wrap(list_actions(counted), hanging_indent="  "))
 
 
 def _describe_state(summary: Summary, *, has_changed: bool) -> str:
@@ -282,9 +283,11 @@ def _paragraphs(label: str, texts: t.Iterable[str], max_lines: int | None = None
     return _label(label, _wrap(texts, max_lines))
 
 
-def _wrap(texts: t.Iterable[str], max_lines: int | None = None) -> list[str]:
+def _wrap(texts: t.Iterable[str], max_lines: int | None = None, hanging_indent: str = "") -> list[str]:
     """Break texts into lines that fit next to a label."""
-    wrapper = textwrap.TextWrapper(_COLUMNS - _LABEL_COLUMNS, break_long_words=False, break_on_hyphens=False)
+    wrapper = textwrap.TextWrapper(
+        _COLUMNS - _LABEL_COLUMNS, subsequent_indent=hanging_indent, break_long_words=False, break_on_hyphens=False
+    )
     lines = [line for text in texts for line in wrapper.wrap(text)]
     if max_lines is not None and len(lines) > max_lines:
         lines[max_lines - 1 :] = ["[The rest is in the output above.]"]

@@ -36,6 +36,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.dns i
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.judge import (
     IN_OTHER_CLUSTER,
     REMOVED_EARLIER,
+    Progress,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.summary.text import Summary, format_summaries
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import STAGES
@@ -299,7 +300,27 @@ def test_restarts_in_several_plans_are_counted() -> None:
     run = Run(*RESTARTS)
     records = continue_records({"etcd": encode(PlanRecord("converge", RESTARTS[:1]))}, {"etcd": encode(run.record)})
     run.register("__etcd_plans", {"number": 1, "run": "r", "records": records}, *HOSTS)
-    assert "restart etcd1 (2 times); restart etcd2, etcd3" in run.text()
+    assert read_lines(run.text(), "done") == ["restart etcd1 (2 times)", "restart etcd2, etcd3"]
+
+
+def read_lines(text: str, label: str) -> list[str]:
+    """Return the lines next to a label of a summary."""
+    (paragraph,) = re.findall(rf"(?m)^  {label}: .*(?:\n {{14}}.*)*", text)
+    return [line[14:] for line in paragraph.splitlines()]
+
+
+def test_each_list_of_work_has_one_action_on_each_line() -> None:
+    work = (Work("install etcd on {}", "etcd1", PREPARATION), *RESTARTS)
+    text = format_summaries([Summary("etcd", progress=Progress(work, work, work), dns_work=work)])
+    for label in ("done", "not done", "maybe done", "DNS done"):
+        assert read_lines(text, label) == ["install etcd on etcd1", "restart etcd1, etcd2, etcd3"]
+
+
+def test_the_rest_of_a_long_action_does_not_look_like_another_action() -> None:
+    hosts = [f"ip-10-0-1-{number}.eu-central-1.compute.internal" for number in range(3)]
+    work = tuple(Work(phrase, host, 0) for phrase in ("stop {}", "start {}") for host in hosts)
+    lines = read_lines(format_summaries([Summary("etcd", progress=Progress(work))]), "done")
+    assert [line.partition(" ")[0] for line in lines] == ["stop", "", "start", ""]
 
 
 @pytest.mark.parametrize(("work", "is_complete"), [(RESTARTS[:2], True), (RESTARTS, False)])
@@ -504,6 +525,11 @@ def summarize_plays(
 
 def test_the_last_play_prints_the_summary_of_a_run_with_dns_hosts() -> None:
     assert summarize_plays(Run(*RESTARTS), {}) == ["", Run(*RESTARTS).text()]
+
+
+def test_several_changed_records_are_one_action_of_a_dns_host() -> None:
+    text = summarize_plays(Run(), {}, "dns-records", "dns-records", "dns-records")[1]
+    assert read_lines(text, "DNS done") == ["change the records on ns1"]
 
 
 def test_the_summary_is_not_held_back_without_anything_to_clean_up() -> None:

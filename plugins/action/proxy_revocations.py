@@ -28,6 +28,7 @@ from ..plugin_utils._tls.known_directories import (
 )
 from ..plugin_utils._tls.proxies import Proxy, forget_proxy, list_proxy_revocations, record_proxy, serves_cluster
 from ..plugin_utils._tls.revocation import format_serial_numbers
+from ..plugin_utils._tls.revocation_texts import name_certificates
 
 _UNKNOWN_DIRECTORY_WARNING = (
     "The proxy gets NO FURTHER REVOCATIONS, because this run does not know the CA directory of its cluster. Set "
@@ -69,10 +70,11 @@ class ActionModule(Action):
         if own_list and revoked - present:
             raise Refused(
                 f"The proxy would accept revoked certificates, because {own_list} lacks "
-                f"{', '.join(sorted(revoked - present))}.",
+                f"{name_certificates(revoked - present)}.",
                 code="revocation-ineffective",
                 remedy="Delete client-crl-file from proxy_settings, so that the role installs the cluster's list. Or "
-                "add these serial numbers to your own list.",
+                "add the serial numbers in etcd_revoked_certificates and in the CA directory's revoked/ to your "
+                "own list.",
             )
         if revoked - present:
             now = dt.datetime.now(dt.timezone.utc)

@@ -117,14 +117,17 @@ proxy-lacks-revocations:
     A gRPC proxy that you run with the role `proxy` has missed a [revocation](../guides/revocation.md#grpc-proxies). The
     members only see the proxy's own certificate, so the revoked certificates have full access through the proxy. If the
     proxy's play has run elsewhere, update this copy of the CA directory.
+
+    To list the revoked serial numbers, run `openssl crl -inform DER -noout -text -in /etc/etcd/tls/quorum-revoked.crl`
+    on a member.
   problem: a gRPC proxy accepts revoked certificates
   remedy: >-
-    After quorum.etcd.site, run the play of that proxy, with these serial numbers in etcd_revoked_certificates. If the
-    proxy is gone, run `{command}`.
+    After quorum.etcd.site, run the play of that proxy, with the revoked serial numbers in etcd_revoked_certificates.
+    If the proxy is gone, run `{command}`.
   cases:
     unrecorded: >-
-      After quorum.etcd.site, run the play of that proxy, with these serial numbers in etcd_revoked_certificates, and
-      without client-crl-file in proxy_settings.
+      After quorum.etcd.site, run the play of that proxy, with the revoked serial numbers in etcd_revoked_certificates,
+      and without client-crl-file in proxy_settings.
 
 host-unreachable:
   page: |

@@ -20,6 +20,7 @@ from . import revocation
 from .directory import CLIENTS, Directory
 from .lockout import check_lockout
 from .record import read_record, read_revocations, record_revocations
+from .revocation_texts import note_new_revocations
 from .secure import Secured
 
 
@@ -70,7 +71,7 @@ def _note_revocations(secured: Secured, cluster: Cluster, directory: Directory, 
         yield f"certificates were revoked earlier, but {problem.reason}"
     added = secured.revoked - revocation.list_hosts_revocations(cluster.observed)
     if added and any(host.running for host in cluster.observed.values()):
-        yield from revocation.note_new_revocations(added, secured.revoked, read_record(directory), now.timestamp())
+        yield from note_new_revocations(added, secured.revoked, read_record(directory), now.timestamp())
     yield from revocation.note_open_connections(secured, cluster.observed, complete=is_fully_observed(cluster))
 
 

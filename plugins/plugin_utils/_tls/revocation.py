@@ -30,13 +30,11 @@ from .._planner.refusals import make_refusal
 from . import certificates
 from .cluster import LEAVES, NeededCertificates
 from .directory import CLIENTS, PEERS
-from .record import Record
+from .revocation_texts import name_certificates
 from .secure import Secured
 
 if t.TYPE_CHECKING:
     from cryptography import x509
-
-_MAX_NAMED_SERIAL_NUMBERS = 3
 
 
 def read_host_revocations(host: ObservedHost) -> frozenset[str]:
@@ -137,14 +135,14 @@ def name_shared_cas(client_cas: t.Sequence[x509.Certificate], peer_cas: t.Iterab
     return " and ".join(sorted(names))
 
 
-def check_peer_port(serial_numbers: t.Iterable[str], secured: Secured) -> t.Iterator[Problem]:
+def check_peer_port(serial_numbers: t.Collection[str], secured: Secured) -> t.Iterator[Problem]:
     """Yield a refusal if the peer ports would still accept these certificates at the end of the run."""
     peers = secured.trusts[PEERS]
     retired = peers.previous if secured.may_drop_peer_ca else ()
     peer_cas = [authority for authority in certificates.read_certificates(peers.text) if authority not in retired]
     names = name_shared_cas(certificates.read_certificates(secured.trusts[CLIENTS].text), peer_cas)
     if names:
-        yield make_refusal("revocation-ineffective/peers", ", ".join(sorted(serial_numbers)), ca=names)
+        yield make_refusal("revocation-ineffective/peers", name_certificates(serial_numbers), ca=names)
 
 
 def check_serial_numbers(
@@ -226,8 +224,7 @@ def _with_host_list(
     if is_usable and not added:
         return needed
     is_broken = not is_usable and _names_list(server_environment(host))  # the server rejects every client
-    named = ", ".join(added) if 0 < len(added) <= _MAX_NAMED_SERIAL_NUMBERS else f"{len(added)} certificates"
-    reason = "repairs the revocation list" if is_broken else f"adds {named} to the revocation list"
+    reason = "repairs the revocation list" if is_broken else f"adds {name_certificates(added)} to the revocation list"
     return dataclasses.replace(
         _with_reason(needed, name, reason),
         revocation_lists={**needed.revocation_lists, name: tuple(sorted(revoked))},
@@ -262,26 +259,6 @@ def _with_reason(needed: NeededCertificates, host: str, reason: str) -> NeededCe
         leaves={host: (), **needed.leaves},
         reasons={**needed.reasons, host: "; ".join(filter(None, [needed.reasons.get(host), reason]))},
     )
-
-
-def note_new_revocations(
-    added: t.Iterable[str], revoked: t.Container[str], record: Record, now: float
-) -> t.Iterator[str]:
-    """Yield whose certificates a plan revokes, because a mistyped serial number revokes nothing."""
-    recorded = [(application, entry) for application in record.applications for entry in application.certificates]
-    for serial_number in sorted(added):
-        found = [(application, entry) for application, entry in recorded if entry.serial_number == serial_number]
-        if not found:
-            yield f"{serial_number} is not in the record of issued certificates, so check that serial number"
-            continue
-        application, own = found[0]
-        siblings = [
-            entry.serial_number
-            for _application, entry in recorded
-            if entry.key == own.key and entry.expires > now and entry.serial_number not in revoked
-        ]
-        remaining = f". ITS KEY STILL WORKS with {', '.join(siblings)}, which you have not revoked" if siblings else ""
-        yield f"{serial_number} is a certificate of {application.name}, and is revoked permanently{remaining}"
 
 
 def note_open_connections(secured: Secured, observed: ObservedHosts, *, complete: bool) -> t.Iterator[str]:

@@ -18,6 +18,7 @@ from ..._planner.clients.open_watches import find_missed_marker, has_old_watches
 from ..._planner.finding_kinds import finding
 from ..._tls.inspection import has_managed_certificates
 from ..._tls.revocation import list_enforced_revocations, list_hosts_revocations, runs_proxy_with_tls
+from ..._tls.revocation_texts import name_certificates
 from .diagnosis import NotChecked, Results
 
 OPEN_WATCHES = "watches-open"
@@ -57,8 +58,8 @@ def diagnose_proxy_revocations(observed: t.Mapping[str, ObservedHost]) -> t.Iter
             yield finding(OPEN_WATCHES, name, _describe_accepted(accepted), case="proxy")
 
 
-def _describe_accepted(serial_numbers: t.Iterable[str]) -> str:
-    return f"these revoked certificates still work there, EVEN FOR NEW CONNECTIONS: {', '.join(sorted(serial_numbers))}"
+def _describe_accepted(serial_numbers: t.Collection[str]) -> str:
+    return f"revoked certificates still work there, EVEN FOR NEW CONNECTIONS: {name_certificates(serial_numbers)}"
 
 
 def _admits_clients(host: ObservedHost) -> bool:

@@ -21,6 +21,7 @@ from ..._tls.revocation import (
     name_shared_cas,
     read_revocations_of_own_proxy,
 )
+from ..._tls.revocation_texts import name_certificates
 
 
 def diagnose_unchecked_ports(cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:
@@ -44,13 +45,13 @@ def diagnose_own_proxies(
     """Yield a finding for each gRPC proxy in the user's own plays that has missed a revocation."""
     revoked = state.revoked | list_hosts_revocations(dict(hosts))
     for proxy in state.proxies:
-        accepted = ", ".join(sorted(revoked - proxy.rejected))
+        accepted = revoked - proxy.rejected
         if accepted:
-            evidence = escape_unprintable(f"according to the record, {proxy.name} lacks {accepted}")
+            evidence = escape_unprintable(f"according to the record, {proxy.name} lacks {name_certificates(accepted)}")
             command = f"rm -r {shlex.quote(f'{state.path}/{proxy.directory}')}"
             yield finding("proxy-lacks-revocations", cluster, evidence, command=command)
     for name, host in () if state.proxies else hosts:  # without a record, only proxies next to members are known
         rejected = read_revocations_of_own_proxy(host)
         if rejected is not None and revoked - rejected:
-            evidence = f"the proxy next to {name} lacks {', '.join(sorted(revoked - rejected))}"
+            evidence = f"the proxy next to {name} lacks {name_certificates(revoked - rejected)}"
             yield finding("proxy-lacks-revocations", cluster, evidence, case="unrecorded")

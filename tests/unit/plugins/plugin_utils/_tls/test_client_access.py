@@ -222,6 +222,38 @@ def test_the_plan_names_the_application_and_the_other_certificates_of_its_key(cl
     assert mentions(known, first, "app1:/etc/app/client.crt", renewed)
 
 
+def list_unknown_serial_numbers(count: int) -> list[str]:
+    return [format_serial_number(0xABC000 + number) for number in range(count)]
+
+
+def test_many_revocations_are_counted_without_hiding_a_mistake(cluster: Cluster) -> None:
+    *revoked, forgotten = (issue(cluster) for _renewal in range(6))
+    cluster.set(revoked_certificates=(*revoked, "01"))
+    unknown, known = cluster.plan().notes
+    assert mentions(unknown, "01", "record")
+    assert mentions(known, "5", "app1:/etc/app/client.crt", forgotten)
+    assert not any(serial_number in known for serial_number in revoked)
+
+
+def test_many_forgotten_certificates_of_a_revoked_key_are_counted(cluster: Cluster) -> None:
+    revoked, *forgotten = (issue(cluster) for _renewal in range(6))
+    cluster.set(revoked_certificates=(revoked,))
+    (note,) = cluster.plan().notes
+    assert mentions(note, revoked, "5 certificates", "quorum.etcd.status")
+    assert not any(serial_number in note for serial_number in forgotten)
+
+
+def test_a_long_list_is_counted_in_the_plan_and_installed_completely(cluster: Cluster) -> None:
+    serial_numbers = list_unknown_serial_numbers(1000)
+    cluster.set(revoked_certificates=tuple(serial_numbers))
+    secured = cluster.plan()
+    (note,) = secured.notes
+    for text in (note, *secured.needed.reasons.values()):
+        assert "1,000" in text
+        assert serial_numbers[1] not in text
+    assert set(secured.needed.revocation_lists.values()) == {tuple(serial_numbers)}
+
+
 def remove_application(cluster: Cluster) -> None:
     record_removal(cluster.directory, read_record(cluster.directory).applications[0])
 

@@ -115,3 +115,29 @@ def test_a_proxy_next_to_a_member_is_left_to_the_users_play(
     )
     assert not [*diagnose_open_watches([("etcd1", host)]), *diagnose_proxy_revocations({"etcd1": host})]
     assert [found.code for found in diagnose_own_proxies("etcd", [("etcd1", host)], CaState())] == codes
+
+
+MANY_SERIAL_NUMBERS = tuple(f"ABC{number:03}" for number in range(12))
+
+
+def test_a_refusal_counts_many_serial_numbers(cluster: Cluster) -> None:
+    cluster.set(revoked_certificates=MANY_SERIAL_NUMBERS)
+    with pytest.raises(PlanRefused, match="12 certificates") as refused:
+        cluster.plan()
+    assert "ABC" not in str(refused.value)
+
+
+def test_findings_count_many_serial_numbers(tmp_path: Path) -> None:
+    cluster = Cluster(tmp_path, revoked_certificates=MANY_SERIAL_NUMBERS)
+    cluster.run()
+    member = cluster.observe()["etcd1"]
+    host = dataclasses.replace(
+        member,
+        proxy=ObservedProxy("", {"TLS": "on"}, running=True, enabled=True, outdated=False),
+        internal=dataclasses.replace(member.internal, revocations_in_proxy=()),
+    )
+    findings = [
+        *diagnose_own_proxies("etcd", [("etcd1", host)], CaState()),
+        *diagnose_proxy_revocations({"etcd1": dataclasses.replace(host, process=None)}),
+    ]
+    assert [("12 certificates" in found.reason, "ABC" in found.reason) for found in findings] == [(True, False)] * 2

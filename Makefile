@@ -9,7 +9,7 @@ SOAK_PARTS = $(PYTHON) -m tests.tools.soak
 DEMO = $(PYTHON) -m tests.tools.demo
 
 .DEFAULT_GOAL := help
-.PHONY: help setup lock quick lint docsite unit units sanity integration system machines molecule bench test test-all gate soak samples mutation demo demo-stop clean
+.PHONY: help setup lock quick lint docsite unit units sanity integration system machines molecule bench test test-all gate release-soak rotation soak samples mutation demo demo-stop clean
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 14
@@ -62,8 +62,14 @@ test: ## after every change: ruff, mypy, unit tests, modules against etcd 3.6, a
 test-all: test ## before you submit a change: "make test", more linters, and clusters on test hosts (as root, installs podman)
 	@$(STAGES) remaining
 
-gate: ## the tests that each release must pass (root); resumes after an interruption
+gate: ## before each release: "make test-all" and the longer tests (root); resumes after an interruption
 	@$(SOAK_PARTS) --gate
+
+release-soak: ## before each release: a fixed sample of the soak test (root); resumes after an interruption
+	@$(SOAK_PARTS) --release-soak
+
+rotation: ## once a week: this week's parts of the soak test; resumes after an interruption
+	@$(SOAK_PARTS) --rotation $(if $(SEED),--seed=$(SEED))
 
 soak: ## the slow tests, which take many hours, or one PART of them, with a new or a given SEED; resumes after an interruption
 	@$(SOAK_PARTS) $(if $(SEED),--seed=$(SEED)) $(PART)

@@ -37,11 +37,12 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - name: List the parts of the soak test
+      - name: List this week's parts of the soak test
         id: list
         shell: bash
         run: |
-          parts=$(python3 -m tests.tools.soak --list | cut -d ' ' -f 1 | jq --raw-input --null-input -c '[inputs]')
+          names=$(python3 -m tests.tools.soak --rotation --list | cut -d ' ' -f 1)
+          parts=$(jq --raw-input --null-input -c '[inputs]' <<<"$names")
           echo "parts=$parts" >>"$GITHUB_OUTPUT"
 
   soak:

@@ -9,3 +9,5 @@ minor_changes:
     than three, instead of listing their serial numbers.
 bugfixes:
   - playbooks - the summary no longer says that a DNS host was changed several times if several of its records changed.
+trivial:
+  - tests - add ``make release-soak``, a fixed sample for each release, and ``make rotation`` for the other soak tests.

@@ -2,13 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run the parts of ``make soak`` or ``make gate`` one after another.
+"""Run the parts of the soak test, the gate or the release soak one after another.
 
-    python -m tests.tools.soak [PART...]    run these parts, or all parts
-    python -m tests.tools.soak --gate       run the parts that each release must pass
-    python -m tests.tools.soak --list       print the name and the subject of each part
+    python -m tests.tools.soak [PART...]         run these parts, or all parts
+    python -m tests.tools.soak --rotation        run this week's parts
+    python -m tests.tools.soak --gate            run the gate, which each release must pass
+    python -m tests.tools.soak --release-soak    run the fixed sample that each release must also pass
 
-Each run draws a new seed for its random cases, unless the option ``--seed`` gives the seed.
+The option ``--list`` prints the name and the subject of each selected part instead.
+
+The gate and the release soak have fixed seeds. Other runs draw a new seed, unless the option ``--seed`` gives the seed.
 An unfinished run keeps its progress in ``.cache/soak``, and can be resumed as long as the product is the same.
 """
 
@@ -17,6 +20,7 @@ from __future__ import annotations
 import argparse
 import contextlib
 import dataclasses
+import datetime as dt
 import hashlib
 import random
 import shlex
@@ -41,6 +45,9 @@ _SEED = "{seed}"
 _SEED_FILE_NAME = "seed"
 _SEED_LIMIT = 10**9
 _GATE_SEED = 0
+# A test adds the number of each case to the seed, so a seed near the gate's seed would repeat the gate's cases.
+_RELEASE_SOAK_SEED = 1_000_000
+_ROTATION_WEEKS = 4
 _DAMAGED_DATA = "tests/integration/damaged_data"
 _RANDOM_FAILURES = "tests/integration/random_failures"
 
@@ -60,6 +67,11 @@ class Part:
     name: str
     subject: str
     stages: t.Sequence[Stage]
+
+    @property
+    def name_without_number(self) -> str:
+        """The name that all slices of a folder share, such as ``damage`` for ``damage-1``."""
+        return self.name.rstrip("0123456789").removesuffix("-")
 
 
 def _pytest(*arguments: str, variables: t.Sequence[str] = ()) -> Command:
@@ -169,20 +181,70 @@ PARTS = (
     ),
 )
 
+# The release soak must end within an hour on two cores. Each list begins with the longest file, so that no worker is
+# left alone with a long file at the end.
+_RELEASE_SIMULATIONS = (
+    "tests/unit/simulations/test_simulation.py::test_seeded_histories_do_no_harm",
+    "tests/unit/simulations/test_fencing_histories.py::test_no_history_causes_an_unreported_split_brain",
+    "tests/unit/simulations/test_hidden.py::test_a_safety_rule_holds_whichever_hosts_are_hidden",
+)
+_RELEASE_RANDOM_FAILURES = tuple(
+    f"{_RANDOM_FAILURES}/test_random_failures.py::test_a_random_history_loses_no_acknowledged_write[{case}]"
+    for case in range(8)
+)
+_RELEASE_SYSTEM_TESTS = (
+    "tests/system/losses/test_life_cycle_losses.py::test_one_run_replaces_a_dead_machine[plain-member-silent]",
+    "tests/system/losses/test_life_cycle_losses.py::test_a_lost_majority_comes_back_and_joins[dns-fencing]",
+    "tests/system/restores/test_point_in_time.py::test_deleted_keys_and_the_whole_cluster_are_restored_to_a_point_in_time",
+    "tests/system/restores/test_point_in_time.py::test_the_repository_restores_the_cluster_without_any_disk",
+    "tests/system/interruptions/test_linearizable.py::test_reads_and_writes_stay_linearizable",
+    "tests/system/datacenters/test_split_brain.py::test_returning_members_of_the_lost_side_form_no_quorum",
+)
+_ONE_FILE_PER_WORKER = ("-n2", "--dist=loadfile", "--no-loadscope-reorder")
+
+RELEASE_SOAK_PARTS = (
+    _part(
+        "release-simulations",
+        "simulated failures, failovers and hidden machines",
+        _pytest(*_ONE_FILE_PER_WORKER, *_RELEASE_SIMULATIONS),
+    ),
+    _part(
+        "release-servers",
+        "killed runs and lost disks in clusters of real servers",
+        _pytest("-n2", "--dist=worksteal", *_RELEASE_RANDOM_FAILURES),
+        needs=("releases",),
+    ),
+    _part(
+        "release-clusters",
+        "lost machines, restores, lost writes and split brain on test hosts",
+        _pytest(*_ONE_FILE_PER_WORKER, *_RELEASE_SYSTEM_TESTS),
+        needs=TEST_HOSTS,
+    ),
+)
+
 
 def select_parts(names: t.Sequence[str]) -> list[Part]:
     """Return the named parts, or all parts. The name ``damage`` stands for ``damage-1``, ``damage-2`` and so on."""
     selected = []
     for name in names:
-        matches = [part for part in PARTS if name in (part.name, part.name.rstrip("0123456789").removesuffix("-"))]
+        matches = [part for part in PARTS if name in (part.name, part.name_without_number)]
         if not matches:
             raise SystemExit(f"soak: no such part: {name}. Run make help for a list of the parts.")
         selected += matches
     return selected or list(PARTS)
 
 
+def select_rotation_parts(day: dt.date) -> list[Part]:
+    """Return the parts for the week of a day. The slices of a folder stay together, because they need the same seed."""
+    monday = day - dt.timedelta(days=day.weekday())
+    week = monday.toordinal() // 7  # unlike the week of the year, this number never starts again
+    names = list(dict.fromkeys(part.name_without_number for part in PARTS))
+    due = names[week % _ROTATION_WEEKS :: _ROTATION_WEEKS]
+    return [part for part in PARTS if part.name_without_number in due]
+
+
 def select_gate_parts() -> list[Part]:
-    """Return the parts that each release must pass."""
+    """Return the parts of the release gate."""
     return [
         *map(_part_of_test_all, ("test", "remaining")),
         *select_parts(["extended", "platforms", "guides", "compatibility"]),
@@ -283,38 +345,68 @@ def _fill_placeholders(stage: Stage, results_file: Path, seed: int) -> Stage:
 def _parse_arguments(arguments: t.Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="soak")
     parser.add_argument("parts", nargs="*", metavar="PART", help="(default: all)")
-    parser.add_argument("--gate", action="store_true", help="run the parts that each release must pass")
-    parser.add_argument("--list", action="store_true", help="print the name and the subject of each part")
+    selection = parser.add_mutually_exclusive_group()
+    selection.add_argument("--rotation", action="store_true", help="run this week's parts")
+    selection.add_argument("--gate", action="store_true", help="run the gate")
+    selection.add_argument("--release-soak", action="store_true", help="run the fixed sample for a release")
+    parser.add_argument("--list", action="store_true", help="print the name and the subject of each selected part")
     parser.add_argument("--seed", type=int, help="repeat the random cases of an earlier run")
     options = parser.parse_args(arguments)
-    if options.gate and (options.parts or options.seed is not None):
-        parser.error("--gate takes no parts and no seed")
+    if options.parts and (options.rotation or options.gate or options.release_soak):
+        parser.error("--rotation, --gate and --release-soak take no parts")
+    if options.seed is not None and (options.gate or options.release_soak):
+        parser.error("--gate and --release-soak take no seed")
     return options
+
+
+def _select_requested_parts(options: argparse.Namespace) -> list[Part]:
+    if options.gate:
+        return select_gate_parts()
+    if options.release_soak:
+        return list(RELEASE_SOAK_PARTS)
+    if options.rotation:
+        return select_rotation_parts(dt.datetime.now(dt.timezone.utc).date())
+    return select_parts(options.parts)
+
+
+def _run_for_release(target: str, parts: t.Sequence[Part], seed: int) -> int:
+    """Run parts that a release must pass, and return an exit status for which a skipped stage is a failure."""
+    start = time.monotonic()
+    outcomes = run_parts(parts, PROGRESS_DIRECTORY, ROOT, seed)
+    exit_status = runner.report(target, outcomes, time.monotonic() - start)
+    if not _have_all_passed(outcomes):
+        print(f"{target}: not passed. Run make {target} again to repeat the failed and the skipped stages.")
+        return 1
+    return exit_status
+
+
+def _run_with_random_cases(parts: t.Sequence[Part], seed: int) -> int:
+    """Run parts, print the command that repeats their random cases, and return the exit status."""
+    start = time.monotonic()
+    selection = [] if list(parts) == list(PARTS) else [f"PART={' '.join(part.name for part in parts)}"]
+    target = shlex.join(["soak", *selection, f"SEED={seed}"])
+    print(f"soak: the seed is {seed}.", flush=True)
+    outcomes = run_parts(parts, PROGRESS_DIRECTORY, ROOT, seed)
+    exit_status = runner.report(target, outcomes, time.monotonic() - start)
+    print(f"soak: to repeat these random cases, run make {target}")
+    return exit_status
 
 
 def main(arguments: t.Sequence[str]) -> int:
     options = _parse_arguments(arguments)
+    parts = _select_requested_parts(options)
     if options.list:
-        print(*(f"{part.name:16}{part.subject}" for part in PARTS), sep="\n")
+        width = max(len(part.name) for part in parts)
+        print(*(f"{part.name:{width}} {part.subject}" for part in parts), sep="\n")
         return 0
-    start = time.monotonic()
-    parts = select_gate_parts() if options.gate else select_parts(options.parts)
     environment.ensure(MAIN)
     environment.link_collection()
     if options.gate:
-        target, seed = "gate", _GATE_SEED
-    else:
-        seed = choose_seed(PROGRESS_DIRECTORY, ROOT) if options.seed is None else options.seed
-        target = shlex.join(["soak", *([f"PART={' '.join(options.parts)}"] if options.parts else []), f"SEED={seed}"])
-        print(f"soak: the seed is {seed}.", flush=True)
-    outcomes = run_parts(parts, PROGRESS_DIRECTORY, ROOT, seed)
-    exit_status = runner.report(target, outcomes, time.monotonic() - start)
-    if not options.gate:
-        print(f"soak: to repeat these random cases, run make {target}")
-    elif not _have_all_passed(outcomes):
-        print("gate: not passed. Run make gate again to repeat the failed and the skipped stages.")
-        return 1
-    return exit_status
+        return _run_for_release("gate", parts, _GATE_SEED)
+    if options.release_soak:
+        return _run_for_release("release-soak", parts, _RELEASE_SOAK_SEED)
+    seed = choose_seed(PROGRESS_DIRECTORY, ROOT) if options.seed is None else options.seed
+    return _run_with_random_cases(parts, seed)
 
 
 if __name__ == "__main__":

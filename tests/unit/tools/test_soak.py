@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import collections
+import datetime as dt
 import os
 import re
 import shutil
@@ -89,14 +90,67 @@ def test_the_gate_includes_test_all_and_records_no_preparation() -> None:
     assert names.isdisjoint(preparations)
 
 
-@pytest.mark.parametrize(("stage_status", "gate_status"), [(0, 0), (1, 1), (runner.SKIPPED_EXIT_STATUS, 1)])
-def test_the_gate_fails_unless_each_stage_has_passed(
-    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, checkout: Path, stage_status: int, gate_status: int
+@pytest.mark.parametrize("option", ["--gate", "--release-soak"])
+@pytest.mark.parametrize(("stage_status", "exit_status"), [(0, 0), (1, 1), (runner.SKIPPED_EXIT_STATUS, 1)])
+def test_a_release_fails_unless_each_stage_has_passed(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, checkout: Path, option: str, stage_status: int, exit_status: int
 ) -> None:
-    monkeypatch.setattr(soak, "select_gate_parts", lambda: [make_part("only", f"exit {stage_status}")])
+    parts = [make_part("only", f"exit {stage_status}")]
+    monkeypatch.setattr(soak, "select_gate_parts", lambda: parts)
+    monkeypatch.setattr(soak, "RELEASE_SOAK_PARTS", parts)
     monkeypatch.setattr(soak, "PROGRESS_DIRECTORY", tmp_path / "progress")
     monkeypatch.setattr(soak, "ROOT", checkout)
-    assert soak.main(["--gate"]) == gate_status
+    assert soak.main([option]) == exit_status
+
+
+def test_the_release_soak_resumes_and_always_has_the_same_seed(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, checkout: Path
+) -> None:
+    calls, repair = tmp_path / "calls", tmp_path / "repair"
+    parts = [
+        make_part("good", f"echo good {{seed}} >>{calls}"),
+        make_part("bad", f"echo bad {{seed}} >>{calls}; test -e {repair}"),
+    ]
+    monkeypatch.setattr(soak, "RELEASE_SOAK_PARTS", parts)
+    monkeypatch.setattr(soak, "PROGRESS_DIRECTORY", tmp_path / "progress")
+    monkeypatch.setattr(soak, "ROOT", checkout)
+
+    assert soak.main(["--release-soak"]) == 1
+    repair.touch()
+    assert [soak.main(["--release-soak"]) for _run in range(2)] == [0, 0]
+
+    names, seeds = zip(*map(str.split, calls.read_text().splitlines()))
+    assert names == ("good", "bad", "bad", "good", "bad")
+    assert len(set(seeds)) == 1
+
+
+def test_the_tests_of_the_release_soak_exist() -> None:
+    """A renamed test would otherwise only be noticed during a release."""
+    commands = [command for part in soak.RELEASE_SOAK_PARTS for stage in part.stages for command in stage.commands]
+    selections = [word.partition("::") for command in commands for word in command if word.startswith("tests/")]
+    assert selections
+    for path, _separator, test in selections:
+        assert (ROOT / path).exists()
+        assert not test or f"def {test.partition('[')[0]}(" in (ROOT / path).read_text()
+
+
+@pytest.mark.parametrize("first_day", [dt.date(2026, 12, 21), dt.date(2027, 6, 6)], ids=["new year", "sundays"])
+def test_the_rotation_runs_each_part_once_in_four_weeks(first_day: dt.date) -> None:
+    weeks = [soak.select_rotation_parts(first_day + dt.timedelta(weeks=number)) for number in range(4)]
+    assert sorted(part.name for parts in weeks for part in parts) == sorted(part.name for part in soak.PARTS)
+    slices = soak.select_parts(["life-cycle"])
+    assert any(all(part in parts for part in slices) for parts in weeks)
+
+
+def test_the_parts_of_the_rotation_change_on_monday() -> None:
+    monday, sunday, next_monday = (soak.select_rotation_parts(dt.date(2027, 1, day)) for day in (4, 10, 11))
+    assert monday == sunday != next_monday
+
+
+@pytest.mark.parametrize("arguments", ["--release-soak dns", "--release-soak --seed=1", "--gate --rotation"])
+def test_the_tests_for_a_release_cannot_be_changed_by_options(arguments: str) -> None:
+    with pytest.raises(SystemExit, match="2"):
+        soak.main([*arguments.split(), "--list"])
 
 
 def make_part(name: str, script: str) -> soak.Part:

@@ -133,7 +133,9 @@ def test_the_report_of_a_module_replaces_its_activity_until_the_module_has_finis
 
 def test_polling_a_module_prints_no_line_of_its_own(lines: queue.Queue[str], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(progress, "_MAX_SILENCE_SECONDS", 3600.0)
-    answers = iter([*[{"waiting": True, "job": "a", "progress": "builds etcd"}] * 3, {"changed": True}])
+    answers: t.Iterator[Result] = iter(
+        [*[{"waiting": True, "job": "a", "progress": "builds etcd"}] * 3, {"changed": True}]
+    )
 
     def act(plugin: t.Any) -> Result:
         plugin.module = "release"

@@ -265,8 +265,10 @@ def test_a_new_peer_url_does_not_promote_a_standby() -> None:
 
 
 def test_a_step_prints_the_report_of_a_finished_module_but_not_of_each_poll() -> None:
-    results = iter([{"waiting": True, "progress": "1 of 9"}, {"progress": "all data is there"}])
+    results: t.Iterator[dict[str, t.Any]] = iter(
+        [{"waiting": True, "progress": "1 of 9"}, {"progress": "all data is there"}]
+    )
     shown: list[str] = []
     calls = generate_step_calls(PLAN, Step("etcd1", "start", "x"), Timing())
-    run_calls(calls, RunOptions({}, {}, None, 0.0), lambda _call: dict(next(results)), shown.append)
+    run_calls(calls, RunOptions({}, {}, None, 0.0), lambda _call: next(results), shown.append)
     assert shown == ["all data is there"]

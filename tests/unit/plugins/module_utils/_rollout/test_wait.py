@@ -408,7 +408,7 @@ def test_progress_shows_the_size_of_the_snapshot_that_is_being_received(
     formed.healthy_peers = {B}
     context = dataclasses.replace(formed.context(), usage_of=lambda _pid: Usage(formed.clock.now / 5, 0.0, 0))
     progress = ServerUpdate(context, request_for(formed, return_after=30.0)).run().progress
-    assert progress.startswith("infra1 ")
+    assert progress.startswith("the server ")
     assert re.findall(r"[\d.]+ KiB", progress) == (["2.0 KiB", "4.0 KiB"] if received_bytes else [])
 
 

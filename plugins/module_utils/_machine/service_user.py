@@ -17,10 +17,12 @@ import typing as t
 
 from .._core.errors import DataError, ServiceError
 from .._core.model import RunCommand
+from .._core.settings.data_directories import DataDirectories
 from .files import reporting_os_errors, write_atomically
 from .pinned_paths import descriptor_path, pinned_directory
 
 _ETCD_DIRECTORIES = ("member", "member/snap", "member/wal")
+_LOST_AND_FOUND = "lost+found"
 _WAL_SUFFIXES = (".wal", ".tmp")
 
 
@@ -227,14 +229,45 @@ def ensure_parent_directory(wal_dir: str, owner: Owner) -> None:
                 os.chown(parent, *owner.ids())
 
 
+def take_over_wal_parent(places: DataDirectories, owner: Owner) -> bool:
+    """Give the parent of a separate WAL directory to ``owner``, and return whether its owner has changed.
+
+    Only a parent as from ``ensure_parent_directory`` is changed: it belongs to the owner of the WAL, and has no other
+    content. So this function must run before the WAL gets its new owner.
+
+    :raises DataError: a system call fails.
+    """
+    if owner.unprivileged or not places.is_wal_outside or not os.path.isdir(places.log):
+        return False
+    parent_path, name = os.path.split(places.log)
+    with reporting_os_errors(parent_path, "prepared", DataError), pinned_directory(parent_path) as parent:
+        uid = os.stat(parent).st_uid
+        has_previous_owner = uid not in (0, owner.ids()[0]) and uid == os.lstat(os.path.join(parent, name)).st_uid
+        if not has_previous_owner or not all(map(places.is_own_beside_wal, os.listdir(parent))):
+            return False
+        os.chown(parent, *owner.ids())
+    return True
+
+
 def _chown_tree(directory: str, ids: tuple[int, int]) -> None:
-    """Change the owner of a directory and its content, without following symbolic links.
+    """Change the owner of a directory and its content, except for ``lost+found``, without following symbolic links.
+
+    The previous owner can still write to the directory, and on a kept disk that ID may belong to any user. A file with
+    several names is therefore only changed if it has the owner of its directory.
 
     The top directory is changed last, so that the next run detects an interrupted change.
     """
-    for _path, folders, files, descriptor in os.fwalk(os.path.join(directory, "."), topdown=False):
-        for name in folders + files:
-            os.chown(name, *ids, dir_fd=descriptor, follow_symlinks=False)
+    for path, folders, files, parent in os.fwalk(os.path.join(directory, "."), topdown=False):
+        if os.path.relpath(path, directory).partition("/")[0] == _LOST_AND_FOUND:
+            continue
+        for name in [name for name in folders + files if name != _LOST_AND_FOUND]:
+            descriptor = os.open(name, os.O_PATH | os.O_NOFOLLOW, dir_fd=parent)
+            try:
+                status = os.fstat(descriptor)
+                if stat.S_ISDIR(status.st_mode) or status.st_nlink == 1 or status.st_uid == os.fstat(parent).st_uid:
+                    os.chown(descriptor_path(descriptor), *ids)  # for a symbolic link, this changes the link itself
+            finally:
+                os.close(descriptor)
     os.chown(directory, *ids)
 
 

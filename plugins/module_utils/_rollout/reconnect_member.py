@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import os
 import typing as t
 
 from .._backup.module_binaries import load_release_binaries
@@ -15,9 +16,10 @@ from .._client.client import Client
 from .._client.transport import local_url
 from .._core.errors import ClientError
 from .._core.model import RunCommand
+from .._core.settings.data_directories import DataDirectories
 from .._deployment.service import Service
 from .._instance.instance import Instance, build_service, host_path_mapper, process_observer, stop
-from .._machine.service_user import Owner
+from .._machine.service_user import Owner, directory_problem, ensure_private_directory, take_over_wal_parent
 from .reconnect import reconnect
 
 
@@ -54,16 +56,35 @@ def reconnect_members(
         return [f"change the peer URLs of {', '.join(request.peer_urls)}"]
     actions = stop(service, check_mode=False)
     changes_user = instance.deployment != "procfile" and not request.owner.unprivileged
+    environment = _host_environment(instance, request)
+    if changes_user:
+        actions += _take_over_data(DataDirectories.from_environment(environment), request.owner, run)
     with contextlib.ExitStack() as stack:
         clients = [stack.enter_context(contextlib.closing(connect(url))) for url in request.endpoints]
         return actions + reconnect(
             load_release_binaries(request.release, instance.config_dir, run),
-            _host_environment(instance, request),
+            environment,
             request.owner.ids() if changes_user else None,
             {member_id: tuple(urls) for member_id, urls in request.peer_urls.items()},
             clients,
             request.start_timeout,
         )
+
+
+def _take_over_data(places: DataDirectories, owner: Owner, run: RunCommand) -> list[str]:
+    """Give the data to the server's user, whom a new machine with a kept disk may lack, and return the actions."""
+    actions = []
+    if owner.is_missing():
+        owner.create(run, home=places.data)
+        actions.append(f"create the system user {owner.user}")
+    if take_over_wal_parent(places, owner):
+        actions.append(f"correct the owner of {os.path.dirname(places.log)}")
+    for path in filter(os.path.isdir, places.configured):
+        problem = directory_problem(path, owner)
+        if problem:
+            ensure_private_directory(path, owner, owns_parent=False)
+            actions.append(f"correct owner and permissions of {path} ({problem})")
+    return actions
 
 
 def _is_healthy(service: Service, connect: t.Callable[[str], Client]) -> bool:

@@ -658,6 +658,9 @@ class ServerUpdate:
                     context.service.stop()
                 aside = context.move_aside(host.data.path)
                 self._record(f"move {host.data.path} aside to {aside}, as it has no complete WAL")
+        is_kept = host.process is None and host.files.environment is None and not self._is_unmanaged(host)
+        if is_kept and not self._check_mode and _owner.take_over_wal_parent(request.places, context.owner):
+            self._record(f"correct the owner of {_parent_directory(request.places.log)}")
         for path in request.places.configured:
             problem = _owner.directory_problem(path, context.owner)
             if problem:

@@ -12,10 +12,12 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, ServiceError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import (
     Owner,
     directory_problem,
     ensure_private_directory,
+    take_over_wal_parent,
 )
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
@@ -248,3 +250,55 @@ def test_files_that_root_has_left_are_corrected_but_no_link(tmp_path: Path, monk
     assert {path.stat().st_uid for path in (*corrected, data / "member/wal")} == {4711}
     assert {path.stat().st_uid for path in kept} == {0}
     assert directory_problem(str(data), owner) == ""
+
+
+PREVIOUS_UID, NEW_UID = 4700, 4711
+needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can change owners")
+
+
+@needs_root
+def test_new_owner_gets_neither_linked_files_of_others_nor_lost_and_found(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    data, outside = tmp_path / "data", tmp_path / "outside"
+    own = [data, data / "member", data / "member" / "db", data / "member" / "link"]
+    foreign = [outside, outside / "file", data / "lost+found", data / "lost+found" / "#12"]
+    for directory in (own[1], foreign[0], foreign[2]):
+        directory.mkdir(parents=True)
+    for file in (own[2], foreign[1], foreign[3]):
+        file.touch()
+    own[3].symlink_to(outside)
+    os.link(outside / "file", data / "member" / "hard-link")
+    os.link(data / "member" / "db", data / "copy")
+    for path in own:
+        os.lchown(path, PREVIOUS_UID, PREVIOUS_UID)
+    monkeypatch.setattr(Owner, "ids", lambda _self: (NEW_UID, NEW_UID))
+
+    ensure_private_directory(str(data), Owner("u", "g"))
+
+    assert {path.lstat().st_uid for path in own} == {NEW_UID}
+    assert {path.lstat().st_uid for path in foreign} == {0}
+    assert directory_problem(str(data), Owner("u", "g")) == ""
+
+
+@needs_root
+@pytest.mark.parametrize(
+    ("parent_uid", "neighbour", "expected_uid"),
+    [
+        (PREVIOUS_UID, "lost+found", NEW_UID),
+        (PREVIOUS_UID, "other", PREVIOUS_UID),
+        (0, "wal.tmp", 0),
+        (5, "wal.tmp", 5),
+    ],
+)
+def test_parent_of_the_wal_changes_its_owner_only_if_it_was_made_for_the_wal(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, parent_uid: int, neighbour: str, expected_uid: int
+) -> None:
+    parent = tmp_path / "disk"
+    for name in ("wal", neighbour):
+        (parent / name).mkdir(parents=True)
+    os.chown(parent / "wal", PREVIOUS_UID, PREVIOUS_UID)
+    os.chown(parent, parent_uid, parent_uid)
+    monkeypatch.setattr(Owner, "ids", lambda _self: (NEW_UID, NEW_UID))
+    take_over_wal_parent(DataDirectories.of(f"{tmp_path}/data", f"{parent}/wal"), Owner("u", "g"))
+    assert parent.stat().st_uid == expected_uid

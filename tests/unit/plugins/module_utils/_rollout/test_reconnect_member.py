@@ -33,6 +33,7 @@ def reconnect(formed: Host, monkeypatch: pytest.MonkeyPatch) -> mock.Mock:
     monkeypatch.setattr(reconnect_member, "build_service", lambda _instance, _run: formed)
     monkeypatch.setattr(reconnect_member, "process_observer", lambda _service: formed.observe)
     monkeypatch.setattr(reconnect_member, "load_release_binaries", mock.Mock())
+    monkeypatch.setattr(reconnect_member, "directory_problem", lambda _path, _owner: "")
     return reconnect
 
 
@@ -41,7 +42,7 @@ def run(
 ) -> list[str]:
     """Reconnect the host's member, whose health check returns or raises ``health``."""
     instance = Instance("etcd", deployment, host.files.config_dir, str(host.root / "data"), str(host.root / "opt"))
-    owner = mock.Mock(unprivileged=unprivileged, ids=lambda: SERVICE_USER_IDS)
+    owner = mock.Mock(unprivileged=unprivileged, ids=lambda: SERVICE_USER_IDS, is_missing=lambda: False)
     environment = {"ETCD_DATA_DIR": instance.data_dir, "ETCD_NAME": "infra1", "ETCD_SNAPSHOT_COUNT": 5}
     request = ReconnectRequest(host.release("3.6.14"), environment, "unit 1", owner, {ME: [NEW_URL]}, (URLS[B],), 9.0)
 
@@ -70,6 +71,16 @@ def test_unhealthy_member_is_stopped_and_its_data_is_used(formed: Host, reconnec
 def test_stopped_member_is_not_asked_for_its_health(formed: Host) -> None:
     formed.process = None
     assert run(formed, (True, "")) == ["change"]
+
+
+def test_kept_data_gets_its_new_owner_before_the_temporary_server_starts(
+    formed: Host, reconnect: mock.Mock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    corrected: list[str] = []
+    monkeypatch.setattr(reconnect_member, "directory_problem", lambda _path, _owner: "owner 701:701")
+    monkeypatch.setattr(reconnect_member, "ensure_private_directory", lambda path, *_, **__: corrected.append(path))
+    reconnect.side_effect = lambda *_arguments: list(corrected)
+    assert run(formed, (False, "no leader"))[-1] == f"{formed.root}/data"
 
 
 def test_check_mode_stops_nothing(formed: Host, reconnect: mock.Mock) -> None:

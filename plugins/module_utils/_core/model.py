@@ -27,6 +27,7 @@ from .identity import Identity
 from .links import HostsEntry, ObservedLink, ObservedNameserver
 from .settings.data_directories import DataDirectories
 from .settings.numbers import read_quota_bytes
+from .unconfigured_data import UnconfiguredData
 from .version import Version
 
 
@@ -738,6 +739,7 @@ class InternalObservations:
     record_without_fencing: t.Optional[FenceRecord] = None
     servers_at_left_behind_addresses: t.Tuple[ServerAtLeftBehindAddress, ...] = ()
     other_instances: t.Tuple[OtherInstance, ...] = ()  # only observed while the service runs no server
+    unconfigured_data: t.Optional[UnconfiguredData] = None  # only for data that nothing on the host runs or names
     stored_members: t.Tuple[StoredMember, ...] = ()  # only observed for a restore
     revocation_list: t.Optional[ObservedRevocationList] = None
     revocations_in_proxy: t.Optional[t.Tuple[str, ...]] = None  # the serial numbers that the proxy has started with

@@ -247,6 +247,18 @@ def observe(
     return data
 
 
+def choose_directories_with_data(present: DataDirectories, desired: DataDirectories) -> DataDirectories:
+    """Return ``present``, unless only ``desired`` has a WAL.
+
+    On a new machine with a kept disk, only the inventory names a separate WAL directory, and the unit of a package may
+    name another data directory.
+    """
+    with contextlib.suppress(OSError):  # the observation of the data reports this
+        if _classify_directory(*present) != "initialised" and _classify_directory(*desired) == "initialised":
+            return desired
+    return present
+
+
 def is_database_locked(path: str) -> bool:
     """Return whether a process holds the lock on the database in a data directory, as a running etcd does.
 

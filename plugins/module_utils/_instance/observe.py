@@ -69,6 +69,7 @@ from .._core.settings.flags import variable_for_flag
 from .._core.settings.named_files import list_needed_directories
 from .._core.settings.server_settings import ServerSettings
 from .._core.settings.unit import has_fencing, has_strict_fencing, in_container, is_managed_stateless_unit
+from .._core.unconfigured_data import UnconfiguredData
 from .._core.version import Version
 from .._data_directory import datadir as _datadir
 from .._data_directory.disks import observe_disks
@@ -221,6 +222,7 @@ class _Network(t.NamedTuple):
     firewall: ObservedFirewall | None
     firewall_rules: tuple[FirewallRule, ...]
     servers_at_left_behind_addresses: tuple[ServerAtLeftBehindAddress, ...]
+    unconfigured_data: UnconfiguredData | None
 
 
 _DEFAULT_QUERY = Query()
@@ -373,7 +375,24 @@ def _observe_network(
         firewall=firewall,
         firewall_rules=firewall_rules,
         servers_at_left_behind_addresses=wait_for_answers(),
+        unconfigured_data=_observe_unconfigured_data(instance, query, server, data, run),
     )
+
+
+def _observe_unconfigured_data(
+    instance: Instance, query: Query, server: _Server, data: ObservedData, run: RunCommand
+) -> UnconfiguredData | None:
+    """Observe a member's data if nothing on the host runs or names it, as on a new machine with a kept disk."""
+    files = server.files
+    is_configured = files.environment is not None or files.bootstrap is not None or files.unmanaged
+    is_in_use = server.process is not None or server.state.keeper is not None or data.held
+    if is_configured or is_in_use or data.unused or not data.member_id:
+        return None
+    from .unconfigured_data import is_named_by_other_unit, observe_unconfigured_data
+
+    if is_named_by_other_unit(instance, files.unit, os.path.normpath(data.path), run):
+        return None
+    return observe_unconfigured_data(data, _tls_variables(query.tls_files))
 
 
 def _observe_internal_facts(
@@ -399,6 +418,7 @@ def _observe_internal_facts(
         record_without_fencing=None if network.fence else network.record,
         servers_at_left_behind_addresses=network.servers_at_left_behind_addresses,
         other_instances=_observe_other_instances(instance, run) if process is None else (),
+        unconfigured_data=network.unconfigured_data,
         stored_members=network.stored_members,
         revocation_list=observe_revocation_list(instance.config_dir),
         revocations_in_proxy=observe_loaded_revocations(f"{instance.service}-proxy") if files.proxy else None,
@@ -933,6 +953,8 @@ def _observe_data(
     :param desired: the directories to which a person may have moved the data.
     """
     places = find_data_directories(instance, service, files.environment, process)
+    if process is None and files.environment is None and desired is not None:
+        places = _datadir.choose_directories_with_data(places, desired)
     if process is None and files.environment is None and files.previous:
         # Until an adoption that moves the data has finished, the original directories contain all of the data.
         places = original_directories_during_adoption(Files(instance.config_dir)) or places

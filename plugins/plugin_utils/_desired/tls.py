@@ -108,7 +108,7 @@ def next_change(specs: Specs, observed: ObservedHosts, *, complete: bool = True)
     running = {host: environment for host, environment in environments.items() if environment}
     any_source = _needs_any_source(specs, observed, running)
     managed = [spec.host for spec in specs if _presents_managed_certificates(spec, observed[spec.host])]
-    mode = _choose_mode(specs, running, managed)
+    mode = _choose_mode(specs, observed, running, managed)
     if mode == NONE:
         secure = [host for host in managed if ServerSettings(running[host]).listens_with_https(PEER_SIDE)]
         cut_off = [
@@ -272,7 +272,9 @@ def check_tls(spec: MemberSpec) -> t.Iterator[ValidationError]:
         yield make_validation_error("etcd_connect/managed", ", ".join(files))
 
 
-def _choose_mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]) -> str:
+def _choose_mode(
+    specs: Specs, observed: ObservedHosts, running: t.Mapping[str, t.Mapping[str, str]], managed: t.Iterable[str]
+) -> str:
     """Return the cluster's TLS mode: ``etcd_tls``, or a default if that is unset.
 
     :param running: the environment of each existing server, by host.
@@ -284,12 +286,22 @@ def _choose_mode(specs: Specs, running: t.Mapping[str, t.Mapping[str, str]], man
     if running:
         # The advertised URLs decide, because the user may have added a listener, such as plain HTTP on loopback.
         advertised = [ServerSettings(running[host]).schemes(CLIENT_SIDE.advertise_urls) for host in managed]
-        if not advertised or any("https" not in schemes for schemes in advertised):
-            return NONE
-        return OPTIONAL if any("http" in schemes for schemes in advertised) else TLS
+        return _find_mode_of_schemes(advertised)
     is_turned_off = any(turns_managed_tls_off(spec.settings) for spec in specs)
     local = all(is_loopback(spec.address) or is_loopback(spec.listen_address or spec.address) for spec in specs)
-    return NONE if is_turned_off or local else TLS
+    if is_turned_off or local:
+        return NONE
+    # If all machines are new, only their kept data shows the mode. The source of a restore never turns TLS off.
+    unconfigured = [observed[spec.host].internal.unconfigured_data for spec in specs if not spec.restore]
+    published = [url_schemes(data.client_urls) for data in unconfigured if data is not None and data.client_urls]
+    return _find_mode_of_schemes(published) if published else TLS
+
+
+def _find_mode_of_schemes(advertised: t.Sequence[t.Collection[str]]) -> str:
+    """Return the TLS mode of a cluster, given the schemes of each member's advertised client URLs."""
+    if not advertised or any("https" not in schemes for schemes in advertised):
+        return NONE
+    return OPTIONAL if any("http" in schemes for schemes in advertised) else TLS
 
 
 def _healthy_hosts(hosts: t.Iterable[str], observed: ObservedHosts) -> tuple[str, ...]:

@@ -47,6 +47,7 @@ class Cluster(t.NamedTuple):
     :ivar discovery_sources: for a discovery service with a firewall, the only hosts that its ports are opened to.
     :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
     :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
+    :ivar recorded_ids: the IDs in the cluster's record, if a host has data without a configuration.
     """
 
     name: str
@@ -70,6 +71,7 @@ class Cluster(t.NamedTuple):
     discovery_sources: DiscoverySources | None = None
     records: ClusterRecords | None = None
     lost_cluster: str = ""
+    recorded_ids: tuple[str, ...] = ()
 
 
 def refuse(cluster: Cluster, findings: t.Iterable[Problem | ValidationError]) -> None:

@@ -34,6 +34,7 @@ def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool 
         operation=cluster.operation,
         source=cluster.source,
         lost_cluster=cluster.lost_cluster,
+        recorded_ids=cluster.recorded_ids,
         keys=common.restore_keys or (),
         overwrite_keys=common.restore_keys_overwrite,
         expired_keys=common.restore_keys_expired,

@@ -247,6 +247,9 @@ class PlanOptions:
     :ivar backup_dirs: the directory for snapshots, by host.
     :ivar backup_keeps: the value of etcd_backup_keep, by host.
     :ivar lost_cluster: a clause that says how the controller knows that the cluster has had data; otherwise empty.
+    :ivar recorded_ids: the cluster's IDs in the controller's record, with the current ID first. They are only read if
+        a host has data without a configuration.
+    :ivar peer_cas: the collection's CAs for peers in PEM format; empty if it does not manage the certificates.
     :ivar start_empty: the names of the lost clusters that an empty cluster may replace.
     :ivar destroy: the names of the clusters to destroy.
     :ivar delete_data: whether destroying a cluster deletes its data instead of moving it aside.
@@ -284,6 +287,8 @@ class PlanOptions:
     backup_dirs: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     backup_keeps: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     lost_cluster: str = ""
+    recorded_ids: tuple[str, ...] = ()
+    peer_cas: str = ""
     start_empty: tuple[str, ...] = ()
     destroy: tuple[str, ...] = ()
     delete_data: bool = False
@@ -598,7 +603,7 @@ def classify_host(observed: ObservedHost) -> str:
     """Classify a host by its etcd data and the collection's files, and return the first of these words that applies.
 
     * ``waiting``: the bootstrap settings of an unfinished bootstrap or join, with or without data.
-    * ``formed``: data, with the collection's configuration or the files of an interrupted adoption.
+    * ``formed``: data, with the collection's configuration or the files of an interrupted adoption, or kept data.
     * ``unmanaged``: data without the collection's configuration.
     * ``blank``: neither data nor configuration.
     * ``lost``: the collection's configuration, but no data.
@@ -608,8 +613,14 @@ def classify_host(observed: ObservedHost) -> str:
     if observed.files.bootstrap is not None:
         return "waiting"
     if observed.data.initialised:
-        return "formed" if observed.files.environment is not None or observed.files.previous else "unmanaged"
+        is_own = observed.files.environment is not None or observed.files.previous or has_kept_data(observed)
+        return "formed" if is_own else "unmanaged"
     return "blank" if observed.files.environment is None else "lost"
+
+
+def has_kept_data(observed: ObservedHost) -> bool:
+    """Return whether the planner has recognized the cluster's data on a host without a configuration."""
+    return observed.internal.unconfigured_data is not None and observed.internal.unconfigured_data.is_kept
 
 
 def find_restart_changes(desired: Desired, observed: ObservedHost) -> tuple[Change, ...]:

@@ -51,6 +51,7 @@ from .hosts.cluster_identity import (
     resolve_split_clusters,
     with_member_list,
 )
+from .hosts.kept_data import recognize_kept_data
 from .hosts.matching import check_copies, match_members
 from .hosts.participants import ignore_unused_servers, leave_out_standbys, postpone_renames, select_proxies
 from .hosts.removal_targets import with_removal_targets
@@ -155,7 +156,7 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     view = with_member_list(view)
     view, found = ignore_other_clusters(view, find_hosts_with_quorum(view))
     messages += found
-    view = with_removal_targets(view)
+    view = with_removal_targets(recognize_kept_data(view))
 
     raise_if_refused(view, check_loopback_names(view))
     messages += check_paths(view)

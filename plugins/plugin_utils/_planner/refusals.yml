@@ -762,8 +762,10 @@ Data:
 
   data-copied:
     page: |
-      Two hosts have the data of the same member, for example because a disk image was cloned. A member must never run
-      on two hosts.
+      Two machines have the data of the same member, for example because a disk was cloned. A member must never run on
+      two machines, and cloned disks must not become a second cluster. Before a host without a configuration starts
+      from a member's data, it therefore connects to the peer URLs in that data. A server that requires a client
+      certificate counts as a member, unless its own certificate is known to be from another CA.
     replaceable:
       reason: >-
         {other} and {subject} both have the data of member {member} ({member_id}): one is a copy, and only one may ever
@@ -776,6 +778,28 @@ Data:
       remedy: >-
         Let the host with the copy join as a new member: {option} if that is {subject}, or {other_option} if it is
         {other}. The copy is moved aside.
+    answers:
+      reason: "{subject} has the data of member {member_id}, but that member seems to run at {url}"
+      remedy: >-
+        To move the member, stop that server for good, and attach its own disk to {subject}: a clone may lack
+        acknowledged writes. A new member needs an empty disk. To copy the cluster, restore a backup on empty hosts.
+    cluster-answers:
+      reason: >-
+        {subject} has data of the cluster {cluster_id}, whose members seem to run outside the inventory, at {urls}
+      remedy: >-
+        If {subject} belongs to that cluster, add the other machines to the inventory, and run without --limit. To
+        create a copy of the cluster, restore a backup on empty hosts.
+
+  kept-data-differs:
+    page: |
+      A host has a member's data but no configuration, like a new machine with a kept disk. The member must first start
+      with the cluster's minor version and TLS mode, because a change of either needs the previous server.
+    version:
+      reason: "{subject} has data of a cluster that runs etcd {line}, but would start with {version}"
+      remedy: Set etcd_version to a release of {line}, and run. Change the version afterwards.
+    tls:
+      reason: the data on {subject} has the peer URL {stored}, but the member would start at {desired}
+      remedy: Set etcd_tls and the TLS settings as they were before, and run. Change them afterwards.
 
   data-unreadable:
     page: |

@@ -46,7 +46,7 @@ from .._planner.step_changes import list_step_changes
 from .._planner.text import format_members, plan_text
 from .._planner.upgrade_steps import plan_upgrade_steps
 from .._proxies.plan_proxies import list_proxy_removals
-from .._tls.directory import Directory
+from .._tls.directory import PEERS, Directory
 from .._tls.operator import controller_client_urls
 from .._tls.prepare_tls import (
     CaAdvice,
@@ -237,6 +237,7 @@ def _call_planner(
         # The members cannot connect to each other, so the rest is planned once they have new certificates.
         return with_certificates(Plan(cluster.name, "certificates", targets=cluster.targets), secured.needed.reasons)
     options = plan_options(cluster, others, check_mode=check_mode)
+    options = dataclasses.replace(options, peer_cas=secured.trusts[PEERS].text if secured.trusts else "")
     specs = {spec.host: spec for spec in secured.specs}
 
     def rename(member: Desired, name: str) -> Desired:

@@ -47,6 +47,8 @@ def with_record(
     if lost is not None and lost.owner is not None:
         description = f"{existing_path(lost.path)}/{OWNER_FILE} records it with the ID {lost.owner.ids[0]}"
         cluster = cluster._replace(lost_cluster=description)
+    if cluster.operation == CONVERGE and _needs_recorded_ids(cluster):
+        cluster = cluster._replace(recorded_ids=records.list_recorded_ids())
 
     uses_tls_dir = next_change(cluster.specs, cluster.observed).files and ca_directory.is_kept
     record_dir = ""
@@ -79,6 +81,13 @@ def record_destruction(
     records = _open_records(name, specs, hosts, variables)
     dataclasses.replace(records, is_tls_dir_chosen=is_tls_dir_chosen).mark_destroyed()
     return True
+
+
+def _needs_recorded_ids(cluster: Cluster) -> bool:
+    """Return whether a host has data without a configuration, and no quorum can say whose data that is."""
+    hosts = cluster.observed.values()
+    has_quorum = any(host.local is not None and host.local.members for host in hosts)
+    return not has_quorum and any(host.internal.unconfigured_data is not None for host in hosts)
 
 
 def _is_exempt(specs: Specs) -> bool:

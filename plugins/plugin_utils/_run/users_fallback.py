@@ -24,8 +24,8 @@ def choose_users_fallback(members: t.Sequence[PlayHost], run: Run, rounds: int) 
     """Return the option ``users_fallback`` of ``observe`` for the one host that is to be observed again, if any.
 
     Only the host that manages the users gets their passwords. That host asks the other members if its own server
-    cannot answer. A host without a member's data may lack the certificates for that, so another host then reads the
-    users without testing their passwords.
+    cannot answer. A host without a member's data or configuration may lack the certificates for that, so another host
+    then reads the users without testing their passwords.
 
     :param members: the hosts of one cluster.
     :param rounds: how many plans this run has made for the cluster before.
@@ -55,7 +55,7 @@ def choose_users_fallback(members: t.Sequence[PlayHost], run: Run, rounds: int) 
         for url in choose_member_urls(_advertised_client_urls(state), own_urls, is_in_inventory=True)
     ]
     endpoints = [url for url in urls if not unreachable_reason(url_host(url), alone=alone)]
-    if manager in own and endpoints:
+    if manager in own and server_environment(own[manager]) and endpoints:
         return {manager: {"endpoints": endpoints, "with_passwords": True}}
     return {next(iter(serving)): {"endpoints": [], "with_passwords": False}}
 

@@ -42,6 +42,7 @@ NOT_FOR_OBSERVATION = (
     "_instance.restartability",
     "_instance.schedule_comparison",
     "_instance.start_check",
+    "_instance.unconfigured_data",
     "_machine.firewall",
     "_rollout",
 )

@@ -35,6 +35,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.certificate_names import REVOCATION_LIST
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.exposure import list_open_client_urls
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import has_fencing
+from ansible_collections.quorum.etcd.plugins.module_utils._core.unconfigured_data import (
+    ServerAtStoredUrl,
+    UnconfiguredData,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.proxy import summarize_unit, unit_digest
 from ansible_collections.quorum.etcd.tests.unit.decisions.role_player import Values
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import Data, Entry, Host, World
@@ -126,6 +130,7 @@ class Machine:
     marker: ObservedAccessMarker = dataclasses.field(default_factory=ObservedAccessMarker)
     marked_process: int = 0
     failing_modules: tuple[str, ...] = ()
+    kept_disk: UnconfiguredData | None = None
 
 
 class SimulatedHosts:
@@ -157,6 +162,19 @@ class SimulatedHosts:
         self.world.wipe(host)
         self.world.hosts[host.number - 1] = Host(host.number)
         self.machines[name] = Machine()
+
+    def reimage_machine(self, name: str, *, is_clone: bool = False) -> None:
+        """Give a host a new root disk, and keep its data. The original of a clone answers at the member's peer URL."""
+        host = self.world.host(name)
+        assert host.data is not None
+        self.world.stop(host)
+        certificate = self.machines[name].tls_files.get("peer.crt", "")
+        original = ServerAtStoredUrl(
+            host.data.member, name, host.data.urls[host.data.member][0], certificate=certificate
+        )
+        kept_disk = UnconfiguredData("3.6.0", _list_client_urls(host), (original,) if is_clone else ())
+        self.world.hosts[host.number - 1] = Host(host.number, data=host.data)
+        self.machines[name] = Machine(kept_disk=kept_disk)
 
     def add_backup(self, name: str, age_seconds: float, *, has_wal_archive: bool = False) -> None:
         """Give a host a snapshot of its cluster, and optionally a WAL archive from the snapshot until now."""
@@ -234,6 +252,7 @@ class SimulatedHosts:
             accounts=self._observe_accounts(options) if reads_users else None,
             auth_enabled=self._is_auth_enabled if is_serving and list_open_client_urls(observed.running) else None,
             internal=model.InternalObservations(
+                unconfigured_data=machine.kept_disk if host.environment is None else None,
                 revocation_list=_observe_revocation_list(machine),
                 access_marker=dataclasses.replace(
                     machine.marker,

@@ -614,3 +614,37 @@ def reboot_check(project: Project) -> None:
     """The user previews a reboot of all machines."""
     project.variables["__etcd_inventory_hosts"] = list(project.inventory)  # a variable of the playbook
     project.run("reboot", check=True, etcd_reboot=["all"])
+
+
+# --- Kept data disks ---
+
+
+@situation(cluster_with_users)
+def kept_disk(project: Project) -> None:
+    """etcd1, which manages the users, has a new image and its previous data disk."""
+    project.hosts.reimage_machine("etcd1")
+    project.run()
+
+
+@situation(default_cluster)
+def kept_disks_on_all_machines(project: Project) -> None:
+    """All machines have a new image and their previous data disks."""
+    for host in project.inventory:
+        project.hosts.reimage_machine(host)
+    project.run()
+
+
+@situation(cluster_without_tls)
+def kept_disks_without_tls_check(project: Project) -> None:
+    """All machines have a new image, and only their data disks show that the cluster has no TLS."""
+    del project.variables["etcd_tls"]
+    for host in project.inventory:
+        project.hosts.reimage_machine(host)
+    project.run(check=True)
+
+
+@situation(default_cluster)
+def refused_cloned_disk(project: Project) -> None:
+    """etcd3 is a new machine with a clone of a disk whose member still runs."""
+    project.hosts.reimage_machine("etcd3", is_clone=True)
+    project.run()

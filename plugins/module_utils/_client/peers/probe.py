@@ -94,6 +94,25 @@ class Probe:
                 return self.tls.wrap_socket(connection, server_hostname=host.rstrip("."))
         return None
 
+    def read_certificate(self, url: str) -> bytes | None:
+        """Return the unverified certificate at a URL in DER format, or ``None`` if no server with TLS answers there.
+
+        The result is empty if the server ends the handshake, as TLS 1.2 does for a client without a certificate.
+        """
+        parts = split_http_url(url)
+        if parts is None:
+            return None
+        for address in self.viewpoint.resolve(parts.hostname or "").addresses:
+            try:
+                connection = self.connect(address, parts.port or PEER_PORT)
+                if connection is not None:
+                    with connection:
+                        return _read_certificate(connection)
+            except OSError as error:
+                if isinstance(error, ssl.SSLError) and _is_alert(error):
+                    return b""
+        return None
+
     def connect(self, address: str, port: int) -> socket.socket | None:
         """Return a connected socket, or ``None`` if the server's network cannot be entered.
 

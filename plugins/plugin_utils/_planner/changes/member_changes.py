@@ -19,7 +19,7 @@ from ..hosts.adoption import find_adoption_obstacles, list_stranded_containers
 from ..hosts.data_directory import check_data_move
 from ..hosts.matching import find_name_to_replace
 from ..messages import Message, PlanWarning
-from ..plan import Step, StepAction, classify_host, find_file_changes
+from ..plan import Step, StepAction, classify_host, find_file_changes, has_kept_data
 from ..refusals import make_refusal
 from ..upgrades.version_checks import find_cluster_version, forgets_promotions
 from ..view import ClusterView
@@ -162,6 +162,8 @@ def _make_start_step(view: ClusterView, desired: Desired, member: Member) -> Ste
     reason = "is down" if observed.process is None else "is still a learner"
     if classify_host(observed) == "unmanaged":
         reason += ", and its configuration is missing"
+    if has_kept_data(observed):
+        reason = "has the member's data, but no configuration"
     # A member with data needs no bootstrap settings, and a failing DNS lookup could keep its server from starting.
     uses_dns = "ETCD_DISCOVERY_SRV" in view.bootstrap_settings(desired.host)
     return make_step(

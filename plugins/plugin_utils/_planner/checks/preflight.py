@@ -193,6 +193,11 @@ def _refuse_unmanaged(desired: Desired, observed: ObservedHost) -> Problem:
         remedy = "Repair it, or the quorum of its cluster, with the tools that have managed it so far."
     elif observed.service.keeper is not None:
         remedy = f"Start it the way it was run before: {start_hint(observed.service.keeper)}."
+    elif observed.internal.unconfigured_data is not None:
+        remedy = (
+            "If this is a kept disk of a current member, run from an up-to-date project, whose cluster.json has this "
+            "cluster ID. Otherwise, start the server the way it was run before, and set etcd_service to its unit."
+        )
     return make_refusal(
         "unmanaged-member-down/unlisted",
         desired.host,

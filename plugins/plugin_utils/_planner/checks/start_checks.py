@@ -32,6 +32,7 @@ from ..messages import Message, PlanWarning, select_refusals
 from ..plan import RESTORE, Step, make_correction
 from ..refusals import make_refusal
 from ..view import ClusterView
+from .kept_data import check_kept_data
 from .policy import check_security_policy
 
 
@@ -63,6 +64,8 @@ def require_consent_to_skip(view: ClusterView, subject: str) -> t.Iterator[Probl
 def _run_checks(view: ClusterView, step: Step, *, is_essential: bool) -> t.Iterator[Message]:
     """Yield the messages of all checks, including the checks that the user skips."""
     desired, observed = view.get_desired(step.host), view.observed[step.host]
+    if step.action == "start":
+        yield from check_kept_data(view, desired)
     yield from _check_mounts(step, observed)
     yield from _check_other_files(step, observed)
     yield from _check_wal_dir(step, desired, observed)

@@ -19,7 +19,7 @@ from ..hosts.data_directory import check_data_move, describe_loss
 from ..hosts.matching import check_copies, match_members
 from ..member_options import format_remove_option
 from ..messages import Message, PlanWarning, make_refusal_error, raise_if_refused, warn_of_absent_hosts
-from ..plan import Step, Turn, classify_host
+from ..plan import Step, Turn, classify_host, has_kept_data
 from ..refusals import make_refusal
 from ..step_options import StartAfterReconnecting, StartWithoutWaiting
 from ..upgrades.version_checks import check_version_changes
@@ -355,7 +355,9 @@ def _make_first_start_steps(view: ClusterView, with_data: t.Sequence[Desired]) -
 def _make_start_step(view: ClusterView, desired: Desired) -> Step:
     """Return the ``start`` step of a member with data."""
     observed = view.observed[desired.host]
-    if observed.process is None:
+    if has_kept_data(observed):
+        reason = "has the member's data, but no configuration, and the cluster has no quorum"
+    elif observed.process is None:
         reason = "is down, and the cluster has no quorum"
     elif view.needs_restart(desired):
         reason = f"{restart_reason(desired, observed)}, while the cluster has no quorum"

@@ -32,10 +32,11 @@
       register: __etcd_managed_users
       when:
         - "'manage_users' in __etcd_due_tasks"
-        # In check mode, a cluster that is new or down does not answer, and a new member has no certificates yet.
+        # In check mode, a cluster that is new or down does not answer, and a new machine has no certificates yet.
         - >-
           not ansible_check_mode
-          or (__etcd_plan.kind in ['converge', 'nothing'] and __etcd_observed.server.data.state == 'initialised')
+          or (__etcd_plan.kind in ['converge', 'nothing'] and __etcd_observed.server.data.state == 'initialised'
+          and __etcd_observed.server.internal.unconfigured_data is none)
   always:
     # A server that has started since the first marker may also have accepted a watch with the previous access.
     - name: Mark the members after read access is reduced

@@ -60,7 +60,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.datacenters.failed_over import (
     after_failover,
 )
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts import renamed_service
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts import kept_disks, renamed_service
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.host_states import (
     GONE,
     RECOVERABLE,
@@ -1074,6 +1074,22 @@ CASES: dict[str, Case] = {
     "data-copied/replaceable": Case(
         lambda: Scene().down(2).change(2, data=Scene().observed["etcd1"].data),
         {"`-e etcd_replace_members=etcd2`": again},
+    ),
+    "data-copied/answers": Case(
+        kept_disks.clone_of_running_member,
+        {"stop that server, and attach its disk to `etcd3`": lambda scene: kept_disks.show(scene, 3)},
+    ),
+    "data-copied/cluster-answers": Case(
+        kept_disks.clone_beside_running_cluster,
+        {"add the other machines to the inventory": kept_disks.add_running_members},
+    ),
+    "kept-data-differs/version": Case(
+        lambda: kept_disks.all_reimaged().set_desired(0, version="3.7.3"),
+        {"set `etcd_version` to `3.6`": lambda scene: scene.set_desired(0, version="3.6.16")},
+    ),
+    "kept-data-differs/tls": Case(
+        lambda: kept_disks.with_scheme(kept_disks.all_reimaged(), "https"),
+        {"set `etcd_tls` as before": lambda scene: kept_disks.with_scheme(scene, "http")},
     ),
     "data-copied/unknown": Case(
         copied,

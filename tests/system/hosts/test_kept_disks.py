@@ -192,10 +192,11 @@ def test_member_returns_in_a_container(cloud: Cloud) -> None:
     cluster, member_ids = cloud.cluster, cloud.list_member_ids()
     new = cloud.reimage(cluster.followers[0])
     host = cloud.hosts[new]
-    repository, archive = f"{host.address}:5000/etcd", cloud.disks[new] / "wal" / "image.tar"
-    subprocess.run([LAB / "image", "save", VERSION, archive, f"{repository}:v{VERSION}"], check=True)
+    archive = cloud.disks[new] / "wal" / "image.tar"
+    subprocess.run([LAB / "image", "save", VERSION, archive, f"gcr.io/etcd-development/etcd:v{VERSION}"], check=True)
     host.run(f"{APT} docker.io; command -v docker || {{ {APT} docker-cli; }}; docker load --input={WAL_DISK}/image.tar")
-    cluster.members[new].update(etcd_deployment="docker", etcd_image_sources=[repository])
+    # The image is loaded already. The source only keeps the host from contacting a public registry.
+    cluster.members[new].update(etcd_deployment="docker", etcd_image_sources=[f"{host.address}:5000/etcd"])
 
     cluster.site()
 

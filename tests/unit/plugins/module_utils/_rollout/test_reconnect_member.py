@@ -78,7 +78,9 @@ def test_kept_data_gets_its_new_owner_before_the_temporary_server_starts(
 ) -> None:
     corrected: list[str] = []
     monkeypatch.setattr(reconnect_member, "directory_problem", lambda _path, _owner: "owner 701:701")
-    monkeypatch.setattr(reconnect_member, "ensure_private_directory", lambda path, *_, **__: corrected.append(path))
+    monkeypatch.setattr(
+        reconnect_member, "ensure_private_directory", lambda path, _owner, **_flags: corrected.append(path)
+    )
     reconnect.side_effect = lambda *_arguments: list(corrected)
     assert run(formed, (False, "no leader"))[-1] == f"{formed.root}/data"
 

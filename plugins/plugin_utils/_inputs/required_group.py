@@ -42,6 +42,9 @@ def _explain_empty_group(name: str, sources: t.Sequence[str], hosts: t.Collectio
             "ansible-inventory --graph shows what it has read."
         )
     return (
-        f"the inventory has no hosts in the group {name}. Rename the group of the members to {name}, or make it a "
-        f"child of a group {name}."
+        f"the inventory has no hosts in the group {name}. If the members are in another group, add -e "
+        f"etcd_inventory_group=GROUP to each command, or let the inventory build the group {name}. The file of a cloud "
+        f"plugin or of ansible.builtin.constructed does that with groups: {{{name}: \"'GROUP' in group_names\"}}, or "
+        f"with a condition on the hosts' tags. In a static inventory, make GROUP a child of {name}. "
+        "ansible-inventory --graph shows the groups."
     )

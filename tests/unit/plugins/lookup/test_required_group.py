@@ -4,9 +4,14 @@
 
 from __future__ import annotations
 
+import re
+from pathlib import Path
+
 import pytest
 from ansible import context
 from ansible.errors import AnsibleError
+from ansible.inventory.manager import InventoryManager
+from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import lookup_loader
 
 
@@ -34,6 +39,17 @@ def test_the_reason_for_missing_hosts_is_reported(
 ) -> None:
     with pytest.raises(AnsibleError, match=reason):
         required_group(groups, "etcd", inventory)
+
+
+def test_the_printed_condition_builds_the_missing_group(tmp_path: Path) -> None:
+    with pytest.raises(AnsibleError, match="-e etcd_inventory_group=GROUP") as caught:
+        required_group({"all": ["kv1"], "tag_Role_kv": ["kv1"]}, "etcd", ["kv1,"])
+    (setting,) = re.findall(r"groups: \{.*?\}", str(caught.value))
+    (tmp_path / "hosts").write_text("web1\n[tag_Role_kv]\nkv1\n")
+    (tmp_path / "roles.yml").write_text(
+        f"plugin: ansible.builtin.constructed\n{setting.replace('GROUP', 'tag_Role_kv')}\n"
+    )
+    assert InventoryManager(DataLoader(), [str(tmp_path)]).get_groups_dict()["etcd"] == ["kv1"]
 
 
 @pytest.mark.parametrize("option", ["syntax", "listhosts", "listtasks", "listtags"])

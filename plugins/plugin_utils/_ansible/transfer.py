@@ -126,9 +126,9 @@ class TransferringAction(_RemoteDirectoryAction):
                 if result.get("failed") and all_options[option] in str(result.get("msg")):
                     result["msg"] = str(result["msg"]).replace(all_options[option], path)
                     result.pop("exception", None)  # since ansible-core 2.19, it repeats the original message
-            for directory in (fetch or {}).values():
+            for directory in (fetch or {}).values() if result.get("copied") else ():
                 try:
-                    self._fetch(remote_directory, result.get("copied", ()), directory)
+                    self._fetch(remote_directory, result["copied"], directory)
                 except PermissionError as error:
                     raise access_error(error.filename or directory) from None
             return result

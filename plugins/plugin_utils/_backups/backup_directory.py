@@ -14,22 +14,28 @@ from ...module_utils._core.branches import COPY
 from .._ansible.inventory_dir import existing_path
 from .._controller_state.identification import identify_cluster
 from .._controller_state.ownership import find_cluster_directory, snapshot_copy_directory, with_recorded_ids
+from .._controller_state.ownership_evidence import NamedCluster
+from .._desired.restore_setting import LATEST, MOMENT, RESTIC, parse_restore_setting
 from .._desired.spec_fields import cluster_values
 from .._inputs.cluster import Cluster
-from .._planner.plan import BACKUP, DESTROY, RESTORE
+from .._inputs.site_hosts import MEMBERS_GROUP
+from .._planner.plan import BACKUP, CONVERGE, DESTROY, RESTORE
 
 
-def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) -> Cluster:
+def with_own_backup_directory(
+    cluster: Cluster, inventories: t.Collection[str], groups: t.Mapping[str, t.Sequence[str]] | None = None
+) -> Cluster:
     """Return the cluster with its ``owner`` identity, and with its own directory for snapshot copies on the controller.
 
     The directory is only determined for a backup or a restore, and becomes ``backup_fetch_dir`` of all specs. A
     restore also gets the cluster's own directory for each of the ``copy_directories``.
 
     :param inventories: the inventory files that contain the cluster's hosts.
+    :param groups: the hosts of each inventory group.
     :raises InvalidInput: in a backup, it is not certain which cluster owns the directory for snapshot copies.
     """
     common = cluster_values(cluster.specs)
-    owner = identify_cluster(cluster.name, cluster.specs, cluster.observed, inventories)
+    owner = _identify_owner(cluster, inventories, groups or {})
     is_new_copy = cluster.operation == RESTORE and common.restore_as == COPY and not owner.ids
     if cluster.operation not in (BACKUP, RESTORE) or is_new_copy:  # a copy must not inherit its original's record
         return cluster._replace(owner=owner)
@@ -44,6 +50,26 @@ def with_own_backup_directory(cluster: Cluster, inventories: t.Collection[str]) 
     for directory in directories:
         owner = with_recorded_ids(owner, directory)
     return cluster._replace(specs=specs, owner=owner, copy_directories=tuple(directories))
+
+
+def _identify_owner(
+    cluster: Cluster, inventories: t.Collection[str], groups: t.Mapping[str, t.Sequence[str]]
+) -> NamedCluster:
+    hosts = {*cluster.observed, *(absent.host for absent in cluster.absent)}
+    other_hosts = set(map(str, groups.get("all", ()))) - hosts
+    owner = identify_cluster(cluster.name, cluster.specs, cluster.observed, inventories, other_hosts)
+    # In other groups, one inventory file can have several clusters of the same name.
+    is_only_cluster_of_name = hosts.issubset(groups.get(MEMBERS_GROUP, ()))
+    return dataclasses.replace(owner, succeeds_owner=is_only_cluster_of_name and _replaces_lost_cluster(cluster))
+
+
+def _replaces_lost_cluster(cluster: Cluster) -> bool:
+    """Return whether the user asks to restore the inventory's own cluster, or to replace it with an empty cluster."""
+    common = cluster_values(cluster.specs)
+    if cluster.operation != RESTORE:
+        return cluster.operation == CONVERGE and cluster.name in common.start_empty
+    selected = parse_restore_setting(common.restore)
+    return selected.kind in (LATEST, MOMENT, RESTIC) and not selected.cluster_id and common.restore_as != COPY
 
 
 def note_remaining_copies(cluster: Cluster) -> list[str]:

@@ -29,7 +29,6 @@ class ClusterRecords:
     """The places on the controller that may have a record of one cluster.
 
     :ivar tls_dir: an absolute path or an empty string, like ``backup_fetch_dir``.
-    :ivar other_hosts: the inventory's hosts that are not in the cluster.
     :ivar is_tls_dir_chosen: whether the user has said for this run which CA directory is the cluster's.
     """
 
@@ -37,7 +36,6 @@ class ClusterRecords:
     tls_dir: str
     backup_fetch_dir: str
     inventory_files: tuple[str, ...] = ()
-    other_hosts: frozenset[str] = frozenset()
     is_tls_dir_chosen: bool = False
 
     def find_lost_cluster(self) -> Directory | None:
@@ -88,7 +86,7 @@ class ClusterRecords:
             return ""
         default = self._locate_record(min(paths, key=self._is_default))
         cluster = self._identify_in(default)
-        own = [path for path in list_siblings(default) if is_record_of(cluster, read_directory(path), self.other_hosts)]
+        own = [path for path in list_siblings(default) if is_record_of(cluster, read_directory(path))]
         return next(iter(own), unused_sibling_directory(default) if read_directory(default).owner else default)
 
     def write(self, directory: str, *, complete: bool) -> None:
@@ -124,7 +122,7 @@ class ClusterRecords:
     ) -> t.Iterator[Directory]:
         identities = (cluster, dataclasses.replace(cluster, ids=()))
         for directory in map(read_directory, paths):
-            if any(is_record_of(each, directory, self.other_hosts, trusts_file=trusts_file) for each in identities):
+            if any(is_record_of(each, directory, trusts_file=trusts_file) for each in identities):
                 yield directory
 
     def _is_default(self, path: str) -> bool:

@@ -23,6 +23,7 @@ def identify_cluster(
     members: t.Sequence[MemberSpec | MemberLocation],
     observed: ObservedHosts,
     inventory_files: t.Iterable[str],
+    other_hosts: t.Iterable[str] = (),
 ) -> NamedCluster:
     """Return the identity that is compared with the recorded owners of directories."""
     configured = peer_addresses(
@@ -36,6 +37,7 @@ def identify_cluster(
         inventories=tuple(sorted({os.path.basename(path) for path in inventory_files if path})),
         configured=configured,
         is_empty=not any(has_served(observed[member.host]) for member in members),
+        other_hosts=frozenset(other_hosts),
     )
 
 

@@ -44,6 +44,7 @@ from .ownership_evidence import (
     PlayInventory,
     belongs_to_other_inventory,
     choose_directory,
+    compare_among_siblings,
     compare_with_owner,
     count_ties,
     is_from_version_1_0,
@@ -245,7 +246,8 @@ def with_recorded_ids(cluster: NamedCluster, directory: str) -> NamedCluster:
     other recorded ID belongs to a destroyed predecessor.
     """
     recorded = Directory(directory) if cluster.ids else read_directory(directory)
-    is_own = compare_with_owner(cluster, recorded).verdict is Ownership.OWN
+    siblings = map(read_directory, list_siblings(directory))
+    is_own = compare_among_siblings(cluster, recorded, siblings).verdict is Ownership.OWN
     former = recorded.owner.ids if recorded.owner is not None and is_own else ()
     return dataclasses.replace(cluster, ids=known_ids((*cluster.ids, *former)))
 
@@ -399,8 +401,9 @@ def claim_snapshot_directory(path: str, cluster: NamedCluster) -> None:
 
 
 def render_owner(owner: NamedCluster) -> str:
-    """Render ``cluster.json``, without ``configured``, and with ``is_empty`` only if it matters."""
-    omitted = {"configured"} if owner.is_empty and owner.ids else {"configured", "is_empty"}
+    """Render ``cluster.json``, without the fields that describe a run, and with ``is_empty`` only if it matters."""
+    omitted = {field.name for field in dataclasses.fields(owner) if not field.compare}
+    omitted |= set() if owner.is_empty and owner.ids else {"is_empty"}
     recorded = {name: value for name, value in encode(owner).items() if name not in omitted}
     return json.dumps(recorded, indent=1) + "\n"
 

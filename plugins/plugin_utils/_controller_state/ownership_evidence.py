@@ -26,7 +26,11 @@ from ...module_utils._core.identity import Identity, known_ids
 class NamedCluster(Identity):
     """A cluster's identity, with its name and the names of the inventory files that list its hosts.
 
-    :ivar configured: the ``addresses`` that come from the inventory and not from the hosts. This field is not recorded.
+    The fields that are not compared describe the run, and are not recorded.
+
+    :ivar configured: the ``addresses`` that come from the inventory and not from the hosts.
+    :ivar other_hosts: the inventory's hosts that are not in the cluster.
+    :ivar succeeds_owner: the user has said that the cluster takes the place of its inventory's recorded cluster.
     :ivar is_empty: the cluster has no data to lose. In a record, it has never served, or it was destroyed.
     """
 
@@ -34,6 +38,8 @@ class NamedCluster(Identity):
     inventories: tuple[str, ...] = ()
     configured: tuple[str, ...] = dataclasses.field(default=(), compare=False)
     is_empty: bool = False
+    other_hosts: frozenset[str] = dataclasses.field(default=frozenset(), compare=False, repr=False)
+    succeeds_owner: bool = dataclasses.field(default=False, compare=False)
 
     def __str__(self) -> str:
         """Describe the cluster by members, addresses and inventory files: "a, b (at ADDRESS, ADDRESS; hosts.yml)"."""
@@ -79,6 +85,11 @@ class Directory:
     is_original: bool | None = None
     endpoint_hosts: frozenset[str] = frozenset()
 
+    @property
+    def is_for_cas(self) -> bool:
+        """Whether the directory is for CAs, and not for copies of snapshots."""
+        return os.path.basename(os.path.dirname(self.path)) == "pki"
+
 
 class Ownership(enum.Enum):
     """Whether a directory belongs to the cluster."""
@@ -103,13 +114,15 @@ class Evidence(enum.Enum):
     SAME_ID = Ownership.OWN, "a member has a recorded cluster ID"
     RESTORED_IN_PLACE = Ownership.OWN, "the ID differs at a recorded address, as after a restore"
     LOOKALIKE = Ownership.UNKNOWN, "the owner is in another inventory, but shares an address and a member name"
+    RECREATED = Ownership.UNKNOWN, "the ID differs in the owner's inventory file, so the record may be outdated"
     OTHER_ID = Ownership.FOREIGN, "the ID differs, and so do the addresses or the inventory"
     SAME_ADDRESS = Ownership.OWN, "a host has a recorded address, and competes with no inventory"
     OTHER_INVENTORY = Ownership.FOREIGN, "the owner is in another inventory, which still exists"
     SAME_INVENTORY = (
         Ownership.OWN,
-        "the inventory file and the directory's location are unchanged; the machines are new",
+        "the machines are new, and the directory's location or the user confirms the owner's inventory file",
     )
+    UNCONFIRMED_INVENTORY = Ownership.UNKNOWN, "only the inventory file matches, as in a clone or in a template"
     NOTHING_IN_COMMON = Ownership.FOREIGN, "the addresses and the member names differ"
     INCONCLUSIVE = Ownership.UNKNOWN, "only names match or nothing can be compared, as in a copy for other machines"
 
@@ -182,7 +195,8 @@ def choose_directory(
         if cluster.claims_to_be(directory.owner) and not is_credible(directory):
             evidence = Evidence.CONTRADICTED_CLAIM if most_ties else Evidence.UNCONFIRMED_CLAIM
         else:
-            evidence = _weigh_recorded(cluster, directory, directory.owner, restored, own_inventories)
+            evidence = compare_among_siblings(cluster, directory, directories)
+            evidence = _weigh_recorded(cluster, directory, directory.owner, evidence, restored, own_inventories)
         choices.append(Choice(directory, evidence))
     choices.sort(key=lambda choice: _rank(cluster, choice))
 
@@ -211,6 +225,16 @@ def _has_inventory_file(cluster: NamedCluster, directory: Directory) -> bool:
     return cluster.cluster == owner.cluster and _overlap(cluster.inventories, owner.inventories)
 
 
+def _has_owners_place_in_inventory(cluster: NamedCluster, directory: Directory) -> bool:
+    """Return whether the cluster is in the owner's inventory file, and the owner is not another group of that file.
+
+    Nothing else connects new, empty machines with their cluster, so this rule decides about both its CAs and its data.
+    """
+    owner = directory.owner
+    is_other_group = owner is not None and bool(owner.members) and cluster.other_hosts.issuperset(owner.members)
+    return _has_inventory_file(cluster, directory) and not is_other_group
+
+
 def count_ties(cluster: NamedCluster, directory: Directory) -> int:
     """Count what the inventory has in common with a directory's owner: an address, and the inventory file."""
     owner = directory.owner
@@ -237,28 +261,38 @@ def compare_with_owner(cluster: NamedCluster, directory: Directory) -> Evidence:
         return Evidence.NO_RECORD
     has_address = cluster.shares_address(owner)
     has_other_inventory = belongs_to_other_inventory(cluster, directory)
+    has_place = _has_owners_place_in_inventory(cluster, directory)
     have_ids = bool(cluster.ids and owner.ids)
     rules = (
         (Evidence.SAME_ID, cluster.shares_id(owner)),
         (Evidence.RESTORED_IN_PLACE, have_ids and has_address and not has_other_inventory),
         (Evidence.LOOKALIKE, has_address and has_other_inventory and _overlap(cluster.members, owner.members)),
+        # A cluster that was created again keeps its predecessor's CAs, but not its snapshots.
+        (Evidence.RECREATED, have_ids and has_place and directory.is_for_cas),
         (Evidence.OTHER_ID, have_ids),
         (Evidence.SAME_ADDRESS, has_address and not has_other_inventory),
         (Evidence.OTHER_INVENTORY, has_other_inventory),
-        (Evidence.SAME_INVENTORY, _overlap(cluster.inventories, owner.inventories) and directory.is_original is True),
+        (Evidence.SAME_INVENTORY, has_place and (directory.is_original is True or cluster.succeeds_owner)),
+        (Evidence.UNCONFIRMED_INVENTORY, has_place),
         (Evidence.NOTHING_IN_COMMON, cluster.is_same(owner) is False),
     )
     return _first_that_applies(rules, otherwise=Evidence.INCONCLUSIVE)
 
 
-def is_record_of(
-    cluster: NamedCluster, directory: Directory, other_hosts: t.AbstractSet[str], *, trusts_file: bool = True
-) -> bool:
+def compare_among_siblings(cluster: NamedCluster, directory: Directory, siblings: t.Iterable[Directory]) -> Evidence:
+    """Return the result of ``compare_with_owner``, but distrust an inventory file that another record has too."""
+    evidence = compare_with_owner(cluster, directory)
+    is_disputed = evidence is Evidence.SAME_INVENTORY and any(
+        sibling.path != directory.path and _has_owners_place_in_inventory(cluster, sibling) for sibling in siblings
+    )
+    return Evidence.UNCONFIRMED_INVENTORY if is_disputed else evidence
+
+
+def is_record_of(cluster: NamedCluster, directory: Directory, *, trusts_file: bool = True) -> bool:
     """Return whether a directory's record describes the cluster, even if the cluster has new, empty machines.
 
     This decides about no keys, so it needs less evidence than ``compare_with_owner``.
 
-    :param other_hosts: the inventory's hosts that are not in the cluster.
     :param trusts_file: whether it is enough that the same inventory file has a cluster of the same name.
     """
     owner = directory.owner
@@ -269,9 +303,7 @@ def is_record_of(
     if cluster.shares_address(owner):
         has_file_name = _overlap(map(os.path.basename, cluster.inventories), map(os.path.basename, owner.inventories))
         return has_file_name or not belongs_to_other_inventory(cluster, directory)
-    is_other_group = bool(owner.members) and set(owner.members) <= other_hosts
-    has_file = _overlap(cluster.inventories, owner.inventories) and directory.is_original is not False
-    return trusts_file and has_file and not is_other_group and not (cluster.ids and owner.ids)
+    return trusts_file and _has_owners_place_in_inventory(cluster, directory) and not (cluster.ids and owner.ids)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -360,6 +392,7 @@ def _weigh_recorded(
     cluster: NamedCluster,
     directory: Directory,
     owner: NamedCluster,
+    evidence: Evidence,
     restored: Identity | None,
     own_inventories: t.AbstractSet[str],
 ) -> Evidence:
@@ -368,9 +401,9 @@ def _weigh_recorded(
     Unless the ownership is already confirmed, the ``restored`` snapshot decides, because a restored cluster replaces
     the cluster that the snapshot came from.
 
+    :param evidence: the result of ``compare_among_siblings``.
     :param own_inventories: the result of ``_list_recorded_inventories``.
     """
-    evidence = compare_with_owner(cluster, directory)
     is_other_cluster = bool(own_inventories and owner.inventories) and not _overlap(own_inventories, owner.inventories)
     if is_other_cluster and cluster.shares_address(owner) and not cluster.shares_id(owner):
         evidence = Evidence.REUSED_ADDRESS
@@ -379,7 +412,8 @@ def _weigh_recorded(
     is_owners_snapshot = restored.is_same(owner)
     is_elsewhere = belongs_to_other_inventory(cluster, directory) or directory.is_original is False
     rules = (
-        (Evidence.OTHER_SNAPSHOT, is_owners_snapshot is False),
+        # A clone's outdated record may lack the snapshot's ID.
+        (Evidence.OTHER_SNAPSHOT, is_owners_snapshot is False and evidence is not Evidence.UNCONFIRMED_INVENTORY),
         (Evidence.OWNER_SNAPSHOT_ELSEWHERE, is_owners_snapshot is True and is_elsewhere),
         (Evidence.OWNER_SNAPSHOT, is_owners_snapshot is True),
     )

@@ -102,12 +102,12 @@ def _open_records(
     observed = {host.known.host: host.observed for host in own if host.observed is not None}
     files = tuple(sorted({host.inventory_file for host in own} - {""}))
     common = cluster_values(specs)
+    other_hosts = set(map(str, variables["hostvars"])) - {host.known.host for host in own}
     return ClusterRecords(
-        identify_cluster(name, specs, observed, files),
+        identify_cluster(name, specs, observed, files, other_hosts),
         _make_absolute(common.tls_dir),
         _make_absolute(common.backup_fetch_dir),
         inventory_files=files,
-        other_hosts=frozenset(map(str, variables["hostvars"])) - {host.known.host for host in own},
     )
 
 

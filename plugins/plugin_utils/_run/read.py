@@ -114,7 +114,7 @@ def read_cluster(name: str, run: Run, rounds: int) -> Cluster:
     refuse_disputed_consents(cluster, consents)
     cluster = without_objected_permissions(cluster, consents)
     inventories = {os.path.basename(host.inventory_file) for host in hosts if host.known.host in cluster.observed}
-    cluster = with_own_backup_directory(cluster, inventories - {""})
+    cluster = with_own_backup_directory(cluster, inventories - {""}, run.variables.get("groups"))
     variables_of = run.variables_of or run.variables["hostvars"].__getitem__
     sources = find_discovery_sources(cluster.specs, cluster.observed, run.variables, variables_of)
     cluster = cluster._replace(

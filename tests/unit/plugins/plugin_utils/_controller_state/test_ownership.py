@@ -228,6 +228,33 @@ def test_a_directory_of_version_1_0_is_matched_by_its_endpoints(
     assert controller.find(cluster, restored=restored) == found
 
 
+def test_an_inventory_file_with_two_recorded_clusters_selects_neither(controller: Controller) -> None:
+    """The clusters are in two groups, and the machines of both have changed since the records were committed."""
+    pki = f"{controller.top}/.etcd/pki"
+    claim(f"{pki}/etcd", formed(PRODUCTION, "c1"))
+    successor = dataclasses.replace(ELSEWHERE, members=("new1",), succeeds_owner=True)
+    assert controller.find(successor) == "etcd"
+    assert with_recorded_ids(successor, f"{pki}/etcd").ids == ("c1",)
+
+    claim(f"{pki}/etcd-2", formed(STAGING, "c2", inventories=PRODUCTION.inventories))
+    assert controller.find(successor) == ""
+    assert with_recorded_ids(successor, f"{pki}/etcd").ids == ()
+    assert controller.find(successor, restored=Identity(("c2",), STAGING.addresses)) == "etcd-2"
+
+
+def test_a_new_cluster_in_another_group_of_the_inventory_file_gets_other_cas(controller: Controller) -> None:
+    controller.run(formed(PRODUCTION, "c1"))
+    controller.use("10.0.0.1", "10.0.0.2")
+    other_group = dataclasses.replace(ELSEWHERE, members=("kv1",), other_hosts=frozenset(PRODUCTION.members))
+    assert controller.find(other_group) == "etcd-2"
+
+
+def test_a_clone_asks_before_it_restores_a_snapshot_that_its_record_lacks(controller: Controller) -> None:
+    controller.run(formed(PRODUCTION, "c1"))
+    new_machines = dataclasses.replace(ELSEWHERE, members=("new1",))
+    assert controller.find(new_machines, restored=Identity(("c2",), ("10.8.0.1:2380",))) == ""
+
+
 def test_cas_without_any_record_have_an_uncertain_owner(controller: Controller) -> None:
     """Each team has a clone, which lacks ``etcdctl.env``."""
     directory = controller.top / ".etcd/pki/etcd"

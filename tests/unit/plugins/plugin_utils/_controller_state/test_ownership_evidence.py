@@ -31,7 +31,9 @@ PATH = "/site/.etcd/pki/etcd"
     [
         ({"addresses": ELSEWHERE}, True, Evidence.SAME_ID),
         ({"ids": ("b2",)}, True, Evidence.RESTORED_IN_PLACE),
-        ({"ids": ("b2",), "addresses": ELSEWHERE}, True, Evidence.OTHER_ID),
+        ({"ids": ("b2",), "addresses": ELSEWHERE}, True, Evidence.RECREATED),
+        ({"ids": ("b2",), "addresses": ELSEWHERE}, False, Evidence.OTHER_ID),
+        ({"ids": ("b2",), "addresses": ELSEWHERE, "other_hosts": frozenset({"etcd1"})}, True, Evidence.OTHER_ID),
         ({"ids": ("b2",), "inventories": STAGING}, True, Evidence.LOOKALIKE),
         ({"ids": ("b2",), "inventories": STAGING, "members": ("kv1",)}, True, Evidence.OTHER_ID),
         ({"ids": ()}, True, Evidence.SAME_ADDRESS),
@@ -40,7 +42,10 @@ PATH = "/site/.etcd/pki/etcd"
         ({"ids": (), "addresses": ELSEWHERE}, True, Evidence.SAME_INVENTORY),
         ({"ids": (), "addresses": ELSEWHERE, "members": ("kv1",)}, False, Evidence.NOTHING_IN_COMMON),
         ({"ids": (), "addresses": ELSEWHERE}, False, Evidence.INCONCLUSIVE),
-        ({"ids": (), "addresses": ELSEWHERE}, None, Evidence.INCONCLUSIVE),
+        ({"ids": (), "addresses": ELSEWHERE}, None, Evidence.UNCONFIRMED_INVENTORY),
+        ({"ids": (), "addresses": ELSEWHERE, "members": ("kv1",)}, None, Evidence.UNCONFIRMED_INVENTORY),
+        ({"ids": (), "addresses": ELSEWHERE, "succeeds_owner": True}, None, Evidence.SAME_INVENTORY),
+        ({"ids": (), "addresses": ELSEWHERE, "succeeds_owner": True}, False, Evidence.INCONCLUSIVE),
     ],
 )
 def test_the_strongest_evidence_decides(

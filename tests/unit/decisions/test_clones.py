@@ -1,0 +1,87 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Tests a pipeline that replaces machines, has a fresh clone for each run, and discards its changes of the clone."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import typing as t
+from pathlib import Path
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorum.etcd.tests.unit.decisions.project import OpenProject, Project, cache_projects
+from ansible_collections.quorum.etcd.tests.unit.decisions.situations import RESTIC, single_member, switch_off
+
+pytestmark = pytest.mark.long
+
+
+@pytest.fixture(scope="module")
+def open_project(tmp_path_factory: pytest.TempPathFactory) -> OpenProject:
+    return cache_projects(tmp_path_factory.mktemp("clones").resolve())
+
+
+class Repository:
+    """What git has of a project's CA directory."""
+
+    def __init__(self, project: Project, place: Path) -> None:
+        self.pki = project.directory / ".etcd/pki"
+        self._committed = shutil.copytree(self.pki, place, ignore=shutil.ignore_patterns("etcdctl.env", "operator.*"))
+
+    def clone(self) -> None:
+        shutil.rmtree(self.pki.parent)
+        shutil.copytree(self._committed, self.pki)
+
+    def has_only_committed_cas(self) -> bool:
+        def read_cas(pki: Path) -> dict[Path, bytes]:
+            return {path.relative_to(pki): path.read_bytes() for path in pki.glob("*/*ca.crt")}
+
+        return read_cas(self.pki) == read_cas(self._committed)
+
+
+def read_record(project: Project) -> dict[str, t.Any]:
+    record: dict[str, t.Any] = json.loads((project.directory / ".etcd/pki/etcd/cluster.json").read_text())
+    return record
+
+
+def test_new_machines_in_a_clone_get_no_cas_without_an_answer(open_project: OpenProject, tmp_path: Path) -> None:
+    project = open_project(single_member)
+    repository = Repository(project, tmp_path / "git")
+    switch_off(project, "etcd1")
+    project.inventory = {"etcd2": {}}
+    repository.clone()
+    with pytest.raises(AssertionError, match="etcd_tls_dir"):
+        project.prepare()
+    assert repository.has_only_committed_cas()
+
+
+def test_a_cluster_that_is_rebuilt_every_night_keeps_its_cas(open_project: OpenProject, tmp_path: Path) -> None:
+    project = open_project(single_member)
+    repository = Repository(project, tmp_path / "git")
+    project.variables["etcd_start_empty"] = ["etcd"]
+    for previous, host in (("etcd1", "etcd2"), ("etcd2", "etcd3")):
+        switch_off(project, previous)
+        project.inventory = {host: {}}
+        for _run in ("creates the cluster", "finds a cluster whose ID the record lacks"):
+            repository.clone()
+            project.prepare()
+            assert repository.has_only_committed_cas()
+            assert read_record(project)["members"] == [host]
+
+
+def test_a_clone_restores_the_recorded_cluster_on_new_machines(open_project: OpenProject, tmp_path: Path) -> None:
+    project = open_project(single_member)
+    repository, (cluster_id,) = Repository(project, tmp_path / "git"), read_record(project)["ids"]
+    switch_off(project, "etcd1")
+    project.inventory = {"etcd2": {}}
+    project.variables["etcd_backup_restic"] = RESTIC
+    repository.clone()
+    with mock.patch.object(project.hosts, "run_module", wraps=project.hosts.run_module) as run_module:
+        project.prepare("restore", etcd_restore="restic")
+    assert repository.has_only_committed_cas()
+    (search,) = (call.args[2] for call in run_module.call_args_list if call.args[2].get("state") == "provided")
+    assert search["identity"]["ids"] == [cluster_id]

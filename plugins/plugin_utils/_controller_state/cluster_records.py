@@ -19,7 +19,7 @@ import typing as t
 from .._ansible.inventory_dir import HIDDEN
 from .._ansible.team_access import make_secret_directory
 from .ownership import change_owner, is_default_directory, list_siblings, read_directory, unused_sibling_directory
-from .ownership_evidence import Directory, NamedCluster, belongs_to_other_inventory, is_record_of, merge_record
+from .ownership_evidence import Directory, NamedCluster, belongs_to_other_inventory, choose_record, is_record_of
 
 _RECORDS = "cluster-records"
 
@@ -92,13 +92,13 @@ class ClusterRecords:
     def write(self, directory: str, *, complete: bool) -> None:
         """Update the record in the result of ``choose_directory``.
 
-        :param complete: whether all members were observed. If not, an existing record is left unchanged.
+        :param complete: see ``choose_record``.
         :raises InvalidInput: the record is damaged.
         """
         with contextlib.suppress(OSError):
             make_secret_directory(_parent_of_hidden(directory))  # a custom directory is about to get keys or snapshots
         cluster = self._identify_in(directory)
-        change_owner(directory, lambda owner: merge_record(cluster, owner) if complete or owner is None else owner)
+        change_owner(directory, lambda owner: choose_record(cluster, owner, complete=complete))
 
     def _list_own(self) -> t.Iterator[Directory]:
         """Yield the directories with a record of the cluster, or of a predecessor that its hosts have replaced."""

@@ -44,6 +44,7 @@ from .ownership_evidence import (
     PlayInventory,
     belongs_to_other_inventory,
     choose_directory,
+    choose_record,
     compare_among_siblings,
     compare_with_owner,
     count_ties,
@@ -51,6 +52,7 @@ from .ownership_evidence import (
     is_unsupported_claim,
     match_play,
     merge_record,
+    without_members,
 )
 
 OWNER_FILE = "cluster.json"
@@ -166,9 +168,13 @@ def is_original(directory: str) -> bool | None:
 
 def _etcdctl_variables(directory: str) -> dict[str, str]:
     """Return the variables in a CA directory's ``etcdctl.env``."""
+    return parse_etcdctl_environment(read_text(os.path.join(existing_path(directory), "etcdctl.env")))
+
+
+def parse_etcdctl_environment(text: str) -> dict[str, str]:
+    """Return the variables in the content of ``etcdctl.env``, or no variables if the content is damaged."""
     with contextlib.suppress(ValueError):
-        words = shlex.split(read_text(os.path.join(existing_path(directory), "etcdctl.env")))
-        return dict(word.split("=", 1) for word in words if "=" in word)
+        return dict(word.split("=", 1) for word in shlex.split(text) if "=" in word)
     return {}
 
 
@@ -302,6 +308,14 @@ def record_first_start(path: str, name: str, cluster_id: str) -> None:
     change_owner(path, complete)
 
 
+def forget_members(path: str, name: str, outdated: Identity) -> None:
+    """Delete member names and addresses from the record of the cluster ``name``.
+
+    :raises QuorumError: the record is damaged.
+    """
+    change_owner(path, lambda owner: without_members(owner, outdated) if owner and owner.cluster == name else owner)
+
+
 def change_owner(path: str, change: t.Callable[[NamedCluster | None], NamedCluster | None]) -> None:
     """Replace a directory's record with the result of ``change``, if that differs. Write errors are ignored.
 
@@ -321,19 +335,18 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
     Do nothing if the user has chosen the directory. Write errors are ignored, because no cluster can claim a read-only
     directory.
 
-    :param complete: whether all members were observed. If not, an existing record is left unchanged.
+    :param complete: see ``choose_record``.
     :raises Refused: another run has claimed the directory for another cluster in the meantime.
     """
     present = read_owner(path)
-    if not is_default_directory(path, cluster) or (
-        present and (not complete or merge_record(cluster, present) == present)
-    ):
+    if not is_default_directory(path, cluster) or choose_record(cluster, present, complete=complete) == present:
         return
     with contextlib.suppress(OSError), _locked_for_change(path) as directory:
         present = read_owner(directory)
         if compare_with_owner(cluster, read_directory(path)).verdict is Ownership.FOREIGN:
             raise Refused(f"{path} now belongs to another cluster: {present}.", remedy="Run again.")
-        write_atomically(os.path.join(directory, OWNER_FILE), render_owner(merge_record(cluster, present)), 0o644)
+        record = choose_record(cluster, present, complete=complete)
+        write_atomically(os.path.join(directory, OWNER_FILE), render_owner(record), 0o644)
 
 
 def assign_directory(path: str, cluster: NamedCluster) -> None:

@@ -21,6 +21,8 @@ import typing as t
 from ...module_utils._core.address import url_host
 from ...module_utils._core.identity import Identity, known_ids
 
+AnyIdentity = t.TypeVar("AnyIdentity", bound=Identity)
+
 
 @dataclasses.dataclass(frozen=True)
 class NamedCluster(Identity):
@@ -351,7 +353,7 @@ def merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCl
     """Return the cluster with the IDs and inventory files of the ``present`` record added.
 
     The record of another cluster, such as a destroyed predecessor, adds nothing once the cluster has its own ID. Empty
-    hosts never make a record forget that its cluster has data.
+    hosts never make a record forget that its cluster has data, or where its members may still run.
     """
     ids, inventories = cluster.ids, cluster.inventories
     if present is not None and cluster.is_same(present):
@@ -359,7 +361,36 @@ def merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCl
     elif present is not None and not ids:
         ids = present.ids
     is_empty = cluster.is_empty and bool(ids) and not (present is not None and present.has_data)
-    return dataclasses.replace(cluster, ids=ids, inventories=inventories, is_empty=is_empty)
+    merged = dataclasses.replace(cluster, ids=ids, inventories=inventories, is_empty=is_empty)
+    return with_members(merged, present) if cluster.is_empty and present is not None and present.has_data else merged
+
+
+def choose_record(cluster: NamedCluster, present: NamedCluster | None, *, complete: bool) -> NamedCluster:
+    """Return the record that a run writes.
+
+    :param complete: whether all hosts were observed. If not, the ``present`` record only gains members.
+    """
+    if complete or present is None:
+        return merge_record(cluster, present)
+    return with_members(present, cluster) if cluster.shares_id(present) else present
+
+
+def with_members(cluster: NamedCluster, added: Identity) -> NamedCluster:
+    """Return the cluster with further member names and addresses."""
+    return dataclasses.replace(
+        cluster,
+        addresses=tuple(sorted({*cluster.addresses, *added.addresses})),
+        members=tuple(sorted({*cluster.members, *added.members})),
+    )
+
+
+def without_members(cluster: AnyIdentity, removed: Identity) -> AnyIdentity:
+    """Return the cluster without some member names and addresses."""
+    return dataclasses.replace(
+        cluster,
+        addresses=tuple(address for address in cluster.addresses if address not in removed.addresses),
+        members=tuple(name for name in cluster.members if name not in removed.members),
+    )
 
 
 def is_unsupported_claim(cluster: NamedCluster, directory: Directory) -> bool:

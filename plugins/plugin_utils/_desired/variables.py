@@ -496,12 +496,7 @@ def cluster_identity(specs: t.Sequence[MemberSpec | MemberLocation], observed: O
     form ``HOST:PORT``, and exclude loopback.
     """
     ids = cluster_id_history([observed[spec.host] for spec in specs])
-    urls = [
-        f"http://{bracketed(address)}:{spec.peer_port}"
-        for spec in specs
-        for address in (spec.address, spec.reached_at)
-        if is_host(address)
-    ]
+    urls = [url for spec in specs for url in list_inventory_peer_urls(spec)]
     names = [spec.name for spec in specs]
     for spec in specs:
         host = observed[spec.host]
@@ -511,6 +506,12 @@ def cluster_identity(specs: t.Sequence[MemberSpec | MemberLocation], observed: O
             urls += [url for member in members for url in member.peer_urls]
             names += [member.name for member in members if member.name]
     return Identity(known_ids(ids), tuple(sorted(peer_addresses(urls))), tuple(sorted(set(names))))
+
+
+def list_inventory_peer_urls(spec: MemberSpec | MemberLocation) -> list[str]:
+    """Return a URL with the peer port for each address that the inventory gives to a host."""
+    addresses = (spec.address, spec.reached_at)
+    return [f"http://{bracketed(address)}:{spec.peer_port}" for address in addresses if is_host(address)]
 
 
 def manages_users(spec: t.Mapping[str, t.Any]) -> bool:

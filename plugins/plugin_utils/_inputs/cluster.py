@@ -10,6 +10,7 @@ import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.errors import InvalidInput, Problem
+from ...module_utils._core.identity import Identity
 from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.text import escape_unprintable
 from .._controller_state.cluster_records import ClusterRecords
@@ -47,6 +48,7 @@ class Cluster(t.NamedTuple):
     :ivar discovery_sources: for a discovery service with a firewall, the only hosts that its ports are opened to.
     :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
     :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
+    :ivar lost_identity: the IDs and the members in that record.
     :ivar recorded_ids: the IDs in the cluster's record, if a host has data without a configuration.
     """
 
@@ -71,6 +73,7 @@ class Cluster(t.NamedTuple):
     discovery_sources: DiscoverySources | None = None
     records: ClusterRecords | None = None
     lost_cluster: str = ""
+    lost_identity: Identity = Identity()
     recorded_ids: tuple[str, ...] = ()
 
 

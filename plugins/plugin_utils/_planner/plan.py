@@ -551,6 +551,8 @@ class HostPlan:
     :ivar certificates: the certificates to issue for the host.
     :ivar certificate_names: the names and addresses for which these certificates must be valid.
     :ivar revoked: the serial numbers for the host's new revocation list, or ``None`` if the host needs no new list.
+    :ivar outdated_entries: for each turn, the names and addresses that the step deletes from the controller's record.
+    :ivar lost_members: the recorded members that must not answer before an empty cluster replaces their cluster.
     :ivar spec: the host's variables, by the field names of ``MemberSpec``.
     """
 
@@ -577,6 +579,8 @@ class HostPlan:
     certificates: tuple[str, ...] = ()
     certificate_names: tuple[str, ...] = ()
     revoked: tuple[str, ...] | None = None
+    outdated_entries: tuple[Identity, ...] = ()
+    lost_members: Identity = dataclasses.field(default_factory=Identity)
     spec: dict[str, t.Any] = dataclasses.field(default_factory=dict)
 
     @property

@@ -47,7 +47,6 @@ from .._planner.text import format_members, plan_text
 from .._planner.upgrade_steps import plan_upgrade_steps
 from .._proxies.plan_proxies import list_proxy_removals
 from .._tls.directory import PEERS, Directory
-from .._tls.operator import controller_client_urls
 from .._tls.prepare_tls import (
     CaAdvice,
     advise_on_cas,
@@ -63,6 +62,7 @@ from .._users.open_access import check_open_access
 from .decision import ClusterInput, Decision, Writes
 from .installations import list_bootstrap_installations
 from .notes import is_accepted, list_client_notes, list_notes
+from .recorded_members import list_operator_urls
 from .rounds import choose_next_round, list_hosts_before_remaining_steps
 from .split_by_host import build_host_plan
 from .tasks import is_idle, list_changes, list_host_plans, list_work, plan_tasks
@@ -219,8 +219,9 @@ def _choose_writes(given: ClusterInput, accepted: _SecuredPlan, directory: Direc
         updates_record=True,
         cas=cas,
         ca_notes=tuple(secured.update_notes),
-        operator_urls=tuple(controller_client_urls(cluster.specs, desired)) if has_operator else None,
+        operator_urls=tuple(list_operator_urls(cluster, cluster_plan, desired, directory)) if has_operator else None,
         records_ids=cluster_plan.kind == RESTORE,
+        leaving_hosts=cluster_plan.targets.hosts,
     )
 
 

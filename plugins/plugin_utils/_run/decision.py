@@ -74,6 +74,7 @@ class Writes:
     :ivar operator_urls: the endpoints for the operator's files, or ``None`` if the CA directory is left alone.
     :ivar claims_fetch_dir: whether the directory for copies of snapshots is recorded as the cluster's.
     :ivar records_ids: whether the cluster's IDs are recorded, so that a turn can add the ID of a restore.
+    :ivar leaving_hosts: the hosts that the records only list while they have a member.
     """
 
     assigns_ca_directory: bool = False
@@ -83,6 +84,7 @@ class Writes:
     operator_urls: tuple[str, ...] | None = None
     claims_fetch_dir: bool = False
     records_ids: bool = False
+    leaving_hosts: tuple[str, ...] = ()
 
 
 class Decision(t.NamedTuple):

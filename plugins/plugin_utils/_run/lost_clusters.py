@@ -15,6 +15,7 @@ import os
 import typing as t
 
 from ...module_utils._core.errors import QuorumError
+from ...module_utils._core.identity import Identity
 from .._ansible.hosts import PlayHost
 from .._ansible.inventory_dir import existing_path
 from .._controller_state.cluster_records import ClusterRecords
@@ -23,16 +24,17 @@ from .._controller_state.ownership import OWNER_FILE, is_default_directory
 from .._desired.spec_fields import cluster_values, is_discovery_service
 from .._desired.tls import next_change
 from .._desired.variables import MemberSpec, Specs
-from .._inputs.cluster import Cluster, is_fully_observed
+from .._inputs.cluster import Cluster
 from .._inputs.gather_clusters import read_spec, with_shared_directories
 from .._planner.plan import CONVERGE
 from .._tls.own_directory import OpenDirectory
+from .recorded_members import has_observed_all_hosts, without_removed_hosts
 
 
 def with_record(
     cluster: Cluster, hosts: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any], open_directory: OpenDirectory
 ) -> Cluster:
-    """Return the cluster with ``records``, with ``lost_cluster``, and with ``record_dir`` in its specs.
+    """Return the cluster with ``records``, with any lost cluster, and with ``record_dir`` in its specs.
 
     :param cluster: the cluster with its own CA directory.
     :raises InvalidInput: the hosts have no data, and a record is damaged.
@@ -46,7 +48,8 @@ def with_record(
     lost = records.find_lost_cluster() if cluster.operation == CONVERGE and records.cluster.is_empty else None
     if lost is not None and lost.owner is not None:
         description = f"{existing_path(lost.path)}/{OWNER_FILE} records it with the ID {lost.owner.ids[0]}"
-        cluster = cluster._replace(lost_cluster=description)
+        identity = Identity(lost.owner.ids, lost.owner.addresses, lost.owner.members)
+        cluster = cluster._replace(lost_cluster=description, lost_identity=identity)
     if cluster.operation == CONVERGE and _needs_recorded_ids(cluster):
         cluster = cluster._replace(recorded_ids=records.list_recorded_ids())
 
@@ -59,12 +62,14 @@ def with_record(
     return cluster._replace(specs=specs, records=records)
 
 
-def update_record(cluster: Cluster) -> None:
+def update_record(cluster: Cluster, leaving_hosts: t.Container[str]) -> None:
     """Write the separate record of a cluster whose plan was accepted, if the cluster has such a record."""
     record_dir = cluster.specs[0].record_dir
     if record_dir and cluster.records is not None:
+        owner = without_removed_hosts(cluster.records.cluster, cluster, leaving_hosts)
+        records = dataclasses.replace(cluster.records, cluster=owner)
         with contextlib.suppress(QuorumError):
-            cluster.records.write(record_dir, complete=is_fully_observed(cluster))
+            records.write(record_dir, complete=has_observed_all_hosts(cluster, leaving_hosts))
 
 
 def record_destruction(

@@ -41,6 +41,7 @@ from .._planner.step_options import StartAfterReconnecting
 from .._ports.peer_proof import introduces_url
 from .._tls.cluster import NeededCertificates
 from .._tls.secure import Secured, certificate_files_options
+from .recorded_members import find_outdated_entries, find_unobserved_lost_members
 
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
 
@@ -108,6 +109,10 @@ def build_host_plan(
         **(certificate_options(spec, desired, cluster, secured.needed) if spec.connections.files else {}),
         **_operation_fields(cluster_plan.kind, spec, desired, cluster, members, login, others),
         has_proxy=observed.files.proxy,
+        outdated_entries=tuple(
+            find_outdated_entries(own.step if own else None, cluster, members.desired.values()) for own in steps
+        ),
+        lost_members=find_unobserved_lost_members(cluster, cluster_plan, members.desired.values()),
         expected=tuple(
             {
                 "name": spec.name,

@@ -15,13 +15,13 @@ from .._ansible.inventory_dir import ignore_earlier_snapshots_in_git, inventory_
 from .._backups.recorded_ids import remember_ids
 from .._controller_state.ownership import assign_directory, claim, claim_snapshot_directory, render_owner
 from .._desired.spec_fields import cluster_values
-from .._inputs.cluster import is_fully_observed
 from .._tls.client_access import record_requested_revocations
 from .._tls.directory import Directory
 from .._tls.operator import write_operator_files
 from .decision import ClusterInput, Writes
 from .lost_clusters import update_record
 from .read import Run
+from .recorded_members import has_observed_all_hosts, without_removed_hosts
 
 
 def write(writes: Writes, given: ClusterInput, directory: Directory) -> None:
@@ -33,10 +33,11 @@ def write(writes: Writes, given: ClusterInput, directory: Directory) -> None:
     if writes.assigns_ca_directory:
         assign_directory(common.tls_dir, cluster.owner)
     if writes.updates_record:
-        update_record(cluster)
+        update_record(cluster, writes.leaving_hosts)
     if writes.cas is not None or writes.operator_urls is not None:
         # A later run does not use CAs in a directory without an owner.
-        claim(common.tls_dir, cluster.owner, complete=is_fully_observed(cluster))
+        owner = without_removed_hosts(cluster.owner, cluster, writes.leaving_hosts)
+        claim(common.tls_dir, owner, complete=has_observed_all_hosts(cluster, writes.leaving_hosts))
     if writes.cas is not None:
         directory.apply(writes.cas, given.now)
         return

@@ -15,6 +15,7 @@ import typing as t
 from ...module_utils._core.address import bracketed, split_http_url
 from ...module_utils._core.errors import InvalidInput
 from ...module_utils._core.model import Desired
+from .._controller_state.ownership import parse_etcdctl_environment
 from .._desired.variables import MemberSpec
 from . import certificates
 from .directory import CLIENTS, STAGING_PATTERN, Directory
@@ -64,6 +65,12 @@ def write_operator_files(directory: Directory, urls: t.Iterable[str], now: dt.da
     directory.write(ENVIRONMENT, "".join(f"export {name}={shlex.quote(text)}\n" for name, text in environment.items()))
 
 
+def read_operator_urls(directory: Directory) -> list[str]:
+    """Return the endpoints in a directory's ``etcdctl.env``."""
+    endpoints = parse_etcdctl_environment(directory.read(ENVIRONMENT) or "").get("ETCDCTL_ENDPOINTS", "")
+    return [url for url in endpoints.split(",") if url]
+
+
 def _is_revoked(text: str, directory: Directory) -> bool:
     return certificates.serial_number_text(certificates.read_certificates(text)[0]) in read_revocations(directory)
 
@@ -75,10 +82,15 @@ def controller_client_urls(specs: t.Iterable[MemberSpec], desired: t.Iterable[De
     replaced by the first IP address of its DNS records, if there is one, because only these servers can resolve the
     name.
     """
-    served = {spec.host: spec.dns_record_addresses for spec in specs if spec.bootstrap == "dns" and spec.dns_hosts}
+    served = {spec.host: spec.dns_record_addresses for spec in specs if uses_managed_dns(spec)}
     for member in desired:
         address = next(iter(served.get(member.host, ())), "")
         yield from (_replace_host(url, address) if address else url for url in member.client_urls)
+
+
+def uses_managed_dns(spec: MemberSpec) -> bool:
+    """Return whether only the collection's DNS servers can resolve the names in a member's URLs."""
+    return spec.bootstrap == "dns" and bool(spec.dns_hosts)
 
 
 def _replace_host(url: str, address: str) -> str:

@@ -12,9 +12,10 @@ import datetime as dt
 import typing as t
 
 from ...module_utils._core.errors import QuorumError
+from ...module_utils._core.identity import Identity
 from .._ansible.compat import raw_variables
 from .._ansible.hosts import OBSERVED
-from .._controller_state.ownership import record_first_start, record_successor_id
+from .._controller_state.ownership import forget_members, record_first_start, record_successor_id
 from .._desired.tls import parse_member_lifetime
 from .._planner.plan import CERTIFY, RESTORE, HostPlan, HostStep, Step
 from .._planner.plan_data import decode_host_plan
@@ -23,7 +24,7 @@ from .._tls.directory import CLIENTS, PEERS, Directory
 from .._tls.secure import make_signer
 from .default_remedies import with_remedy
 from .failed_hosts import find_active_hosts, find_blocking_hosts
-from .module_calls import Sign, Timing, generate_step_calls
+from .module_calls import Call, Sign, Timing, generate_step_calls
 from .outcome import describe_failed_upgrade, describe_outcome, list_reports, warn_of_missing_release
 from .reports import RELEASE_RESULT
 from .run_calls import RunModule, RunOptions, run_calls
@@ -87,7 +88,15 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         public_keys=_read_created_keys(plan, variables) if step.action == CERTIFY and not request.check_mode else None,
         check_mode=request.check_mode,
     )
-    result = run_calls(calls, _collect_run_options(request, plan, variables), io.run_module, io.show)
+
+    def run_module(call: Call) -> dict[str, t.Any]:
+        """Run a call, and record the removal of a member at once, because the rest of the step may fail."""
+        result = io.run_module(call)
+        if call.module == "member" and call.options["state"] == "absent" and _has_succeeded(result):
+            _forget_outdated_entries(plan, request.number, io)
+        return result
+
+    result = run_calls(calls, _collect_run_options(request, plan, variables), run_module, io.show)
     result = with_remedy(result, step.action)
     if result["changed"] and not request.check_mode:
         result.pop("refusals", None)  # a step that stops halfway has failed
@@ -97,6 +106,8 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
     warnings = warn_of_missing_release(result) if request.check_mode else []
     if _shows_new_cluster(plan, step, request, result):
         warnings += _record_first_start(plan, str(result.get("cluster_id") or ""), io)
+    if step.starts and _has_healthy_server(request, result) and not request.check_mode:
+        _forget_outdated_entries(plan, request.number, io)
     if warnings:
         result["warnings"] = [*result.get("warnings", ()), *warnings]
     outcome = "\n".join(
@@ -147,19 +158,40 @@ def _shows_new_cluster(plan: HostPlan, step: Step, request: TurnRequest, result:
         return False
     if step.action == "bootstrap":
         return bool(result.get("cluster_id"))
-    is_healthy = request.phase != "start" and not result.get("failed") and not result.get("waiting")
-    return plan.kind == "resume" and step.action == "start" and is_healthy
+    return plan.kind == "resume" and step.action == "start" and _has_healthy_server(request, result)
+
+
+def _has_healthy_server(request: TurnRequest, result: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a step that starts a server has waited until the server was healthy."""
+    return request.phase != "start" and _has_succeeded(result) and not result.get("waiting")
+
+
+def _has_succeeded(result: t.Mapping[str, t.Any]) -> bool:
+    return not (result.get("failed") or result.get("unreachable"))
+
+
+def _find_record_directory(plan: HostPlan, io: TurnIo) -> str:
+    """Return the directory with the cluster's record, or an empty string if the cluster has no record."""
+    tls_dir, record_dir = str(plan.spec["tls_dir"]), str(plan.spec["record_dir"])
+    # Without managed TLS, tls_dir may belong to a cluster of the same name.
+    return record_dir or (tls_dir if plan.certificate_files and io.open_ca_directory(tls_dir).is_kept else "")
+
+
+def _forget_outdated_entries(plan: HostPlan, number: int, io: TurnIo) -> None:
+    """Delete from the cluster's record what the step in the turn ``number`` has outdated."""
+    outdated = plan.outdated_entries[number] if plan.outdated_entries else Identity()
+    with contextlib.suppress(QuorumError):  # a running cluster does not depend on its record
+        directory = _find_record_directory(plan, io) if outdated.members or outdated.addresses else ""
+        if directory:
+            forget_members(directory, plan.cluster, outdated)
 
 
 def _record_first_start(plan: HostPlan, cluster_id: str, io: TurnIo) -> list[str]:
     """Record that a new cluster serves. Return errors as warnings, because the member is already healthy."""
-    tls_dir, record_dir = plan.spec["tls_dir"], plan.spec["record_dir"]
     try:
-        if record_dir:
-            record_first_start(record_dir, plan.cluster, cluster_id)
-        # Without managed TLS, tls_dir may belong to a cluster of the same name.
-        elif plan.certificate_files and io.open_ca_directory(tls_dir).is_kept:
-            record_first_start(tls_dir, plan.cluster, cluster_id)
+        directory = _find_record_directory(plan, io)
+        if directory:
+            record_first_start(directory, plan.cluster, cluster_id)
     except QuorumError as error:
         return [f"The ID of the cluster {plan.cluster} was not recorded: {error}"]
     return []

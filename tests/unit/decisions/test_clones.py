@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import typing as t
 from pathlib import Path
@@ -15,7 +16,13 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.decisions.project import OpenProject, Project, cache_projects
-from ansible_collections.quorum.etcd.tests.unit.decisions.situations import RESTIC, single_member, switch_off
+from ansible_collections.quorum.etcd.tests.unit.decisions.simulated_hosts import address_of
+from ansible_collections.quorum.etcd.tests.unit.decisions.situations import (
+    RESTIC,
+    default_cluster,
+    single_member,
+    switch_off,
+)
 
 pytestmark = pytest.mark.long
 
@@ -46,6 +53,66 @@ class Repository:
 def read_record(project: Project) -> dict[str, t.Any]:
     record: dict[str, t.Any] = json.loads((project.directory / ".etcd/pki/etcd/cluster.json").read_text())
     return record
+
+
+def list_recorded_hosts(project: Project) -> list[int]:
+    """Return the numbers of the hosts in the record, which must have the name and both addresses of each host."""
+    record = read_record(project)
+    numbers = [int(name.removeprefix("etcd")) for name in record["members"]]
+    assert set(record["addresses"]) == {f"{host}:2380" for n in numbers for host in (f"etcd{n}", address_of(n))}
+    return numbers
+
+
+def list_endpoint_hosts(project: Project) -> list[int]:
+    text = (project.directory / ".etcd/pki/etcd/etcdctl.env").read_text()
+    return sorted(map(int, re.findall(r"https://10\.0\.0\.(\d+):2379", text)))
+
+
+def test_each_replacement_of_a_machine_leaves_a_current_record(open_project: OpenProject, tmp_path: Path) -> None:
+    project = open_project(default_cluster)
+    repository = Repository(project, tmp_path / "git")
+    for old, expected in ((1, [2, 3, 4]), (2, [3, 4, 5]), (3, [4, 5, 6])):
+        switch_off(project, f"etcd{old}")
+        project.inventory = {f"etcd{number}": {} for number in expected}
+        repository.clone()
+        project.prepare(etcd_remove_members=[f"etcd{old}"])
+        assert repository.has_only_committed_cas()
+        assert list_recorded_hosts(project) == list_endpoint_hosts(project) == expected
+
+
+def test_a_removed_host_that_stays_in_the_inventory_is_not_recorded_again(open_project: OpenProject) -> None:
+    project = open_project(default_cluster)
+    for _run in range(2):
+        project.prepare(etcd_remove_members=["etcd3"])
+        assert list_recorded_hosts(project) == list_endpoint_hosts(project) == [1, 2]
+
+
+@pytest.mark.parametrize(
+    ("module", "expected"), [("member", ["etcd1", "etcd2", "etcd3"]), ("server", ["etcd1", "etcd2"])]
+)
+def test_the_record_has_the_members_that_a_failed_removal_leaves(
+    open_project: OpenProject, module: str, expected: list[str]
+) -> None:
+    project = open_project(default_cluster)
+    project.hosts.machines["etcd3"].failing_modules = (module,)
+    project.run(etcd_remove_members=["etcd3"])
+    assert read_record(project)["members"] == expected
+
+
+@pytest.mark.parametrize("is_clone", [False, True])
+def test_a_limit_shortens_neither_file(open_project: OpenProject, tmp_path: Path, is_clone: bool) -> None:
+    project = open_project(default_cluster)
+    if is_clone:
+        Repository(project, tmp_path / "git").clone()
+    project.run(limit="etcd2")
+    assert list_recorded_hosts(project) == list_endpoint_hosts(project) == [1, 2, 3]
+
+
+def test_a_limited_run_records_a_new_member(open_project: OpenProject) -> None:
+    project = open_project(default_cluster)
+    project.inventory["etcd4"] = {}
+    project.run(limit="etcd1,etcd4")
+    assert list_recorded_hosts(project) == list_endpoint_hosts(project) == [1, 2, 3, 4]
 
 
 def test_new_machines_in_a_clone_get_no_cas_without_an_answer(open_project: OpenProject, tmp_path: Path) -> None:

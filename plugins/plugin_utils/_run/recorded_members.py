@@ -1,0 +1,88 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide which members the controller's files list while a plan changes the members. This module does no I/O.
+
+An accepted plan records the present members and the hosts that will join. Each step then deletes what it has outdated,
+so that the record is also right after a run that fails halfway.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.identity import Identity, peer_addresses
+from ...module_utils._core.model import Desired
+from .._controller_state.ownership_evidence import NamedCluster, without_members
+from .._desired.variables import MemberSpec, cluster_identity, list_inventory_peer_urls
+from .._inputs.cluster import Cluster
+from .._planner.plan import Plan, Step
+from .._tls.directory import Directory
+from .._tls.operator import controller_client_urls, read_operator_urls, uses_managed_dns
+
+
+def has_observed_all_hosts(cluster: Cluster, leaving_hosts: t.Container[str]) -> bool:
+    """Return whether the run has observed all hosts that stay. Their member lists show the members without a host."""
+    return all(absent.host in leaving_hosts for absent in cluster.absent)
+
+
+def without_removed_hosts(owner: NamedCluster, cluster: Cluster, leaving_hosts: t.Container[str]) -> NamedCluster:
+    """Return the cluster's identity with the leaving hosts only as far as the other hosts still list their members."""
+    staying = _list_staying_specs(cluster, leaving_hosts)
+    identity = cluster_identity(staying, cluster.observed) if staying else owner
+    return dataclasses.replace(owner, addresses=identity.addresses, members=identity.members)
+
+
+def find_outdated_entries(step: Step | None, cluster: Cluster, desired: t.Iterable[Desired]) -> Identity:
+    """Return the recorded names and addresses that no member has once a step has succeeded."""
+    if step is None or not (step.remove or step.starts):
+        return Identity()
+    member_id = step.remove or cluster.observed[step.host].member_id
+    listed = [member for member in listed_members(cluster.observed.values()) if member.id == member_id]
+    previous = cluster.lost_identity
+    if listed:
+        previous = Identity(addresses=peer_addresses(listed[0].peer_urls), members=(listed[0].name,))
+    return without_members(previous, _identify_staying_hosts(cluster, desired))
+
+
+def find_unobserved_lost_members(cluster: Cluster, plan: Plan, desired: t.Iterable[Desired]) -> Identity:
+    """Return the lost cluster that a bootstrap replaces, without the members on the new cluster's hosts."""
+    if plan.kind != "bootstrap":
+        return Identity()
+    return without_members(cluster.lost_identity, _identify_staying_hosts(cluster, desired))
+
+
+def list_operator_urls(cluster: Cluster, plan: Plan, desired: t.Sequence[Desired], directory: Directory) -> list[str]:
+    """Return the endpoints for ``etcdctl.env``: the members after the plan, including the members on absent hosts."""
+    leaving_hosts = plan.targets.hosts
+    urls = list(controller_client_urls(cluster.specs, (own for own in desired if own.host not in leaving_hosts)))
+    if has_observed_all_hosts(cluster, leaving_hosts):
+        return urls
+    listed = listed_members(cluster.observed.values(), with_quorum=True)
+    removed_ids = {step.remove for turn in plan.turns for step in turn.steps}
+    previous_urls = read_operator_urls(directory)
+    if listed and not any(map(uses_managed_dns, cluster.specs)):
+        known_ids = {*removed_ids, *(observed.member_id for observed in cluster.observed.values())}
+        urls += [url for member in listed if member.id not in known_ids for url in member.client_urls]
+    else:  # only the previous file has URLs of the absent hosts that the controller can use
+        removed_urls = {url for member in listed if member.id in removed_ids for url in member.client_urls}
+        removed_urls.update(
+            controller_client_urls(cluster.specs, (own for own in desired if own.host in leaving_hosts))
+        )
+        urls += [url for url in previous_urls if url not in removed_urls]
+    return list(dict.fromkeys([*(url for url in previous_urls if url in urls), *urls]))
+
+
+def _list_staying_specs(cluster: Cluster, leaving_hosts: t.Container[str]) -> list[MemberSpec]:
+    return [spec for spec in cluster.specs if spec.host not in leaving_hosts]
+
+
+def _identify_staying_hosts(cluster: Cluster, desired: t.Iterable[Desired]) -> Identity:
+    """Return the names and addresses that the inventory gives to the observed hosts that stay."""
+    specs = _list_staying_specs(cluster, cluster.targets.hosts)
+    urls = [url for own in desired if own.host not in cluster.targets.hosts for url in own.peer_urls]
+    urls += [url for spec in specs for url in list_inventory_peer_urls(spec)]
+    return Identity(addresses=peer_addresses(urls), members=tuple(spec.name for spec in specs))

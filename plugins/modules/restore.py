@@ -39,6 +39,7 @@ options:
     description:
       - V(listed) reports the clusters that have backups in the restic repository, and that have the name in O(cluster)
         or had members with the addresses in O(identity). It changes nothing and never fails.
+      - V(lost) fails if a recorded member in O(succession) answers. It changes nothing.
       - V(provided) obtains a snapshot from O(source) and copies it to O(copy_to), from where Ansible fetches it.
       - V(prepared) creates the new data of the member in a staging directory next to its current data.
       - V(placed) stops the server, moves its data aside, and moves the new data into place. It does not start the
@@ -46,7 +47,7 @@ options:
       - V(published) adds the snapshot of the new data to the scheduled backups, once the restored cluster has a quorum.
       - V(verified) writes and reads a key, and compares the data of all members at O(endpoints).
     type: str
-    choices: [listed, provided, prepared, placed, published, verified]
+    choices: [listed, lost, provided, prepared, placed, published, verified]
     required: true
   source:
     description:
@@ -301,7 +302,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.restore.base_snapshot import publish_base_snapshot
-from ..module_utils._backup.restore.lost_clusters import check_for_previous_backups
+from ..module_utils._backup.restore.lost_clusters import check_for_previous_backups, verify_cluster_is_lost
 from ..module_utils._backup.restore.place import place_data
 from ..module_utils._backup.restore.prepare import prepare_data
 from ..module_utils._backup.restore.provide import provide_snapshot
@@ -333,7 +334,7 @@ def argument_spec() -> ArgumentSpec:
     own = {
         "state": {
             "type": "str",
-            "choices": ["listed", "provided", "prepared", "placed", "published", "verified"],
+            "choices": ["listed", "lost", "provided", "prepared", "placed", "published", "verified"],
             "required": True,
         },
         "source": {"type": "str", "choices": ["file", "data", "moment", "restic", "convert"], "default": "file"},
@@ -399,6 +400,11 @@ def act(module: AnsibleModule) -> Result:
     request = build_request(params, check_mode=module.check_mode)
     if params["state"] == "listed":
         return check_for_previous_backups(request)
+    if params["state"] == "lost":
+        lost = request.succession or Succession()
+        servers = ask_previous_members(lost.record, lost.peer_settings)
+        verify_cluster_is_lost(request.cluster, lost.record.former_ids, servers)
+        return {"changed": False, "actions": []}
     with lock_instance(module):
         if params["state"] == "provided":
             return provide_snapshot(request, run)

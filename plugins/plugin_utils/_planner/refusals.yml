@@ -645,7 +645,9 @@ Data:
         and run again. Otherwise, replace these members in one run of quorum.etcd.site, with {option}. If that is
         refused, restore the backup with quorum.etcd.restore.
     all:
-      reason: "{loss}. No voter has its data, so the cluster serves only until its servers stop"
+      reason: >-
+        {loss}. No voter has its data, so the cluster serves only until its servers stop. While they run,
+        etcd_start_empty does not apply
       remedy: >-
         Stop no member, and run quorum.etcd.backup now. If the data was moved or is hidden by a mount, make it available
         and run again. Otherwise, pause the clients' writes, take another backup, and run quorum.etcd.restore -e
@@ -670,7 +672,8 @@ Data:
       Too few of the inventory's members have their data to
       [regain the quorum](../guides/disaster.md#the-quorum-is-lost-permanently). A member whose host you have deleted
       from the inventory counts for the quorum until you
-      [remove the member](../guides/membership.md#remove-a-member-scale-down).
+      [remove the member](../guides/membership.md#remove-a-member-scale-down). If no host has data, `etcd_start_empty`
+      can [replace the cluster](../explanations/cluster-identity.md#the-record-of-a-lost-cluster) with an empty cluster.
 
       In a [cold start](../guides/plan.md#cold-start), a new voter counts towards the majority in two cases:
 
@@ -714,6 +717,15 @@ Data:
       remedy: >-
         Without a backup, the data is gone. To restore the newest backup, run quorum.etcd.restore -e etcd_restore=latest
         -e etcd_allow_data_loss=true. If the backups are in a restic repository, use etcd_restore=restic instead.
+    emptied:
+      reason: no host of the cluster {subject} runs etcd or shows a sign of data
+      remedy: To give up the data, and create an empty cluster instead, add {option} to this one run.
+    not-empty:
+      reason: "etcd_start_empty cannot replace the cluster {subject} with an empty cluster, because {obstacles}"
+      remedy: ""
+    consent-void:
+      reason: "etcd_start_empty does not apply to the cluster {subject}, because {obstacles}"
+      remedy: Only if you want to give up any data that is left, run quorum.etcd.destroy {option} first.
     member:
       reason: "{subject} ({name}) has its data and {state}"
       remedy: ""
@@ -841,12 +853,13 @@ Data:
     page: |
       No host has data, but [the controller's record](../explanations/cluster-identity.md#the-record-of-a-lost-cluster)
       says that the cluster has existed, and was not destroyed. Applications would take a new, empty cluster for
-      their own cluster.
+      their own cluster. `etcd_start_empty` does not apply while a recorded member answers outside the inventory. The
+      hosts ask these members just before they would change their servers, with the certificates for the new cluster.
     reason: "no host has the data of the cluster {subject}, but the cluster has existed: {record}"
     remedy: >-
       If a disk is not mounted or an address is wrong, correct that. If the data is lost, restore a backup with
       quorum.etcd.restore -e etcd_restore=latest, or with -e etcd_restore=restic from the restic repository. To create
-      an empty cluster instead, add {option}.
+      an empty cluster instead, add {option} to this one run.
 
   first-start-differs:
     page: |

@@ -15,12 +15,15 @@ import functools
 import posixpath
 import typing as t
 
-from ...module_utils._core.address import bracketed
+from ...module_utils._core.address import bracketed, parse_url
 from ...module_utils._core.choices import NO_PEER_CHECK
 from ...module_utils._core.errors import Refused
+from ...module_utils._core.left_behind_members import Succession
+from ...module_utils._core.model import FenceRecord, encode
 from .._desired.errors import make_fatal_error
 from .._planner.plan import CERTIFY, DESTROY, RESTORE, HostPlan, Step, StepAction
 from .._planner.planner import step_text
+from .._planner.snapshots.succession import with_peer_settings
 from .._planner.step_options import (
     ArchivedMoment,
     BackupOptions,
@@ -152,6 +155,8 @@ def _change_server(
             return
     joined: Result = {}
     if timing.phase != "wait":
+        if plan.lost_members.addresses:
+            yield _make_lost_members_call(plan)
         if step.action == "bootstrap" and plan.spec.get("backup_restic") and step.host in plan.members[:1]:
             yield _make_lost_backup_call(plan)
         yield from _generate_removal_calls(plan, step, check_mode=check_mode)
@@ -311,6 +316,14 @@ def _make_lost_backup_call(plan: HostPlan) -> Call:
         "members": [member["name"] for member in plan.expected],
     }
     return Call("restore", {"state": "listed", "source": "restic", "cluster": plan.cluster, "identity": identity})
+
+
+def _make_lost_members_call(plan: HostPlan) -> Call:
+    """Return the call that refuses to replace a lost cluster whose recorded members still answer."""
+    lost, scheme = plan.lost_members, parse_url(plan.desired.peer_urls[0]).scheme
+    record = FenceRecord({address: f"{scheme}://{address}" for address in lost.addresses}, former_ids=lost.ids)
+    succession = with_peer_settings(Succession(record, asks_members=True), plan.desired)
+    return Call("restore", {"state": "lost", "cluster": plan.cluster, "succession": encode(succession)})
 
 
 def _make_reconnect_call(plan: HostPlan, options: StartAfterReconnecting) -> Call:

@@ -304,6 +304,31 @@ def refused_lost_cluster(project: Project) -> None:
     project.run()
 
 
+@situation(default_cluster)
+def refused_emptied_hosts(project: Project) -> None:
+    """The data directories of all members were emptied."""
+    erase_data(project, "etcd1", "etcd2", "etcd3")
+    project.run()
+
+
+@situation(single_member)
+def start_empty_on_emptied_host(project: Project) -> None:
+    """The data directory was emptied, and the user consents to an empty cluster."""
+    erase_data(project, "etcd1")
+    project.run(etcd_start_empty=["etcd"])
+
+
+@situation(single_member)
+def start_empty_in_clone(project: Project) -> None:
+    """A fresh clone rebuilds the cluster on another machine, first without the consent."""
+    switch_off(project, "etcd1")
+    project.inventory = {"etcd2": {}}
+    for name in ("operator.crt", "operator.key", "etcdctl.env"):
+        (project.directory / ".etcd/pki/etcd" / name).unlink()
+    project.run()
+    project.run(etcd_start_empty=["etcd"])
+
+
 # --- TLS ---
 
 

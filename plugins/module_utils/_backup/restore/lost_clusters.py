@@ -2,14 +2,16 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Before a bootstrap, report the backups of lost clusters that the new cluster may be replacing (``state=listed``)."""
+"""Before a bootstrap, look for the backups and members of a lost cluster (``state=listed`` and ``state=lost``)."""
 
 from __future__ import annotations
 
 import time
 import typing as t
 
+from ..._core.errors import Refused
 from ..._core.lineage import Trace
+from ..._core.model import ServerAtLeftBehindAddress
 from ..._core.text import format_extra_vars_option
 from ..snapshot.files import RepositoryMissing, SnapshotError
 from ..wal_archive.candidates import describe_cluster
@@ -33,6 +35,18 @@ def check_for_previous_backups(request: RestoreRequest) -> Result:
     except (SnapshotError, OSError, LookupError, TypeError, ValueError) as error:  # other tools may store any data
         problem = str(error)
     return {"changed": False, "actions": [], "progress": format_bootstrap_notice(request.cluster, found, problem)}
+
+
+def verify_cluster_is_lost(cluster: str, ids: t.Container[str], servers: t.Iterable[ServerAtLeftBehindAddress]) -> None:
+    """Raise ``Refused`` if a server has one of the cluster's IDs. Other clusters may have reused its addresses."""
+    addresses = ", ".join(server.address for server in servers if server.cluster_id in ids)
+    if addresses:
+        raise Refused(
+            f"etcd_start_empty does not apply to the cluster {cluster}, because its members answer at {addresses}.",
+            code="cluster-lost",
+            remedy="To keep that cluster, put its machines into the inventory. To replace it with an empty cluster, "
+            "stop these machines, and run again.",
+        )
 
 
 def format_bootstrap_notice(cluster: str, found: t.Sequence[Trace], problem: str = "") -> str:

@@ -39,7 +39,7 @@ def find_lost_data(view: ClusterView, listed: t.Mapping[str, Member]) -> Obstacl
     lost = {}
     for host in hosts:
         also_lost = [f"{other} has lost its data, too" for other in hosts if other != host]
-        lost[host] = (*also_lost, *unhealthy, *_describe_signs_of_data(view.observed[host].data))
+        lost[host] = (*also_lost, *unhealthy, *describe_signs_of_data(view.observed[host].data))
     return lost
 
 
@@ -118,7 +118,7 @@ def _describe_unhealthy(
             yield f"{voter.label} is not healthy"
 
 
-def _describe_signs_of_data(data: ObservedData) -> t.Iterator[str]:
+def describe_signs_of_data(data: ObservedData) -> t.Iterator[str]:
     """Yield the reasons to believe that missing data still exists."""
     if data.moves:
         yield describe_doubtful_data(data)

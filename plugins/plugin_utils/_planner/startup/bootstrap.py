@@ -14,7 +14,6 @@ import typing as t
 from ....module_utils._cluster.quorum import cluster_id, initial_cluster, member_id, parse_initial_cluster, quorum
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, ObservedHost
-from ....module_utils._core.text import format_extra_vars_option
 from ..draft import Draft, make_step, warn_of_incomplete_data
 from ..hosts.data_directory import check_data_move
 from ..hosts.decommissioned import as_decommissioned
@@ -25,6 +24,7 @@ from ..refusals import make_refusal
 from ..upgrades.version_checks import check_version_changes
 from ..upgrades.versions import restart_reason
 from ..view import ClusterView
+from .empty_start import check_lost_cluster, list_emptied_hosts, may_start_over
 
 # Settings from which etcd derives member IDs, depending on how members find each other.
 _TOKEN_SETTINGS = ("ETCD_INITIAL_CLUSTER_TOKEN", "ETCD_DISCOVERY_TOKEN", "ETCD_DISCOVERY")
@@ -35,6 +35,8 @@ def draft_bootstrap(view: ClusterView) -> Draft | None:
 
     :raises PlanRefused: hosts are absent although nothing was written yet, or the chosen draft is refused.
     """
+    if may_start_over(view):
+        return _draft_start_on_emptied_hosts(view)
     if any(classify_host(view.observed[desired.host]) not in ("blank", "waiting") for desired in view.desired):
         return None
     with_data = [desired for desired in view.desired if view.observed[desired.host].data.initialised]
@@ -86,7 +88,7 @@ def _draft_first_start(view: ClusterView) -> Draft:
     raise_if_refused(
         view, _check_all_hosts_present(view, "a bootstrap needs all hosts, and a join needs a healthy voter")
     )
-    replacement = list(_check_lost_cluster(view))
+    replacement = list(check_lost_cluster(view))
     raise_if_refused(view, replacement)
     raise_if_refused(view, _check_discovery_service(view))
     token = view.options.token or _find_token_in_progress(view) or fresh_token(view.options.cluster, view.observed)
@@ -118,7 +120,7 @@ def _draft_resumption(view: ClusterView, with_data: t.Sequence[Desired], token: 
     """
     view = dataclasses.replace(view, cluster_id=view.observed[with_data[0].host].data.cluster_id)
     version_paths, messages = check_version_changes(view, with_data, has_quorum=False)
-    messages += _check_lost_cluster(view)
+    messages += check_lost_cluster(view)
     for desired in with_data:
         messages += check_data_move(desired, view.observed[desired.host])
     raise_if_refused(view, messages)
@@ -154,8 +156,25 @@ def _draft_repetition(view: ClusterView, with_data: t.Sequence[Desired]) -> Draf
         data = view.observed[desired.host].data
         reason = f"its data in {data.path} does not match the variables and is moved aside"
         steps.append(Step(desired.host, "remove", reason, decommission=True, last_index=data.last_index))
-    cleaned = view.with_observed({step.host: as_decommissioned(view.observed[step.host]) for step in steps})
-    cleanup = Turn(tuple(steps), "a failed first start is cleaned up")
+    return _draft_first_start_after(Turn(tuple(steps), "a failed first start is cleaned up"), view)
+
+
+def _draft_start_on_emptied_hosts(view: ClusterView) -> Draft:
+    """Draft a new bootstrap that first removes the servers that have lost their data.
+
+    :raises PlanRefused: the first start is refused.
+    """
+    hosts = list_emptied_hosts(view)
+    reason = "has no data, and its server makes way for the empty cluster"
+    steps = tuple(Step(host, "remove", reason, decommission=True, last_index=0) for host in hosts)
+    evidence = view.options.lost_cluster or f"its configuration remains on {', '.join(hosts)}"
+    view = dataclasses.replace(view, options=dataclasses.replace(view.options, lost_cluster=evidence))
+    return _draft_first_start_after(Turn(steps, "etcd_start_empty gives up the lost cluster"), view)
+
+
+def _draft_first_start_after(cleanup: Turn, view: ClusterView) -> Draft:
+    """Draft a first start that follows a turn in which hosts are decommissioned."""
+    cleaned = view.with_observed({step.host: as_decommissioned(view.observed[step.host]) for step in cleanup.steps})
     return dataclasses.replace(_draft_first_start(cleaned), cleanup=[cleanup])
 
 
@@ -163,16 +182,6 @@ def _check_all_hosts_present(view: ClusterView, need: str) -> t.Iterator[Problem
     """Yield a refusal for each absent host. ``need`` is a clause that says why the host is needed."""
     for missing in view.absent:
         yield make_refusal("hosts-missing/start", missing.host, why=missing.why, need=need)
-
-
-def _check_lost_cluster(view: ClusterView) -> t.Iterator[Message]:
-    """Refuse to start an empty cluster in the place of a lost cluster, or warn if the user has consented."""
-    options = view.options
-    if options.lost_cluster and options.cluster in options.start_empty:
-        yield PlanWarning(f"an EMPTY cluster replaces the lost cluster: {options.lost_cluster}")
-    elif options.lost_cluster:
-        option = format_extra_vars_option("etcd_start_empty", [*options.start_empty, options.cluster])
-        yield make_refusal("cluster-lost", options.cluster, record=options.lost_cluster, option=option)
 
 
 def _check_discovery_service(view: ClusterView) -> t.Iterator[Problem]:

@@ -26,6 +26,7 @@ from ..upgrades.version_checks import check_version_changes
 from ..upgrades.versions import restart_reason
 from ..view import ClusterView
 from .bootstrap import has_only_initial_entries
+from .empty_start import refuse_empty_start
 from .lagging_members import admit_lagging_members
 from .last_membership import (
     count_voters_removed_in_wal,
@@ -259,6 +260,7 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
         )
     else:
         yield refuse_too_few_members(view, len(with_data), size)
+    yield from refuse_empty_start(view)
 
 
 def _warn_of_members_outside_inventory(view: ClusterView, starting_count: int) -> t.Iterator[Message]:

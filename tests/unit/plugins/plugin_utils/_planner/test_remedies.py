@@ -1046,6 +1046,15 @@ CASES: dict[str, Case] = {
             "run `quorum.etcd.restore` with `-e etcd_restore=latest`": again,
         },
     ),
+    "quorum-lost/emptied": Case(
+        lambda: Scene().wipe(1, 2, 3).change_all("data", missing_mounts=()),
+        {"`-e etcd_start_empty=etcd`": lambda _scene: {"start_empty": ("etcd",)}},
+    ),
+    "quorum-lost/consent-void": Case(
+        lambda: Scene().down(1).wipe(2, 3),
+        {"run `quorum.etcd.destroy` `-e etcd_destroy=etcd`": again},
+        {"start_empty": ("etcd",)},
+    ),
     "data-of-another-member/listed": Case(
         lambda: Scene().down(2).change(2, "data", member_id="abc", cluster_id="f"),
         {"`-e etcd_replace_members=etcd2`": again},

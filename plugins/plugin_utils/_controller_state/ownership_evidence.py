@@ -90,7 +90,7 @@ class Directory:
     @property
     def is_for_cas(self) -> bool:
         """Whether the directory is for CAs, and not for copies of snapshots."""
-        return os.path.basename(os.path.dirname(self.path)) == "pki"
+        return self.path.rpartition("/")[0].endswith("/pki")
 
 
 class Ownership(enum.Enum):

@@ -34,10 +34,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import COPY
 from ansible_collections.quorum.etcd.plugins.module_utils._core.duration import parse_time_or_none
-from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Unauthenticated
+from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, Unauthenticated
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import Restore, Trace
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Space, encode
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ServerAtLeftBehindAddress, Space, encode
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import executables
@@ -346,6 +346,23 @@ def test_a_repository_that_cannot_be_read_does_not_prevent_a_first_start(
     monkeypatch.setenv("PATH", "/nowhere")
     monkeypatch.setattr(executables, "USUAL_PATH", "")
     assert "restic cannot be run" in lost_clusters.check_for_previous_backups(request)["progress"]
+
+
+def test_an_empty_cluster_only_replaces_members_that_do_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
+    servers = [
+        ServerAtLeftBehindAddress("10.0.0.1:2380", "other"),
+        ServerAtLeftBehindAddress("10.0.0.2:2380", rejection="its certificate is not trusted"),
+        ServerAtLeftBehindAddress("10.0.0.3:2380", "c1"),
+    ]
+    monkeypatch.setattr(restore, "ask_previous_members", lambda _record, _settings: servers)
+    defaults = {name: option.get("default") for name, option in restore.argument_spec()["argument_spec"].items()}
+    params = {**defaults, "state": "lost", "cluster": "etcd", "succession": {"record": {"former_ids": ["c1"]}}}
+    module = mock.Mock(check_mode=False, params=params)
+    with pytest.raises(Refused, match=r"at 10\.0\.0\.3:2380\.") as caught:
+        restore.act(module)
+    assert [refusal["code"] for refusal in caught.value.details["refusals"]] == ["cluster-lost"]
+    servers.pop()
+    assert not restore.act(module)["changed"]
 
 
 def test_a_lost_cluster_is_named_with_the_command_that_brings_it_back() -> None:

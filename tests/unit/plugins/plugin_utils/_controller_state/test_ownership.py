@@ -249,6 +249,15 @@ def test_a_new_cluster_in_another_group_of_the_inventory_file_gets_other_cas(con
     assert controller.find(other_group) == "etcd-2"
 
 
+def test_kept_disks_on_new_machines_lead_a_clone_to_their_cas(controller: Controller) -> None:
+    """The hosts have no certificates, and one host has an address that is still recorded for production."""
+    controller.run(formed(PRODUCTION, "c1"))
+    controller.run(formed(STAGING, "c2"))
+    reimaged = formed(STAGING, "c2", addresses=("10.0.0.1:2380", "10.9.0.2:2380"), members=("new1", "new2"))
+    path = f"{controller.top}/.etcd/pki/etcd"
+    assert find_cluster_directory(path, reimaged, signs=True) == (f"{path}-2", "")
+
+
 def test_a_clone_asks_before_it_restores_a_snapshot_that_its_record_lacks(controller: Controller) -> None:
     controller.run(formed(PRODUCTION, "c1"))
     new_machines = dataclasses.replace(ELSEWHERE, members=("new1",))

@@ -133,6 +133,17 @@ def test_the_consent_names_the_cluster_and_applies_to_one_run(project: Project, 
     assert project.is_refused()
 
 
+def test_each_attempt_to_start_empty_asks_the_recorded_members(project: Project) -> None:
+    """The first attempt may have been refused because these members answer."""
+    project.create()
+    successor = dataclasses.replace(project, network=1, prefix="new").with_fields(start_empty=["etcd"])
+    for _attempt in range(2):
+        asked = successor.plan().parts["new1"]["lost_members"]
+        assert asked["ids"] == ["c1"]
+        assert {f"10.0.0.{number}:2380" for number in (1, 2, 3)} <= set(asked["addresses"])
+        assert "10.0.1.1:2380" not in asked["addresses"]
+
+
 @pytest.mark.parametrize("network", [0, 1])
 def test_a_destroyed_cluster_can_be_created_again_and_is_then_protected(project: Project, network: int) -> None:
     project.create()

@@ -129,7 +129,10 @@ def test_less_data_than_a_quorum_is_refused() -> None:
 
 
 def test_a_wiped_cluster_is_never_bootstrapped_again() -> None:
-    assert Scene().wipe(1, 2, 3).refusal() == {"quorum-lost": ["etcd"], "member-data-lost": ["etcd1", "etcd2", "etcd3"]}
+    assert Scene().wipe(1, 2, 3).refusal() == {
+        "quorum-lost": ["etcd", "etcd"],
+        "member-data-lost": ["etcd1", "etcd2", "etcd3"],
+    }
 
 
 def test_a_stopped_member_starts_with_a_limit() -> None:
@@ -418,7 +421,7 @@ def test_a_minority_does_not_start_if_another_member_has_lost_its_data() -> None
 def test_a_blank_host_and_lost_members_are_not_a_new_cluster() -> None:
     """One machine was reinstalled, and the others have lost their disks: written data may still exist somewhere."""
     assert blank(Scene().wipe(1, 2), 3).refusal() == {
-        "quorum-lost": ["etcd"],
+        "quorum-lost": ["etcd", "etcd"],
         "member-data-lost": ["etcd1", "etcd2", "etcd3"],
     }
 

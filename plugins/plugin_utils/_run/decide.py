@@ -120,15 +120,17 @@ def _decide_with_desired_settings(given: ClusterInput, directory: Directory) -> 
     cluster, secured, desired, cluster_plan = accepted
     planned = _plan_hosts(given, accepted)
     writes = _choose_writes(given, accepted, directory)
-    ca_advice = advise_on_cas(
-        cluster,
-        cluster_plan,
-        secured,
-        directory,
-        check_mode=given.check_mode,
-        install_only=given.install_only,
-        is_ci_job=given.is_ci_job,
-    )
+    ca_advice = _NO_CA_ADVICE
+    if not _postpones_cas(given, secured):
+        ca_advice = advise_on_cas(
+            cluster,
+            cluster_plan,
+            secured,
+            directory,
+            check_mode=given.check_mode,
+            install_only=given.install_only,
+            is_ci_job=given.is_ci_job,
+        )
     notes = [*list_notes(given, planned, secured), *ca_advice.notes]
     if writes.operator_urls is not None and not given.check_mode:
         notes += note_operator_files(directory)
@@ -210,6 +212,8 @@ def _choose_writes(given: ClusterInput, accepted: _SecuredPlan, directory: Direc
     :raises Refused: the run needs new CAs, but could not keep them.
     """
     cluster, secured, desired, cluster_plan = accepted
+    if _postpones_cas(given, secured):
+        return Writes()
     cas = secured.update if secured.writes_cas and given.written_ca_notes is None else None
     if cas is not None and not given.check_mode:
         directory.require_lasting_files()
@@ -223,6 +227,11 @@ def _choose_writes(given: ClusterInput, accepted: _SecuredPlan, directory: Direc
         records_ids=cluster_plan.kind == RESTORE,
         leaving_hosts=cluster_plan.targets.hosts,
     )
+
+
+def _postpones_cas(given: ClusterInput, secured: Secured) -> bool:
+    """Return whether the CAs of an existing cluster would change in a run that gives them to no member."""
+    return given.install_only and secured.update is not None and not given.cluster.owner.is_empty
 
 
 def _call_planner(

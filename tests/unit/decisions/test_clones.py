@@ -99,6 +99,15 @@ def test_the_record_has_the_members_that_a_failed_removal_leaves(
     assert read_record(project)["members"] == expected
 
 
+def test_the_record_forgets_the_previous_name_and_address_of_a_member(open_project: OpenProject) -> None:
+    project = open_project(default_cluster)
+    project.inventory["etcd3"] = {"etcd_name": "kv3", "etcd_peer_port": 2390}
+    project.prepare()
+    record = read_record(project)
+    assert record["members"] == ["etcd1", "etcd2", "kv3"]
+    assert [address for address in record["addresses"] if address.startswith(address_of(3))] == ["10.0.0.3:2390"]
+
+
 @pytest.mark.parametrize("is_clone", [False, True])
 def test_a_limit_shortens_neither_file(open_project: OpenProject, tmp_path: Path, is_clone: bool) -> None:
     project = open_project(default_cluster)

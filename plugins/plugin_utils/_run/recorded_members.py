@@ -19,7 +19,7 @@ from ...module_utils._core.model import Desired
 from .._controller_state.ownership_evidence import NamedCluster, without_members
 from .._desired.variables import MemberSpec, cluster_identity, list_inventory_peer_urls
 from .._inputs.cluster import Cluster
-from .._planner.plan import Plan, Step
+from .._planner.plan import RESTORE, Plan, Step
 from .._tls.directory import Directory
 from .._tls.operator import controller_client_urls, read_operator_urls, uses_managed_dns
 
@@ -59,7 +59,7 @@ def list_operator_urls(cluster: Cluster, plan: Plan, desired: t.Sequence[Desired
     """Return the endpoints for ``etcdctl.env``: the members after the plan, including the members on absent hosts."""
     leaving_hosts = plan.targets.hosts
     urls = list(controller_client_urls(cluster.specs, (own for own in desired if own.host not in leaving_hosts)))
-    if has_observed_all_hosts(cluster, leaving_hosts):
+    if plan.kind == RESTORE or has_observed_all_hosts(cluster, leaving_hosts):  # a restore leaves absent hosts behind
         return urls
     listed = listed_members(cluster.observed.values(), with_quorum=True)
     removed_ids = {step.remove for turn in plan.turns for step in turn.steps}

@@ -938,6 +938,11 @@ server:
           type: bool
           version_added: 3.0.0
           sample: true
+        compaction:
+          description: The settings for compaction in the description of the snapshot, or V(null) if it has none.
+          type: dict
+          version_added: 3.0.0
+          sample: {"auto-compaction-retention": "1h"}
     backup_parts:
       description:
         - RV(server.backup) for each ID that the cluster has had, the newest first. Empty if all backups have one ID.

@@ -199,6 +199,14 @@ snapshot:
       elements: str
       sample: []
       version_added: 1.2.0
+    compaction:
+      description:
+        - The values of C(auto-compaction-mode) and C(auto-compaction-retention) that the member has set. A restore on
+          empty hosts gives them to the new members.
+        - V(null) if the settings are unknown, as without O(config_dir), or in a snapshot from an earlier release.
+      type: dict
+      sample: {"auto-compaction-retention": "1h"}
+      version_added: 3.0.0
     members:
       description: The peer URLs of the members, keyed by name.
       type: dict

@@ -76,12 +76,14 @@ def module_binaries(params: t.Mapping[str, t.Any]) -> Binaries:
     if params["config_dir"]:
         instance_programs = instance_binaries(params["config_dir"])
         login = Connection(user=connection.user, password=connection.password)
-        return Binaries(
+        programs = Binaries(
             params["programs"] or instance_programs.directory,
             {**instance_programs.connection, **etcdctl_variables("", login)},
             instance_programs.data_dir,
             "" if params["programs"] else instance_programs.image,
         )
+        programs.config_dir = instance_programs.config_dir
+        return programs
     variables = etcdctl_variables(params["endpoints"][0] if params["endpoints"] else "", connection)
     directory = params["programs"] or os.path.dirname(shutil.which("etcdctl") or "")
     if not directory:

@@ -561,6 +561,7 @@ class ObservedBackup:
     identity: Identity = dataclasses.field(default_factory=Identity)
     branches: t.Tuple[str, ...] = ()
     has_peer_tls: bool = False
+    compaction: t.Optional[t.Dict[str, str]] = dataclasses.field(default=None, hash=False)
 
 
 @dataclasses.dataclass(frozen=True)

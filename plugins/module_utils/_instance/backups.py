@@ -74,7 +74,7 @@ def _summarize(kept: ClusterBackups, *, verifies: bool, moment: float | None) ->
     if moment:
         all_chains = intact_chains(all_chains, newest_first, moment)
         state = state_at(all_chains, moment)
-    shown = ("path", "member", "time", "revision", "size", "version", "proven", "has_peer_tls")
+    shown = ("path", "member", "time", "revision", "size", "version", "proven", "has_peer_tls", "compaction")
     merged = History(kept.traces).summarize(kept.traces[0].cluster_id)
     return ObservedBackup(
         **{name: getattr(newest, name) for name in shown if newest is not None},

@@ -38,6 +38,7 @@ def test_each_voter_takes_a_verified_snapshot_unless_another_tool_has_its_direct
     assert list_scheduled_hosts(cluster) == ["etcd1", "etcd2"]
     for name in ("etcd1", "etcd2"):
         assert [(each["member"], each["proven"]) for each in read_descriptions(cluster, name)] == [(name, True)]
+        assert "auto-compaction-retention=1h" in read_descriptions(cluster, name)[0]["branches"]
     assert cluster.hosts["etcd3"].run(f"stat --format=%U {BACKUPS}; ls -A {BACKUPS}").split() == ["backup"]
 
     again = cluster.site()

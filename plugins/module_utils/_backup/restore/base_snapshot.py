@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import os
 import shutil
 import time
@@ -15,12 +16,20 @@ from ..._core.backup_space import NEW_WAL_BYTES
 from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory import datadir, wal
 from ..._data_directory.bolt import Database
-from ..._machine.files import list_directory, move_atomically
+from ..._machine.files import list_directory, move_atomically, write_atomically
 from ..._machine.owner_files import copy_stream, open_file
 from ..installed_schedule import read_config
-from ..snapshot.binaries import Binaries
+from ..snapshot.binaries import Binaries, read_instance_compaction
 from ..snapshot.directory import is_safe
-from ..snapshot.files import RESTORED_FROM, Snapshot, move_snapshot_into, pack_snapshot, safe_file_name
+from ..snapshot.files import (
+    RESTORED_FROM,
+    Snapshot,
+    list_local_snapshots,
+    move_snapshot_into,
+    pack_snapshot,
+    render_description,
+    safe_file_name,
+)
 from ..wal_archive.pieces import format_timestamp
 from .staging import NewMember
 
@@ -82,8 +91,14 @@ def stage_base_snapshot(programs: Binaries, config_dir: str, places: DataDirecto
 
 
 def publish_base_snapshot(config_dir: str, data_dir: str) -> None:
-    """Move the pending snapshot from ``stage_base_snapshot`` into the backup directory, its description file first."""
+    """Move the pending snapshot from ``stage_base_snapshot`` into the backup directory, its description file first.
+
+    The description only gets its settings for compaction now, because the restore may have changed them.
+    """
     waiting = _pending_snapshot_location(config_dir, data_dir)[1]
+    for snapshot in list_local_snapshots(waiting):
+        completed = dataclasses.replace(snapshot, compaction=read_instance_compaction(config_dir))
+        write_atomically(f"{snapshot.path}.json", render_description(completed), 0o600)
     for name in sorted(filter(lambda name: ".db" in name, list_directory(waiting)), reverse=True):
         move_atomically(os.path.join(waiting, name), os.path.join(os.path.dirname(waiting), name))
     shutil.rmtree(waiting, ignore_errors=True)

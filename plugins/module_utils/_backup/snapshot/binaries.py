@@ -26,6 +26,7 @@ from ..._client.login_security import may_send_login
 from ..._core.duration import DAY_SECONDS
 from ..._core.errors import Refused
 from ..._core.formats.server_log import parse_line
+from ..._core.settings.compaction import Compaction, read_compaction
 from ..._core.settings.envfile import parse
 from ..._machine.executables import USUAL_PATH
 from ..._machine.files import move_atomically, read_text, reporting_os_errors, sync
@@ -82,12 +83,14 @@ class Binaries:
     :param data_dir: the data directory of the member that etcdctl connects to, or an empty string if it is unknown.
     :param image: the name of the container image that the binaries were copied from, if any.
     :param owner: the user ID and group ID with which etcd and etcdutl run, see ``find_owner``.
+    :ivar config_dir: the configuration directory of the member that etcdctl connects to, if it is managed.
     :ivar expected_cluster_id: the cluster that the member must belong to, or an empty string for any cluster.
     :ivar member_urls: by member ID, the client URLs to use instead of all advertised URLs. etcdctl waits for its whole
         timeout at each URL that this host cannot reach.
     :ivar task_urls: all URLs that the task names, if etcdctl's environment has only one of them.
     """
 
+    config_dir = ""
     expected_cluster_id = ""
     member_urls: t.Mapping[str, str] | None = None
     task_urls: t.Sequence[str] = ()
@@ -328,7 +331,14 @@ def instance_binaries(config_dir: str) -> Binaries:
         release = copy_image_binaries(container["QUORUM_IMAGE_ID"], config_dir)
     connection = read_variables(os.path.join(config_dir, "etcdctl.env"))
     data_dir = read_variables(os.path.join(config_dir, "etcd.env")).get("ETCD_DATA_DIR", "")
-    return Binaries(release, {**connection, **_login()}, data_dir, container.get("QUORUM_IMAGE", ""))
+    programs = Binaries(release, {**connection, **_login()}, data_dir, container.get("QUORUM_IMAGE", ""))
+    programs.config_dir = config_dir
+    return programs
+
+
+def read_instance_compaction(config_dir: str) -> Compaction | None:
+    """Return the settings for compaction in an instance's ``etcd.env``, or ``None`` without that file."""
+    return read_compaction(read_variables(os.path.join(config_dir, "etcd.env"))) if config_dir else None
 
 
 def _login() -> dict[str, str]:

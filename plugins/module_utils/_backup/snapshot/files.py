@@ -19,6 +19,7 @@ import typing as t
 from ..._core.errors import QuorumError
 from ..._core.identity import Identity, peer_addresses
 from ..._core.lineage import Trace
+from ..._core.settings.compaction import MODE, RETENTION, Compaction
 from ..._core.settings.data_directories import DataDirectories
 from ..._machine.files import list_directory, move_atomically, remove_file, write_atomically
 from ..._machine.owner_files import open_file, read_file
@@ -70,6 +71,7 @@ class Snapshot:
     * ``former_ids``: the IDs that the cluster had before it was restored.
     * ``members``: the peer URLs of the members at that time, by name.
     * ``branches``: the restores that led to the cluster, see ``branches.Branch``.
+    * ``compaction``: the member's settings for compaction at that time, or ``None`` if they are unknown.
 
     ``former_ids``, ``members`` and ``branches`` are empty in descriptions from earlier releases.
     """
@@ -88,6 +90,7 @@ class Snapshot:
     former_ids: t.Sequence[str] = ()
     members: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
     branches: t.Sequence[str] = ()
+    compaction: Compaction | None = None
 
     @property
     def ids(self) -> tuple[str, ...]:
@@ -106,6 +109,38 @@ class Snapshot:
         names = tuple(filter(None, dict.fromkeys((*self.members, self.member))))
         identity = Identity(self.ids, addresses, names)
         return Trace(identity, tuple(self.branches), self.time, self.time, self.revision, self.cluster)
+
+
+def render_description(snapshot: Snapshot) -> str:
+    """Return the content of a snapshot's description file.
+
+    Releases up to 2.0.0 ignore a snapshot whose description has an unknown key, and would restore an older snapshot
+    instead. They skip unknown items of ``branches``, so the settings for compaction are stored there, as
+    ``NAME=VALUE``.
+    """
+    fields = dataclasses.asdict(snapshot)
+    compaction = fields.pop("compaction")
+    settings = {} if compaction is None else {RETENTION: "", **compaction}
+    fields["branches"] = [*snapshot.branches, *(f"{name}={value}" for name, value in settings.items())]
+    return json.dumps(fields, indent=1)
+
+
+def parse_description(text: str | bytes, path: str) -> Snapshot:
+    """Return the snapshot at ``path`` from the content of its description file.
+
+    :raises ValueError: the content is not JSON.
+    :raises TypeError: the content is not a description.
+    """
+    snapshot = Snapshot(**{**json.loads(text), "path": path})
+    branches, settings = [], {}
+    for item in snapshot.branches:
+        name, _separator, value = str(item).partition("=")
+        if name in (MODE, RETENTION):
+            settings[name] = value
+        else:
+            branches.append(item)
+    compaction = {name: value for name, value in settings.items() if value} if settings else None
+    return dataclasses.replace(snapshot, branches=branches, compaction=compaction)
 
 
 def verify(path: str) -> None:
@@ -168,7 +203,7 @@ def read_descriptions(directory: str) -> list[Snapshot]:
             continue
         path = os.path.join(directory, name[: -len(".json")])
         with contextlib.suppress(OSError, ValueError, TypeError):
-            snapshot = Snapshot(**{**json.loads(read_file(f"{path}.json")), "path": path})
+            snapshot = parse_description(read_file(f"{path}.json"), path)
             if isinstance(snapshot.time, (int, float)):
                 described.append(snapshot)
     return sorted(described, key=lambda snapshot_taken: snapshot_taken.time, reverse=True)
@@ -190,11 +225,11 @@ def move_snapshot_into(snapshot: Snapshot, directory: str) -> Snapshot:
     of_others = {other.path for other in list_local_snapshots(directory) if set(snapshot.ids).isdisjoint(other.ids)}
     if target_path in of_others or not snapshot.cluster_id:
         target_path = "-".join([target_path[: -len(".db")], *snapshot.ids[:1]]) + ".db"
-    text = json.dumps(dataclasses.asdict(dataclasses.replace(snapshot, path=target_path)), indent=1)
+    text = render_description(dataclasses.replace(snapshot, path=target_path))
     write_atomically(f"{target_path}.json", text, 0o600)
     os.chmod(snapshot.path, 0o600)
     move_atomically(snapshot.path, target_path)
-    return Snapshot(**json.loads(text))
+    return parse_description(text, target_path)
 
 
 def delete_snapshot(snapshot: Snapshot) -> None:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import json
 import os
 import time
 import typing as t
@@ -17,7 +16,7 @@ from ..._core.duration import DAY_SECONDS, parse_time
 from ..._core.identity import Identity
 from ..._core.lineage import CLOCK_SKEW_SECONDS, History, Trace, is_in_future
 from ..retention import minimum_to_keep
-from .files import Snapshot, SnapshotError
+from .files import Snapshot, SnapshotError, parse_description
 from .order import read_position
 from .restic_entries import (
     LOG_TAG,
@@ -282,7 +281,7 @@ class Restic(ResticProgram):
         if entry["id"] not in self._descriptions:
             path = next(path for path in entry["paths"] if path.endswith(".json"))
             text = self._read("dump", entry["id"], path)
-            self._descriptions[entry["id"]] = dataclasses.replace(Snapshot(**json.loads(text)), path=entry["id"])
+            self._descriptions[entry["id"]] = parse_description(text, entry["id"])
         return self._descriptions[entry["id"]]
 
     def _read(self, command: str, *words: str) -> str:

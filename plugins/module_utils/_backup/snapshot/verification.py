@@ -32,7 +32,7 @@ from ..._core.errors import not_a_member_error, other_cluster_error
 from ..._core.settings.data_directories import DataDirectories
 from ..._data_directory.restore_note import read_restore_note
 from ..._machine.files import list_directory, require_free_space
-from .binaries import Binaries
+from .binaries import Binaries, read_instance_compaction
 from .difference_note import read_difference, record_comparison
 from .directory import lock_backup_directory, make_directory, require_mounted, service_user_name
 from .files import (
@@ -330,6 +330,7 @@ def _save_and_verify(
         former_ids=seen.ids[1:],
         members=seen.urls,
         branches=seen.branches,
+        compaction=read_instance_compaction(programs.config_dir),
     )
     return snapshot if hashes is not None else dataclasses.replace(snapshot, revision=read_position(snapshot).revision)
 

@@ -269,8 +269,10 @@ def test_restored_data_becomes_the_base_snapshot_once_it_is_published(
     place(request)
     assert list_local_snapshots(str(backups)) == ()
 
+    Path(request.config_dir, "etcd.env").write_text("ETCD_AUTO_COMPACTION_RETENTION=8h\n")
     publish_base_snapshot(request.config_dir, request.data_dir)
     (base,) = list_local_snapshots(str(backups))
+    assert base.compaction == {"auto-compaction-retention": "8h"}
     assert (base.ids, base.revision, base.problem) == ((RESTORED_CLUSTER_ID, "c1"), 2, RESTORED_FROM)
     assert is_intact(base.path)
     assert len(os.listdir(backups)) == 2

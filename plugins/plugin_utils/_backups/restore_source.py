@@ -209,9 +209,10 @@ def _verify_readable(directory: str) -> None:
 
 def _copy_as_backup(snapshot: Snapshot) -> ObservedBackup:
     """Describe a snapshot on the controller like a backup on a host."""
-    shown = {name: getattr(snapshot, name) for name in ("path", "member", "time", "revision", "version", "size")}
+    names = ("path", "member", "time", "revision", "version", "size", "has_peer_tls", "compaction")
+    shown = {name: getattr(snapshot, name) for name in names}
     trace = snapshot.trace
-    return ObservedBackup(**shown, has_peer_tls=snapshot.has_peer_tls, identity=trace.identity, branches=trace.branches)
+    return ObservedBackup(**shown, identity=trace.identity, branches=trace.branches)
 
 
 def _describe_other_backups(others: t.Iterable[Trace], now: float, setting: str) -> str:
@@ -339,7 +340,8 @@ def _make_snapshot_source(search: _Search, host: str, backup: ObservedBackup) ->
     text = _describe_snapshot(
         f"{backup.path} on {host}" if host else backup.path, search.now - backup.time, backup.revision
     )
-    shown = {name: getattr(backup, name) for name in ("time", "revision", "version", "size", "has_peer_tls")}
+    names = ("time", "revision", "version", "size", "has_peer_tls", "compaction")
+    shown = {name: getattr(backup, name) for name in names}
     origin = Position(backup_trace(backup).cluster_id, backup.revision)
     if not host:
         return Source("controller", text, backup.path, origin=origin, **shown)
@@ -358,7 +360,9 @@ def _make_archive_source(search: _Search, moment: float, host: str, backup: Obse
     directory = search.backup_dirs.get(host, "")
     origin = Position(backup_trace(backup).cluster_id, lowest, backup.term, backup.reached)
     source = Source("moment", text, search.passing, host, directory, moment, lowest, backup.version, moment=moment)
-    return dataclasses.replace(source, size=backup.size, origin=origin, has_peer_tls=backup.has_peer_tls)
+    return dataclasses.replace(
+        source, size=backup.size, origin=origin, has_peer_tls=backup.has_peer_tls, compaction=backup.compaction
+    )
 
 
 def _describe_snapshot(path: str, age: float, revision: int) -> str:

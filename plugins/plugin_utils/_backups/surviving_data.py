@@ -13,7 +13,9 @@ from ...module_utils._cluster.quorum import cluster_id
 from ...module_utils._core.branches import Position
 from ...module_utils._core.lineage import History
 from ...module_utils._core.model import ObservedData, ObservedHost, ObservedSalvage
+from ...module_utils._core.settings.compaction import read_compaction
 from .._desired.errors import make_fatal_error
+from .._desired.tls import server_environment
 from .._desired.variables import ObservedHosts
 from .._inputs.cluster_history import member_data_by_host
 from .._planner.plan import Source
@@ -59,7 +61,17 @@ def find_survivor_source(observed: ObservedHosts, history: History, named: str, 
     loss = "; ".join(_describe_losses(observed, newest_id))
     path, size = data_by_host[host].path, observed[host].db_size
     return Source(
-        "data", text, passing, host, path, now, size=size, origin=end, loss=loss, wal_place=data_by_host[host].wal_path
+        "data",
+        text,
+        passing,
+        host,
+        path,
+        now,
+        size=size,
+        origin=end,
+        loss=loss,
+        wal_place=data_by_host[host].wal_path,
+        compaction=read_compaction(server_environment(observed[host])),
     )
 
 

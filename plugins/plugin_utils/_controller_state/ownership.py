@@ -67,7 +67,7 @@ def read_owner(directory: str) -> NamedCluster | None:
     text = read_text(path)
     try:
         return decode(NamedCluster, json.loads(text)) if text else None
-    except (TypeError, ValueError) as error:
+    except (AttributeError, TypeError, ValueError) as error:
         raise InvalidInput(f"{path} cannot be read: {error}.", remedy="Correct it, or remove it.") from None
 
 
@@ -417,7 +417,7 @@ def render_owner(owner: NamedCluster) -> str:
     """Render ``cluster.json``, without the fields that describe a run, and with ``is_empty`` only if it matters."""
     omitted = {field.name for field in dataclasses.fields(owner) if not field.compare}
     omitted |= set() if owner.is_empty and owner.ids else {"is_empty"}
-    recorded = {name: value for name, value in encode(owner).items() if name not in omitted}
+    recorded = {name: value for name, value in encode(owner).items() if name not in omitted and value is not None}
     return json.dumps(recorded, indent=1) + "\n"
 
 

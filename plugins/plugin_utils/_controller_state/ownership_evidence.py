@@ -34,12 +34,14 @@ class NamedCluster(Identity):
     :ivar other_hosts: the inventory's hosts that are not in the cluster.
     :ivar succeeds_owner: the user has said that the cluster takes the place of its inventory's recorded cluster.
     :ivar is_empty: the cluster has no data to lose. In a record, it has never served, or it was destroyed.
+    :ivar compaction: the members' settings for compaction, or ``None`` if they are unknown.
     """
 
     cluster: str = ""
     inventories: tuple[str, ...] = ()
     configured: tuple[str, ...] = dataclasses.field(default=(), compare=False)
     is_empty: bool = False
+    compaction: dict[str, str] | None = dataclasses.field(default=None, hash=False)
     other_hosts: frozenset[str] = dataclasses.field(default=frozenset(), compare=False, repr=False)
     succeeds_owner: bool = dataclasses.field(default=False, compare=False)
 
@@ -360,6 +362,8 @@ def merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCl
         ids, inventories = known_ids((*ids, *present.ids)), tuple(sorted({*inventories, *present.inventories}))
     elif present is not None and not ids:
         ids = present.ids
+    if present is not None and cluster.compaction is None and _overlap(ids, present.ids):
+        cluster = dataclasses.replace(cluster, compaction=present.compaction)
     is_empty = cluster.is_empty and bool(ids) and not (present is not None and present.has_data)
     merged = dataclasses.replace(cluster, ids=ids, inventories=inventories, is_empty=is_empty)
     return with_members(merged, present) if cluster.is_empty and present is not None and present.has_data else merged

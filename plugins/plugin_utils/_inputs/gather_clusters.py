@@ -17,7 +17,6 @@ from ...module_utils._core.model import ObservedHost, ValidationError
 from ...module_utils._core.version import Version
 from .._ansible.hosts import PlayHost
 from .._ansible.inventory_dir import common_default_directory
-from .._desired.compaction import with_default_compaction
 from .._desired.datacenters import with_standby_roles
 from .._desired.errors import make_fatal_error, make_validation_error
 from .._desired.member import (
@@ -71,7 +70,6 @@ def gather_cluster(
     observed = {host.known.host: host.observed for host in members if host.observed is not None}
     present = [host for host in members if host.known.host in observed]
     steps, found = build_specs(present, observed, evaluate, in_steps=operation == CONVERGE)
-    steps = [list(with_default_compaction(specs, observed, restores=operation == RESTORE)) for specs in steps]
     changes = operation in (RESTORE, SWITCHOVER)
     first, *later = (with_standby_roles(with_shared_directories(specs), observed, changes=changes) for specs in steps)
     return Cluster(

@@ -637,7 +637,8 @@ history-kept:
     Nothing compacts the cluster's history: there are more than 100,000 old revisions, `auto-compaction-retention` is
     not set, and no client has requested a compaction for more than a day. etcd keeps all old values of keys until a
     compaction, so the database grows until it is [full](../guides/disaster.md#the-database-is-full-nospace). Only a new
-    cluster [compacts by default](../reference/settings.md#compaction).
+    cluster [compacts by default](../reference/settings.md#compaction). A plan has a note with this code as soon as a
+    member runs without compaction, unless `etcd_settings` has `auto-compaction-retention`.
   problem: the history is not compacted
   remedy: Set auto-compaction-retention, for example to 1h.
 

@@ -174,6 +174,7 @@ class Source:
     :ivar wal_place: for surviving data, the observed WAL directory on ``host``; otherwise empty.
     :ivar earlier_ip_addresses: the previous IP addresses of the names that the plays for DNS have redirected.
     :ivar has_peer_tls: whether the snapshot's description has been read, and has a peer URL with https.
+    :ivar compaction: the settings for compaction in that description or on the surviving host; ``None`` if unknown.
     """
 
     kind: str = ""
@@ -197,6 +198,7 @@ class Source:
     wal_place: str = ""
     earlier_ip_addresses: dict[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
     has_peer_tls: bool = False
+    compaction: dict[str, str] | None = None
 
     def __str__(self) -> str:
         return self.text

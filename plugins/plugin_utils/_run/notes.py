@@ -11,7 +11,7 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.model import Desired
 from ...module_utils._core.settings.exposure import list_open_client_urls
-from .._desired.compaction import note_unknown_compaction
+from .._desired.compaction import note_missing_compaction, note_restored_compaction
 from .._desired.finding_note import FindingNote
 from .._desired.spec_fields import cluster_values
 from .._desired.validation.validate_cluster import note_single_dns_host, warnings
@@ -24,7 +24,7 @@ from .._planner.clients.client_impact import (
     warn_of_affected_clients,
     warn_of_dead_urls,
 )
-from .._planner.plan import CONVERGE, FAILOVER, Plan
+from .._planner.plan import CONVERGE, FAILOVER, RESTORE, Plan
 from .._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from .._ports.firewall import note_hosts_without_address
 from .._tls.client_ca import ClientCaChange
@@ -41,12 +41,11 @@ def list_notes(given: ClusterInput, planned: PlannedCluster, secured: Secured) -
     """Return the notes of a plan that applies the desired settings, without the findings that the user has accepted."""
     cluster, plan, desired = planned.cluster, planned.plan, list(planned.members.desired.values())
     common, voters = cluster_values(cluster.specs), count_voters_after_run(cluster, plan.proxies)
-    starting = {step.host for turn in plan.turns for step in turn.steps if step.starts}
     notes: list[str | FindingNote] = [
         *given.notes,
         *_warn_of_variables(cluster, voters, is_new=plan.kind == "bootstrap"),
         *note_single_dns_host(common, voters, cluster.observed.values(), changes_resolvers=given.changes_resolvers),
-        *note_unknown_compaction(cluster.specs, starting),
+        *_note_compaction(cluster, plan),
         *secured.notes,
         *filter(None, ["" if cluster.round else given.ca_directory.note]),
         *plan.warnings,
@@ -70,6 +69,16 @@ def list_notes(given: ClusterInput, planned: PlannedCluster, secured: Secured) -
 def is_accepted(code: str, cluster: Cluster) -> bool:
     """Return whether all hosts of a cluster accept a finding."""
     return all(code in spec.accepted_findings for spec in cluster.specs)
+
+
+def _note_compaction(cluster: Cluster, plan: Plan) -> t.Iterator[str | FindingNote]:
+    """Yield the notes about compaction. A later round only has a note if it starts a server with unknown settings."""
+    members = [spec for spec in cluster.specs if spec.host not in plan.proxies and not spec.is_leaving]
+    starting = {step.host for turn in plan.turns for step in turn.steps if step.starts}
+    if plan.kind == RESTORE:
+        yield from note_restored_compaction(members)
+    if not cluster.round or any(spec.compaction is None and spec.host in starting for spec in members):
+        yield from note_missing_compaction(members)
 
 
 def _note_postponed_changes(cluster: Cluster, secured: Secured, *, install_only: bool) -> t.Iterator[str]:

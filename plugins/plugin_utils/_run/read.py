@@ -58,6 +58,7 @@ from .._tls.advice import is_ci_job
 from .._tls.directory import Directory
 from .._tls.directory_content import DirectoryContent
 from .._tls.own_directory import with_own_ca_directory, with_tls_mode_of_restore
+from .compaction import with_compaction
 from .decision import ClusterInput
 from .lost_clusters import with_record
 
@@ -150,6 +151,7 @@ def read_input(cluster: Cluster, run: Run, *, cas_copied_to: str = "") -> Cluste
     cluster = with_tls_mode_of_restore(_with_absent_datacenters(cluster, run), open_directory)
     cluster, ca_directory = with_own_ca_directory(cluster, open_directory, copied_to=cas_copied_to)
     cluster = with_record(cluster, run.hosts, run.variables, open_directory)
+    cluster = with_compaction(cluster)
     unread = list(find_unread_entries(cluster.observed, run.variables, command_line_option("args"), run.loader))
     return dataclasses.replace(
         given,

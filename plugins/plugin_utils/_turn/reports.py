@@ -28,11 +28,17 @@ def has_found_replacement(host_variables: t.Mapping[str, t.Any]) -> bool:
     return _read_last_result(host_variables).get("replaces_cluster") is True
 
 
+def read_described_compaction(host_variables: t.Mapping[str, t.Any]) -> dict[str, str] | None:
+    """Return the unvalidated settings for compaction in the description of a snapshot that the host has provided."""
+    return t.cast("dict[str, str] | None", _read_last_result(host_variables).get("described", {}).get("compaction"))
+
+
 def with_earlier_reports(result: dict[str, t.Any], host_variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """Add what the host's earlier turns have reported, because each turn replaces the registered result."""
     values = {
         "reports": [*read_reports(host_variables), *result.get("reports", ())],
         "replaces_cluster": result.get("replaces_cluster") or has_found_replacement(host_variables),
+        "described": result.get("described") or _read_last_result(host_variables).get("described"),
     }
     reported = {key: value for key, value in values.items() if value}
     return {**result, **reported, "run": read_run_id(host_variables)} if reported else result

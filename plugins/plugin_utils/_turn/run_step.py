@@ -16,6 +16,7 @@ from ...module_utils._core.identity import Identity
 from .._ansible.compat import raw_variables
 from .._ansible.hosts import OBSERVED
 from .._controller_state.ownership import forget_members, record_first_start, record_successor_id
+from .._desired.compaction import FROM_REPOSITORY, with_described_compaction
 from .._desired.tls import parse_member_lifetime
 from .._planner.plan import CERTIFY, RESTORE, HostPlan, HostStep, Step
 from .._planner.plan_data import decode_host_plan
@@ -26,7 +27,7 @@ from .default_remedies import with_remedy
 from .failed_hosts import find_active_hosts, find_blocking_hosts
 from .module_calls import Call, Sign, Timing, generate_step_calls
 from .outcome import describe_failed_upgrade, describe_outcome, list_reports, warn_of_missing_release
-from .reports import RELEASE_RESULT
+from .reports import RELEASE_RESULT, read_described_compaction
 from .run_calls import RunModule, RunOptions, run_calls
 
 _FIRST_WAIT_SECONDS = 5.0  # seconds after which a server that cannot start has usually failed
@@ -77,6 +78,8 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
     if step.action == RESTORE and request.phase != "wait" and not request.check_mode:
         with contextlib.suppress(QuorumError):  # a recovery must not depend on this record, see ``recorded_ids``
             record_successor_id(plan.spec["backup_fetch_dir"], plan.cluster, plan.member["cluster_id"])
+    if step.action == RESTORE and plan.spec["compaction_origin"] == FROM_REPOSITORY:
+        plan = _with_compaction_of_snapshot(plan, host_step, variables)
     has_discovery_login = request.discovery_password and plan.spec["discovery_user"]
     calls = generate_step_calls(
         plan,
@@ -102,6 +105,8 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         result.pop("refusals", None)  # a step that stops halfway has failed
     if not isinstance(step.options, PrepareOptions) or step.options.succession.relation:
         result.pop("replaces_cluster", None)  # a host cannot overrule the plan, which knows that a copy is a copy
+    if step.action == "provide" and result.get("snapshot"):
+        result["described"] = {"compaction": result["snapshot"].get("compaction")}
 
     warnings = warn_of_missing_release(result) if request.check_mode else []
     if _shows_new_cluster(plan, step, request, result):
@@ -135,6 +140,13 @@ def step_timing(host_step: HostStep, active: t.Container[str], *, phase: str, la
         return_after=_FIRST_WAIT_SECONDS if host_step.enough and not last else 0.0,
         failed_peers=failed if last and too_few else (),
     )
+
+
+def _with_compaction_of_snapshot(plan: HostPlan, host_step: HostStep, variables: t.Mapping[str, t.Any]) -> HostPlan:
+    """Return the plan with the compaction that the turn's first host has read from the restic repository."""
+    described = read_described_compaction(raw_variables(variables["hostvars"], host_step.turn_hosts[0]))
+    desired = with_described_compaction(plan.desired, plan.spec["compaction"], described)
+    return dataclasses.replace(plan, desired=desired)
 
 
 def _read_discovery_environment(

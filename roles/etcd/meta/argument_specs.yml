@@ -365,7 +365,7 @@ argument_specs:
           - The settings are validated for the member's version before any host is changed. C(advertise-client-urls)
             must be reachable from other hosts, like O(etcd_address).
           - Without C(auto-compaction-retention), a new cluster compacts after one hour, and an existing cluster keeps
-            the value that its members run with.
+            the value that its members run with. A restore on empty hosts follows the snapshot's description.
         type: dict
         default: {}
       etcd_deployment:

@@ -40,7 +40,7 @@ def test_a_lost_cluster_is_only_replaced_on_request(make_cluster: MakeCluster, t
     assert not has_server(cluster)
     cluster.play(RESTORE, etcd_restore="latest")
     assert cluster.etcdctl("get key")[0]["count"] == 1
-    assert RETENTION not in cluster.host("etcd1").server().environment
+    assert cluster.host("etcd1").server().environment[RETENTION] == "1h"
 
     reinstall(cluster)
     cluster.play(DESTROY, "--check", etcd_destroy="etcd")

@@ -10,7 +10,6 @@ The modules make no safety checks, because the simulations and the integration t
 from __future__ import annotations
 
 import dataclasses
-import json
 import random
 import time
 import typing as t
@@ -19,7 +18,7 @@ from ansible.errors import AnsibleConnectionFailure
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import Snapshot, render_description
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster import quorum
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.switchover import next_change
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.users.comparison import ListedUser, encode_grants
@@ -33,6 +32,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.formats.certific
 from ansible_collections.quorum.etcd.plugins.module_utils._core.formats.pem import parse_blocks
 from ansible_collections.quorum.etcd.plugins.module_utils._core.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.certificate_names import REVOCATION_LIST
+from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.compaction import read_compaction
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.exposure import list_open_client_urls
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.unit import has_fencing
 from ansible_collections.quorum.etcd.plugins.module_utils._core.unconfigured_data import (
@@ -140,6 +140,7 @@ class SimulatedHosts:
         self.world = _WorldWithTls(6, _NoChance())
         self.machines = self.world.machines
         self.users: dict[str, ListedUser] = {}
+        self.snapshot_in_repository: Snapshot | None = None
         self._is_auth_enabled = False
 
     def run_module(self, name: str, module: str, options: Values, *, check_mode: bool) -> Values:
@@ -190,6 +191,7 @@ class SimulatedHosts:
             count=1,
             moments=((snapshot.time, time.time()),) if has_wal_archive else (),
             identity=Identity(snapshot.ids, snapshot.trace.identity.addresses, tuple(snapshot.members)),
+            compaction=snapshot.compaction,
         )
 
     def describe_snapshot(self, name: str, age_seconds: float = 0) -> Snapshot:
@@ -209,12 +211,13 @@ class SimulatedHosts:
             _SNAPSHOT_BYTES,
             proven=True,
             members={member.name: member.peer_urls for member in listed},
+            compaction=read_compaction(host.environment or {}),
         )
 
     def read_remote_file(self, name: str, path: str) -> str:
         """Return the content of a file that the controller downloads from a host."""
         if path.endswith(".json"):
-            return json.dumps(dataclasses.asdict(self.describe_snapshot(name, _COPY_AGE_SECONDS)))
+            return render_description(self.describe_snapshot(name, _COPY_AGE_SECONDS))
         return "0" * _SNAPSHOT_BYTES
 
     # --- the observation ---
@@ -410,7 +413,11 @@ class SimulatedHosts:
 
     def _restore(self, host: Host, options: Values) -> Values:
         if options["state"] == "provided":
-            return {"copied": ["restore.db"]} if options.get("copy_to") else {"kept": "/var/lib/etcd/restore.db"}
+            stored = self.snapshot_in_repository
+            described = {"snapshot": dataclasses.asdict(stored)} if stored else {}
+            names = ["restore.db", *(["restore.db.ids"] if stored else [])]
+            place = {"copied": names} if options.get("copy_to") else {"kept": "/var/lib/etcd/restore.db"}
+            return {**place, **described}
         if options["state"] == "prepared":
             host.prepared = _make_restored_data(options)
             self.world.homes[host.prepared.member] = host.number

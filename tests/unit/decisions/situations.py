@@ -7,7 +7,9 @@
 from __future__ import annotations
 
 import datetime as dt
+import os
 import shutil
+import time
 import typing as t
 
 from ansible_collections.quorum.etcd.tests.unit.decisions.project import Project
@@ -244,6 +246,21 @@ def join_check(project: Project) -> None:
     """The user previews the join of a fourth host."""
     project.inventory["etcd4"] = {}
     project.run(check=True)
+
+
+@situation(default_cluster)
+def join_with_limit(project: Project) -> None:
+    """The inventory has a fourth host, and the run excludes the leader etcd1."""
+    project.inventory["etcd4"] = {}
+    project.run(limit="etcd2,etcd3,etcd4")
+
+
+@situation(blank_hosts)
+def compaction_off_without_setting(project: Project) -> None:
+    """A single member runs without compaction, and the inventory has no retention."""
+    project.inventory = {"etcd1": {}}
+    project.prepare(etcd_settings={"auto-compaction-retention": None})
+    project.run()
 
 
 @situation(default_cluster)
@@ -542,6 +559,27 @@ def restore_on_new_machine(project: Project) -> None:
     project.prepare("backup")
     project.hosts.replace_machine("etcd1")
     project.run("restore", etcd_restore="latest")
+
+
+@situation(blank_hosts)
+def restore_without_description(project: Project) -> None:
+    """The user restores a snapshot file from another tool on a single host."""
+    project.inventory = {"etcd1": {}}
+    (project.directory / "other.db").write_text("0")
+    os.utime(project.directory / "other.db", (0, time.time() - BACKUP_AGE_SECONDS))
+    project.run("restore", check=True, etcd_restore="other.db")
+
+
+@situation(blank_hosts)
+def restore_from_repository_in_new_project(project: Project) -> None:
+    """A single member had a retention of 8h. Its machine and the controller's files are lost."""
+    project.inventory = {"etcd1": {}}
+    project.variables.update(etcd_tls=False, etcd_backup_every="1h", etcd_backup_restic=RESTIC)
+    project.prepare(etcd_settings={"auto-compaction-retention": "8h"})
+    project.hosts.snapshot_in_repository = project.hosts.describe_snapshot("etcd1", BACKUP_AGE_SECONDS)
+    project.hosts.replace_machine("etcd1")
+    shutil.rmtree(project.directory / ".etcd")
+    project.run("restore", etcd_restore="restic")
 
 
 @situation(single_member)

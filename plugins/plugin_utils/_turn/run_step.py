@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import datetime as dt
+import functools
 import typing as t
 
 from ...module_utils._core.errors import QuorumError
@@ -91,14 +92,7 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         public_keys=_read_created_keys(plan, variables) if step.action == CERTIFY and not request.check_mode else None,
         check_mode=request.check_mode,
     )
-
-    def run_module(call: Call) -> dict[str, t.Any]:
-        """Run a call, and record the removal of a member at once, because the rest of the step may fail."""
-        result = io.run_module(call)
-        if call.module == "member" and call.options["state"] == "absent" and _has_succeeded(result):
-            _forget_outdated_entries(plan, request.number, io)
-        return result
-
+    run_module = functools.partial(_run_and_record_removal, plan=plan, number=request.number, io=io)
     result = run_calls(calls, _collect_run_options(request, plan, variables), run_module, io.show)
     result = with_remedy(result, step.action)
     if result["changed"] and not request.check_mode:
@@ -122,6 +116,14 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         io.show(outcome)
     reports = list_reports(step, result, outcome, plan.cluster)
     return {**result, "reports": reports} if reports else result
+
+
+def _run_and_record_removal(call: Call, *, plan: HostPlan, number: int, io: TurnIo) -> dict[str, t.Any]:
+    """Run a call, and record the removal of a member at once, because the rest of the step may fail."""
+    result = io.run_module(call)
+    if call.module == "member" and call.options["state"] == "absent" and _has_succeeded(result):
+        _forget_outdated_entries(plan, number, io)
+    return result
 
 
 def step_timing(host_step: HostStep, active: t.Container[str], *, phase: str, last: bool) -> Timing:

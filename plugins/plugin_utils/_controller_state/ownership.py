@@ -22,6 +22,7 @@ import re
 import shlex
 import shutil
 import typing as t
+from pathlib import Path
 
 from ansible.errors import AnsibleError
 
@@ -56,6 +57,7 @@ from .ownership_evidence import (
 )
 
 OWNER_FILE = "cluster.json"
+_PLACE = "place_in_repository"
 
 
 def read_owner(directory: str) -> NamedCluster | None:
@@ -80,7 +82,21 @@ def read_directory(path: str) -> Directory:
         return Directory(path, is_original=is_original(path), endpoint_hosts=hosts)
     inventory_dir = path.rpartition(f"/{HIDDEN}/")[0]
     inventory_exists = any(os.path.exists(os.path.join(inventory_dir, name)) for name in owner.inventories)
-    return Directory(path, owner, owner_inventory_exists=inventory_exists, is_original=is_original(path))
+    recorded_place = json.loads(read_text(os.path.join(existing_path(path), OWNER_FILE)) or "{}").get(_PLACE)
+    places = {recorded_place, _find_place_in_repository(path)} - {None}
+    return Directory(
+        path,
+        owner,
+        owner_inventory_exists=inventory_exists,
+        is_original=is_original(path),
+        is_from_other_place=len(places) > 1,
+    )
+
+
+def _find_place_in_repository(directory: str) -> str | None:
+    """Return the path of a directory in its git repository, which all clones share, or ``None`` outside git."""
+    path = Path(directory).absolute()
+    return next((str(path.relative_to(parent)) for parent in path.parents if os.path.exists(parent / ".git")), None)
 
 
 def find_cluster_directory(
@@ -278,7 +294,7 @@ def record_ids(path: str, cluster: NamedCluster) -> None:
         with contextlib.suppress(OSError), _locked_for_change(path) as directory:
             present = read_owner(directory) or present
             record = dataclasses.replace(present, ids=known_ids((*cluster.ids, *present.ids)))
-            write_atomically(os.path.join(directory, OWNER_FILE), render_owner(record), 0o644)
+            _write_owner(directory, record)
 
 
 def record_successor_id(path: str, name: str, cluster_id: str) -> None:
@@ -326,7 +342,7 @@ def change_owner(path: str, change: t.Callable[[NamedCluster | None], NamedClust
         with contextlib.suppress(OSError), _locked_for_change(path) as directory:
             changed = change(read_owner(directory))
             if changed is not None:
-                write_atomically(os.path.join(directory, OWNER_FILE), render_owner(changed), 0o644)
+                _write_owner(directory, changed)
 
 
 def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
@@ -346,7 +362,7 @@ def claim(path: str, cluster: NamedCluster, *, complete: bool = True) -> None:
         if compare_with_owner(cluster, read_directory(path)).verdict is Ownership.FOREIGN:
             raise Refused(f"{path} now belongs to another cluster: {present}.", remedy="Run again.")
         record = choose_record(cluster, present, complete=complete)
-        write_atomically(os.path.join(directory, OWNER_FILE), render_owner(record), 0o644)
+        _write_owner(directory, record)
 
 
 def assign_directory(path: str, cluster: NamedCluster) -> None:
@@ -367,7 +383,7 @@ def assign_directory(path: str, cluster: NamedCluster) -> None:
         with contextlib.suppress(OSError), _locked_for_change(path) as directory:
             # Empty hosts cannot report that the cluster has had data, so the previous record must say it.
             record = merge_record(cluster, (former or present) if cluster.is_empty else None)
-            write_atomically(os.path.join(directory, OWNER_FILE), render_owner(record), 0o644)
+            _write_owner(directory, record)
 
 
 def _is_previous_record(cluster: NamedCluster, directory: Directory) -> bool:
@@ -413,11 +429,17 @@ def claim_snapshot_directory(path: str, cluster: NamedCluster) -> None:
             os.unlink(f"{snapshot.path}.json")
 
 
-def render_owner(owner: NamedCluster) -> str:
+def _write_owner(directory: str, owner: NamedCluster) -> None:
+    text = render_owner(owner, _find_place_in_repository(directory))
+    write_atomically(os.path.join(directory, OWNER_FILE), text, 0o644)
+
+
+def render_owner(owner: NamedCluster, place_in_repository: str | None = None) -> str:
     """Render ``cluster.json``, without the fields that describe a run, and with ``is_empty`` only if it matters."""
     omitted = {field.name for field in dataclasses.fields(owner) if not field.compare}
     omitted |= set() if owner.is_empty and owner.ids else {"is_empty"}
-    recorded = {name: value for name, value in encode(owner).items() if name not in omitted and value is not None}
+    fields = {**encode(owner), _PLACE: place_in_repository}
+    recorded = {name: value for name, value in fields.items() if name not in omitted and value is not None}
     return json.dumps(recorded, indent=1) + "\n"
 
 

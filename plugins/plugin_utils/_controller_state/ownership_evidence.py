@@ -80,6 +80,7 @@ class Directory:
     :ivar owner_inventory_exists: one of the owner's inventory files is still there.
     :ivar is_original: ``True`` if the directory is where runs have used it, ``False`` for a copy whose original still
         exists, and ``None`` if that is unknown, as in a clone of a repository.
+    :ivar is_from_other_place: the record was written at another place of a git repository, as for a copied inventory.
     :ivar endpoint_hosts: the hosts in ``etcdctl.env``, which is all that version 1.0 recorded.
     """
 
@@ -87,6 +88,7 @@ class Directory:
     owner: NamedCluster | None = None
     owner_inventory_exists: bool = False
     is_original: bool | None = None
+    is_from_other_place: bool = False
     endpoint_hosts: frozenset[str] = frozenset()
 
     @property
@@ -266,6 +268,7 @@ def compare_with_owner(cluster: NamedCluster, directory: Directory) -> Evidence:
     has_address = cluster.shares_address(owner)
     has_other_inventory = belongs_to_other_inventory(cluster, directory)
     has_place = _has_owners_place_in_inventory(cluster, directory)
+    is_confirmed_by_user = cluster.succeeds_owner and not directory.is_from_other_place
     have_ids = bool(cluster.ids and owner.ids)
     rules = (
         (Evidence.SAME_ID, cluster.shares_id(owner)),
@@ -276,7 +279,7 @@ def compare_with_owner(cluster: NamedCluster, directory: Directory) -> Evidence:
         (Evidence.OTHER_ID, have_ids),
         (Evidence.SAME_ADDRESS, has_address and not has_other_inventory),
         (Evidence.OTHER_INVENTORY, has_other_inventory),
-        (Evidence.SAME_INVENTORY, has_place and (directory.is_original is True or cluster.succeeds_owner)),
+        (Evidence.SAME_INVENTORY, has_place and (directory.is_original is True or is_confirmed_by_user)),
         (Evidence.UNCONFIRMED_INVENTORY, has_place),
         (Evidence.NOTHING_IN_COMMON, cluster.is_same(owner) is False),
     )

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
 import shutil
@@ -147,6 +148,22 @@ def test_a_cluster_that_is_rebuilt_every_night_keeps_its_cas(open_project: OpenP
             project.prepare()
             assert repository.has_only_committed_cas()
             assert read_record(project)["members"] == [host]
+
+
+@pytest.mark.parametrize("is_copy", [False, True])
+def test_the_consent_gives_a_copied_inventory_no_cas_without_an_answer(tmp_path: Path, is_copy: bool) -> None:
+    (tmp_path / ".git").mkdir()
+    project = Project(tmp_path / "production")
+    single_member(project)
+    repository = Repository(project, tmp_path / "git")
+    repository.clone()
+    switch_off(project, "etcd1")
+    project.inventory = {"etcd2": {}}
+    if is_copy:
+        project.directory = shutil.copytree(project.directory, tmp_path / "staging")
+    with pytest.raises(AssertionError, match="etcd_tls_dir") if is_copy else contextlib.nullcontext():
+        project.prepare(etcd_start_empty=["etcd"])
+    assert repository.has_only_committed_cas()
 
 
 def test_a_clone_restores_the_recorded_cluster_on_new_machines(open_project: OpenProject, tmp_path: Path) -> None:

@@ -131,7 +131,9 @@ def parse_description(text: str | bytes, path: str) -> Snapshot:
     :raises ValueError: the content is not JSON.
     :raises TypeError: the content is not a description.
     """
-    snapshot = Snapshot(**{**json.loads(text), "path": path})
+    fields = {**json.loads(text), "path": path}
+    known = {field.name for field in dataclasses.fields(Snapshot)}  # a later release may describe more
+    snapshot = Snapshot(**{name: value for name, value in fields.items() if name in known})
     branches, settings = [], {}
     for item in snapshot.branches:
         name, _separator, value = str(item).partition("=")

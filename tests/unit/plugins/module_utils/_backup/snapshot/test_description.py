@@ -34,3 +34,8 @@ def test_a_description_of_the_first_release_has_unknown_settings() -> None:
     names = ("path", "cluster", "cluster_id", "member", "version", "revision", "time", "size")
     text = json.dumps({name: getattr(SNAPSHOT, name) for name in names})
     assert parse_description(text, SNAPSHOT.path) == dataclasses.replace(SNAPSHOT, former_ids=(), branches=[])
+
+
+def test_a_description_of_a_later_release_may_have_further_keys() -> None:
+    text = json.dumps({**json.loads(render_description(SNAPSHOT)), "new": 1})
+    assert parse_description(text, SNAPSHOT.path) == SNAPSHOT

@@ -193,6 +193,7 @@ _RELEASE_RANDOM_FAILURES = tuple(
     for case in range(8)
 )
 _RELEASE_SYSTEM_TESTS = (
+    "tests/system/cloud/test_image_rollout.py::test_a_cluster_outlives_its_machines_in_each_order",
     "tests/system/losses/test_life_cycle_losses.py::test_one_run_replaces_a_dead_machine[plain-member-silent]",
     "tests/system/losses/test_life_cycle_losses.py::test_a_lost_majority_comes_back_and_joins[dns-fencing]",
     "tests/system/restores/test_point_in_time.py::test_deleted_keys_and_the_whole_cluster_are_restored_to_a_point_in_time",

@@ -137,7 +137,7 @@ def rollout(request: pytest.FixtureRequest) -> t.Iterator[Rollout]:
         yield Rollout(cloud, Pipeline(cloud, directory), directory)
 
 
-def test_a_cluster_outlives_each_order_of_replacements_and_its_backup_restores(rollout: Rollout) -> None:
+def test_a_cluster_outlives_its_machines_in_each_order(rollout: Rollout) -> None:
     rollout.create_cluster()
     rollout.replace(rollout.create_first)
     rollout.replace(rollout.destroy_first)

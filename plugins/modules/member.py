@@ -87,6 +87,14 @@ options:
     type: bool
     default: false
     version_added: 1.1.0
+  unreachable_for:
+    description:
+      - With O(state=absent), first watch the member for this many seconds, and fail without changes if another voter
+        is connected with it. The removal then also waits until all other voters are healthy.
+      - The time is added to O(wait_timeout). V(0) does not watch the member.
+    type: float
+    default: 0
+    version_added: 3.0.0
   config_dir:
     description:
       - The configuration directory of an instance on this host. If set, the removal of a member is recorded there, and
@@ -220,7 +228,7 @@ remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
   type: str
-  sample: "Restore or remove these members first: infra2 (unreachable)."
+  sample: "Start these members first, or remove them if their machines are gone: infra2 (unreachable)."
 """
 
 import contextlib
@@ -255,6 +263,7 @@ def argument_spec() -> ArgumentSpec:
         "state": {"type": "str", "choices": ["learner", "voter", "absent"], "default": "learner"},
         "allow_downtime": {"type": "bool", "default": False},
         "unless_healthy": {"type": "bool", "default": False},
+        "unreachable_for": {"type": "float", "default": 0.0},
         "config_dir": {"type": "path"},
         "run": {"type": "str"},
         "wait_timeout": {"type": "float", "default": 60.0},
@@ -279,7 +288,7 @@ def _diff_side(members: t.Sequence[Member]) -> dict[str, t.Any]:
 def act(module: AnsibleModule) -> dict[str, t.Any]:
     """Add, promote, update or remove the member under the cluster lock, and return the module's result."""
     params = module.params
-    validate_durations(params, "wait_timeout")
+    validate_durations(params, "wait_timeout", "unreachable_for")
     require_endpoints(params["endpoints"])
     connection = connection_from_params(params)
     desired = parse_desired_member(params)

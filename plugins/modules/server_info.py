@@ -1834,6 +1834,11 @@ server:
           elements: str
           version_added: 1.1.0
           sample: []
+        silent_peers_unknown:
+          description: Whether the server is the leader, but has not shown which members it reaches.
+          type: bool
+          version_added: 3.0.0
+          sample: false
     performance:
       description: Performance measurements of the server. V(null) if the server does not serve its metrics.
       returned: if O(performance=true)

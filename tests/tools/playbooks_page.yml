@@ -27,7 +27,7 @@ site:
     - etcd_tls_new_authority
     - etcd_auth_new_password
   never:
-    - Removes a voter that you have not named, unless `etcd_replace_lost` allows its replacement.
+    - Removes a voter that you have not named, unless `etcd_replace_lost` or `etcd_remove_missing_members` allows it.
     - Deletes the data of a removed or replaced member. The data is moved aside.
     - >-
       Restarts a healthy voter that the quorum needs, unless you set `etcd_allow_downtime` or the cluster has only one

@@ -43,7 +43,7 @@ GROUPS = {
     "etcd": {
         "The cluster": "",
         "For one run, with -e": (
-            "allow_|destroy|history_|inventory_file|reboot|remove_|replace_members|restore|status_|stop|"
+            "allow_|destroy|history_|inventory_file|reboot|remove_members|replace_members|restore|status_|stop|"
             "skip_start_|start_empty|tls_new_|usage_|switchover_|failover_"
         ),
         "Addresses and ports": "address|client_port|firewall|listen_|peer_port|verify_ports",

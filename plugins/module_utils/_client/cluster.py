@@ -113,10 +113,12 @@ def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False)
         reader.silent = False  # health checks need no credentials
         healthy, reason = reader.read(lambda: client.healthy(timeout=timeout, strict=True)) or (False, "")
         reader.problems += [f"{client.endpoint} is not healthy: {reason}."] if reason else []
-    silent_peers: tuple[str, ...] = ()
+    silent_peers: tuple[str, ...] | None = ()
     if peers and healthy and status is not None and status.leader_id == status.member_id and len(members or ()) > 1:
-        with contextlib.suppress(ClientError):
+        try:
             silent_peers = client.silent_peers(timeout=timeout)
+        except ClientError:
+            silent_peers = None
     return ObservedEndpoint(
         endpoint=client.endpoint,
         healthy=healthy,
@@ -127,7 +129,8 @@ def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False)
         alarms=alarms or (),
         last_known=last_known,
         denied=reader.denied,
-        silent_peers=silent_peers,
+        silent_peers=silent_peers or (),
+        silent_peers_unknown=silent_peers is None,
     )
 
 

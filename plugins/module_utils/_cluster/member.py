@@ -35,6 +35,7 @@ from .health import ClusterHealth, MemberHealth, assess_health, explain_unreacha
 from .lock import LOCK_HELD_REMEDY, Lock
 from .member_identifiers import name_warnings, refuse_ambiguous_removal
 from .member_step import (
+    Contact,
     DesiredMember,
     MemberChange,
     awaits_second_voter,
@@ -82,8 +83,9 @@ def reconcile(
 ) -> MemberResult:
     """Add, promote, update or remove a member until it has the desired state, retrying temporary obstacles.
 
-    Obstacles are retried for ``timeout`` seconds. The call can take longer: the current attempt is finished, and even
-    after the timeout, another attempt follows each of the first ``MAX_CHANGES`` changes that etcd accepts.
+    Obstacles are retried for ``timeout`` seconds, in addition to ``desired.unreachable_for``. The call can take longer:
+    the current attempt is finished, and even after the timeout, another attempt follows each of the first
+    ``MAX_CHANGES`` changes that etcd accepts.
 
     :param call_timeout: the timeout of one change, in seconds.
     :param lock: is acquired before the first change and released at the end, because another run may be restarting a
@@ -95,6 +97,7 @@ def reconcile(
     :raises ClientError: etcd rejected a change for a permanent reason, such as a missing permission.
     """
     reconciler = _Reconciler(cluster, desired, dry=dry, lock=lock)
+    timeout += desired.unreachable_for if desired.state == "absent" else 0
     waiting = Waiting("the change of the member list", time.monotonic(), timeout)
     obstacle: float | None = None
     pause = FIRST_PAUSE_SECONDS
@@ -129,6 +132,7 @@ class _Reconciler:
         self._before: tuple[Member, ...] | None = None
         self._requested = False
         self._failures = 0
+        self._created_at = time.monotonic()
 
     @property
     def first_listed(self) -> Member | None:
@@ -152,7 +156,7 @@ class _Reconciler:
         if self._before is None:
             self._before = members
         self._identify(members)
-        step = decide(self._desired, now, confirmed=self._is_confirmed(now))
+        step = decide(self._desired, now, confirmed=self._is_confirmed(now), contact=self._observe_contact(now))
         if step.kind == "done":
             return self._result(now, self._before, members)
         if self._dry:
@@ -259,6 +263,23 @@ class _Reconciler:
             return self._cluster.client(row.endpoint).server_id(timeout=CHECK_TIMEOUT_SECONDS) == row.id
         except ClientError:
             return False
+
+    def _observe_contact(self, now: ClusterHealth) -> Contact:
+        """Ask the other voters whether they are connected with a member that must be unreachable to be removed."""
+        member = find_desired_member(self._desired, now.rows)
+        if member is None or self._desired.state != "absent" or not self._desired.unreachable_for:
+            return Contact()
+        others = [row for row in now.rows if not row.is_learner and row.id != member.id]
+        is_connected = {}
+        for row in (row for row in others if row.healthy):
+            with contextlib.suppress(ClientError):
+                activity = self._cluster.client(row.endpoint).peer_activity(timeout=CHECK_TIMEOUT_SECONDS)
+                is_connected[row.id] = activity.get(member.id, False)
+        return Contact(
+            connected=tuple(row.label for row in others if is_connected.get(row.id)),
+            unknown=tuple(row.label for row in others if row.id not in is_connected),
+            watched_seconds=time.monotonic() - self._created_at,
+        )
 
     def _server_for(self, now: ClusterHealth, step: MemberChange) -> MemberHealth:
         """Choose the member to send a change to: the leader first, and the next healthy voter after each failure."""

@@ -27,7 +27,8 @@ class DesiredMember:
 
     If ``id`` is set, it identifies the member, and ``peer_urls`` are its new peer URLs. Otherwise the member is
     identified by its exact peer URLs or, without any, by its ``name``. With ``unless_healthy``, the member is not
-    removed while its server is healthy.
+    removed while its server is healthy. With ``unreachable_for``, it is only removed after the other voters have not
+    reached it for that many seconds.
     """
 
     state: str
@@ -36,6 +37,7 @@ class DesiredMember:
     allow_downtime: bool = False
     unless_healthy: bool = False
     name: str = ""
+    unreachable_for: float = 0.0
 
     @property
     def has_only_name(self) -> bool:
@@ -67,7 +69,22 @@ class MemberChange:
     then: str = ""
 
 
+@dataclasses.dataclass(frozen=True)
+class Contact:
+    """What the other voters have shown about their connections with a member.
+
+    :param connected: the labels of the voters that are connected with the member.
+    :param unknown: the labels of the voters that are not healthy, or whose connections cannot be read.
+    :param watched_seconds: how long the member has been watched.
+    """
+
+    connected: tuple[str, ...] = ()
+    unknown: tuple[str, ...] = ()
+    watched_seconds: float = 0.0
+
+
 DONE = MemberChange("done")
+_NO_CONTACT = Contact()
 _START_REMEDY = "Start its server. If the server fails, read its log."
 
 
@@ -129,22 +146,22 @@ def _find_by_name(name: str, rows: t.Sequence[Entry]) -> Entry | None:
     return named[0] if named else None
 
 
-def decide(desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = False) -> MemberChange:
+def decide(
+    desired: DesiredMember, now: ClusterHealth, *, confirmed: bool = False, contact: Contact = _NO_CONTACT
+) -> MemberChange:
     """Return the next change that brings the member closer to its desired state, or ``done`` or ``wait``.
 
     :param now: the cluster's health, based on its linearizable member list.
     :param confirmed: the member's server is healthy, and has just reported the member's ID.
+    :param contact: only needed with ``unreachable_for``.
     :raises Refused: the desired state cannot be reached, and waiting would not help. For example, a voter cannot be
         demoted, and ``unless_healthy`` forbids the removal of a healthy member.
     """
     member = find_desired_member(desired, now.rows)
     if desired.state == "absent":
-        if member is not None and member.healthy and desired.unless_healthy:
-            raise Refused(
-                f"{member.description} was not removed, since its server is healthy at {member.endpoint}.",
-                remedy="Stop that server if it is no longer needed, or name the member in etcd_replace_members.",
-            )
-        return DONE if member is None else _decide_removal(now, member)
+        if member is None:
+            return DONE
+        return _require_member_down(desired, member, contact) or _decide_removal(now, member)
     if member is None:
         return _wait_for_name(desired, now) if desired.has_only_name else _decide_addition(desired, now)
     if desired.peer_urls and set(desired.peer_urls) != set(member.peer_urls):
@@ -300,6 +317,33 @@ def _decide_update(desired: DesiredMember, now: ClusterHealth, member: MemberHea
     )
 
 
+def _require_member_down(desired: DesiredMember, member: MemberHealth, contact: Contact) -> MemberChange | None:
+    """Return ``wait`` until the conditions ``unless_healthy`` and ``unreachable_for`` allow a removal, then ``None``.
+
+    :raises Refused: the member is up.
+    """
+    is_healthy = member.healthy and desired.unless_healthy
+    if is_healthy or contact.connected:
+        sign = f"its server is healthy at {member.endpoint}" if is_healthy else f"{contact.connected[0]} reaches it"
+        remedy = (
+            "If the member is to stay, add its host to the inventory. Otherwise, stop its server."
+            if desired.unreachable_for
+            else "Stop that server if it is no longer needed, or name the member in etcd_replace_members."
+        )
+        raise Refused(f"{member.description} was not removed, since {sign}.", remedy=remedy)
+    if contact.unknown:
+        return MemberChange(
+            "wait",
+            member.id,
+            reason=f"These voters are not healthy, or do not show their connections: {', '.join(contact.unknown)}.",
+            remedy="Start these voters, and check that this host reaches their client URLs.",
+        )
+    if contact.watched_seconds < desired.unreachable_for:
+        reason = f"{member.label} has not been unreachable for {desired.unreachable_for:g} s yet."
+        return MemberChange("wait", member.id, reason=reason, remedy="Run again.", then="remove")
+    return None
+
+
 def _decide_removal(now: ClusterHealth, member: MemberHealth) -> MemberChange:
     """Return the next step to remove a member: ``remove``, ``lead`` or ``wait``."""
     if member.is_learner:
@@ -395,4 +439,4 @@ def _unhealthy_voters_remedy(now: ClusterHealth, but: MemberHealth | None = None
     if not down:
         return ""
     listed = ", ".join(f"{row.name} ({row.role})" if row.name else row.description for row in down)
-    return f"Restore or remove these members first: {listed}."
+    return f"Start these members first, or remove them if their machines are gone: {listed}."

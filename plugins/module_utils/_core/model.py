@@ -490,6 +490,7 @@ class ObservedEndpoint:
     last_known: t.Optional[t.Tuple[Member, ...]] = None
     denied: bool = False
     silent_peers: t.Tuple[str, ...] = ()
+    silent_peers_unknown: bool = False
 
     @property
     def may_be_healthy(self) -> bool:

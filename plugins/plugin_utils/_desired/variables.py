@@ -94,7 +94,7 @@ class MemberSpec:
     cluster: t.Annotated[
         str, Scope.CLUSTER, Needed.STATUS, Needed.USERS, Option.SERVER_INFO, Variable("etcd_cluster_name")
     ]
-    datacenter: str = ""
+    datacenter: t.Annotated[str, Needed.PRELIMINARY] = ""
     fencing: t.Annotated[bool | None, Scope.EQUAL] = None
     deployment: t.Annotated[str, Needed.PRELIMINARY, Option.SERVER_INFO, Option.SERVER_AND_RESTORE] = "systemd"
     bootstrap: t.Annotated[str, Scope.EQUAL, Needed.STATUS, Needed.USERS] = "static"
@@ -205,6 +205,7 @@ class MemberSpec:
         Items("member names"),
     ] = ()
     replace_lost: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
+    remove_missing_members: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION, Needed.PRELIMINARY] = False
     auth: t.Annotated[bool | None, Scope.EQUAL, Needed.USERS] = None
     auth_user: t.Annotated[str, Scope.EQUAL, Needed.OBSERVATION] = ""
     auth_password: t.Annotated[str, Scope.CLUSTER, Needed.USERS] = ""

@@ -122,6 +122,7 @@ def _read_host(name: str, hostvars: t.Any, *, is_member: bool) -> DnsClient:
         else "",
         remove=_read_labels(spec.get("remove")),
         replace=_read_labels(spec.get("replace")),
+        removes_missing_members=spec.get("remove_missing_members") is True and not spec.get("datacenter"),
     )
 
 

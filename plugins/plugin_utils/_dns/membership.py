@@ -17,7 +17,9 @@ from ...module_utils._core.model import Member, ObservedHost
 from ...module_utils._dns.names.usage import Membership, format_peer, names_in_urls, normalize_name, peers_in_urls
 from .._planner.hosts.matching import find_named_members
 from .._planner.hosts.member_list import ListSource, MemberList, find_member_list
+from .._planner.hosts.missing_members import choose_member_to_remove
 from .._planner.hosts.roster import InventoryHost, RosterEntry, build_roster
+from .._planner.plan import PlanOptions
 from .usage import DnsClient, find_agreed_labels, group_by_cluster, select_current_observations
 
 
@@ -50,6 +52,13 @@ def list_departed_hosts(hosts: t.Iterable[DnsClient], names: t.Mapping[str, Desi
     return [host for cluster in _list_clusters(hosts, names) for host in cluster.list_departed_hosts()]
 
 
+def list_removed_missing_ids(hosts: t.Iterable[DnsClient], names: t.Mapping[str, DesiredNames]) -> list[str]:
+    """Return the IDs of the members that ``etcd_remove_missing_members`` removes."""
+    return [
+        cluster.removed_missing_member.id for cluster in _list_clusters(hosts, names) if cluster.removed_missing_member
+    ]
+
+
 def _list_clusters(hosts: t.Iterable[DnsClient], names: t.Mapping[str, DesiredNames]) -> list[_Cluster]:
     """Return the clusters that bootstrap by DNS."""
     return [_Cluster(own, names) for own in group_by_cluster(hosts) if all(host.name in names for host in own)]
@@ -69,8 +78,14 @@ class _Cluster:
         roster = build_roster([_to_inventory_host(host, names[host.name]) for host in hosts], self._list)
         self._members_by_host = {entry.host: entry.member for entry in roster.entries if _may_run_member(entry)}
         labels = find_agreed_labels(hosts, lambda host: (*host.remove, *host.replace))
-        named = find_named_members(self._list.members, labels)
-        self._staying = [member for member in self._list.members if member not in named]
+        options = PlanOptions(
+            hosts[0].cluster,
+            remove=tuple(find_agreed_labels(hosts, lambda host: host.remove)),
+            remove_missing_members=all(host.removes_missing_members for host in hosts),
+        )
+        self.removed_missing_member = choose_member_to_remove(roster, options)
+        leaving = [*find_named_members(self._list.members, labels), self.removed_missing_member]
+        self._staying = [member for member in self._list.members if member not in leaving]
 
     def list_unlisted_peers(self, joining_hosts: t.Container[str]) -> list[str]:
         """Return the SRV targets of the hosts that are proven to have no member."""

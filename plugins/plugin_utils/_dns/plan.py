@@ -15,7 +15,7 @@ import typing as t
 
 from ...module_utils._core.address import parse_ip
 from ...module_utils._dns.names.usage import Membership, ResolverReport, RetainedName, RunIntent
-from .membership import DesiredNames, compare_membership, list_departed_hosts
+from .membership import DesiredNames, compare_membership, list_departed_hosts, list_removed_missing_ids
 from .shared_names import choose_shared_names, list_desired_addresses
 from .usage import DnsClient, describe_clusters, find_leaving_names
 
@@ -255,8 +255,9 @@ def _plan_resolver(host: Participant, view: DnsView) -> ResolverPlan:
 
 def _describe_intent(view: DnsView) -> RunIntent:
     """Return what the guards must know about the changes to the members."""
+    missing_ids = () if view.is_recovery else list_removed_missing_ids(view.members, view.desired_names)
     return RunIntent(
-        leaving_names=tuple(sorted(find_leaving_names(view.members))),
+        leaving_names=tuple(sorted(find_leaving_names(view.members, missing_ids))),
         is_recovery=view.is_recovery,
         absent_names=view.absent_names,
         is_copy=view.is_copy,

@@ -29,6 +29,7 @@ class DnsClient:
     :param container_network: the default subnet of the bridge that the member's container uses, if it uses a bridge.
     :param remove: the names and IDs in ``etcd_remove_members``.
     :param replace: the names in ``etcd_replace_members``.
+    :param removes_missing_members: whether the host has ``etcd_remove_missing_members``, and no data center.
     """
 
     name: str
@@ -41,6 +42,7 @@ class DnsClient:
     container_network: str = ""
     remove: tuple[str, ...] = ()
     replace: tuple[str, ...] = ()
+    removes_missing_members: bool = False
 
 
 def describe_clusters(hosts: t.Iterable[DnsClient]) -> tuple[ClusterUsage, ...]:
@@ -48,10 +50,12 @@ def describe_clusters(hosts: t.Iterable[DnsClient]) -> tuple[ClusterUsage, ...]:
     return tuple(map(_describe_cluster, group_by_cluster(hosts)))
 
 
-def find_leaving_names(hosts: t.Iterable[DnsClient]) -> set[str]:
-    """Return the names that only a replaced cluster uses, or members that are down and in ``etcd_remove_members``.
+def find_leaving_names(hosts: t.Iterable[DnsClient], missing_ids: t.Collection[str] = ()) -> set[str]:
+    """Return the names that only a replaced cluster uses, or members that are down and that the run removes.
 
     A running member counts for the quorum until it is removed, so its peers must go on resolving its name.
+
+    :param missing_ids: the members that ``etcd_remove_missing_members`` removes.
     """
     leaving: set[str] = set()
     staying: set[str] = set()
@@ -64,6 +68,7 @@ def find_leaving_names(hosts: t.Iterable[DnsClient]) -> set[str]:
         silent_ids = {peer for observed in observations if observed.local for peer in observed.local.silent_peers}
         for member in members:
             is_leaving = member in removed and (member.id in silent_ids or not member.started)
+            is_leaving = is_leaving or member.id in missing_ids
             (leaving if is_leaving else staying).update(names_in_urls((*member.peer_urls, *member.client_urls)))
     return leaving - staying
 

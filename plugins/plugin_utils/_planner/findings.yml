@@ -129,6 +129,21 @@ proxy-lacks-revocations:
       After quorum.etcd.site, run the play of that proxy, with the revoked serial numbers in etcd_revoked_certificates,
       and without client-crl-file in proxy_settings.
 
+member-without-host:
+  page: |
+    A voter has no host in the inventory, and the other members do not reach it. This happens when a dynamic inventory
+    drops a terminated machine. The voter still counts for the quorum, so the cluster survives one failure less.
+    [Replace the machine](../guides/membership.md#replace-a-dead-machine). With `etcd_remove_missing_members`,
+    `quorum.etcd.site` removes such a voter without being told its name.
+
+    While the voter stays, `quorum.etcd.site` fails after its other work, even if you accept the finding. A run that has
+    observed all hosts also fails if it cannot tell whether the voter is up. No voter counts as without a host while an
+    absent host matches no member.
+  problem: a voter is down, and has no host in the inventory
+  remedy: >-
+    If the machine still exists, start it, and add its host to the inventory. If the machine is gone, add any new host
+    to the inventory, and run quorum.etcd.site with {option}.
+
 host-unreachable:
   page: |
     Ansible cannot connect to a host of the cluster, or to a DNS host that still answers the members. For a member, the

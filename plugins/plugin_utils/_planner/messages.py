@@ -37,6 +37,13 @@ class MissingConsent(PlanWarning):
     """A warning in a dry run about what the real run refuses without etcd_allow_data_loss."""
 
 
+@dataclasses.dataclass(frozen=True)
+class FinalFailure(PlanWarning):
+    """A warning about a problem that refuses no change, but fails the run after its work."""
+
+    remedy: str
+
+
 Message = PlanNote | PlanWarning | Problem
 
 

@@ -210,15 +210,17 @@ class RemovalTargets:
 
     :ivar hosts: the hosts, observed or absent, that are to have no member. A running cluster removes their members and
         decommissions them, and a new or restored cluster leaves them out.
-    :ivar member_ids: the members that the values name by their names or IDs.
+    :ivar member_ids: the members that the values name by their names or IDs, and ``missing_id``.
     :ivar forgotten_addresses: the left-behind members to drop from the record.
     :ivar is_final: whether the targets apply to the rest of the run. Without a quorum, only the hosts are known.
+    :ivar missing_id: the member that etcd_remove_missing_members removes, if any.
     """
 
     hosts: tuple[str, ...] = ()
     member_ids: tuple[str, ...] = ()
     forgotten_addresses: tuple[str, ...] = ()
     is_final: bool = False
+    missing_id: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -230,6 +232,7 @@ class PlanOptions:
     :ivar targets: the ``Plan.targets`` of the run's previous plan.
     :ivar replace: the names in etcd_replace_members.
     :ivar replace_lost: whether a member that has lost its data may be replaced without being named.
+    :ivar remove_missing_members: whether a member that is down and has no host may be removed without being named.
     :ivar size: the number of members of a cluster that uses discovery, or 0 for all hosts. Further hosts run proxies.
     :ivar refuses_logged_password: the hosts that log in to the discovery service, but may not log the password.
     :ivar users: whether the cluster requires authentication.
@@ -268,6 +271,7 @@ class PlanOptions:
     finding_notes: tuple[FindingNote, ...] = ()
     replace: tuple[str, ...] = ()
     replace_lost: bool = False
+    remove_missing_members: bool = False
     size: int = 0
     refuses_logged_password: tuple[str, ...] = ()
     users: bool = False
@@ -335,6 +339,7 @@ class Step:
     :ivar remove: the ID of a member to remove.
     :ivar removed_label: if that member's host is not available, the host's name, or else the member's label.
     :ivar unless_healthy: whether that member is only removed while its server, on any machine, is not healthy.
+    :ivar unless_reached: whether that member is only removed if no voter reaches it during a short wait.
     :ivar decommission: whether to decommission the host. The next three fields can prevent that.
     :ivar last_index: the host is not decommissioned if its WAL has grown beyond this index. ``None`` sets no limit.
     :ivar data_id: the host is not decommissioned if its data belongs to another member than this ID.
@@ -370,6 +375,7 @@ class Step:
     remove: str = ""
     removed_label: str = ""
     unless_healthy: bool = False
+    unless_reached: bool = False
     decommission: bool = False
     last_index: int | None = None
     data_id: str = ""
@@ -461,6 +467,7 @@ class Plan:
     :ivar fence_record: the members' record of previous members, if the plan updates the record.
     :ivar lacks_consent: whether the plan is a dry run, which needs etcd_allow_data_loss to be carried out.
     :ivar targets: what etcd_remove_members refers to, for the run's later plans.
+    :ivar final_failures: why the run fails after its work if this is its last plan, each with the remedy.
     """
 
     cluster: str
@@ -476,6 +483,7 @@ class Plan:
     lacks_consent: bool = False
     targets: RemovalTargets = RemovalTargets()
     finding_notes: tuple[FindingNote, ...] = ()
+    final_failures: tuple[tuple[str, str], ...] = ()
 
     def has_kind(self, *kinds: PlanKind) -> bool:
         """Return whether the plan has one of the kinds, which mypy would not check in a tuple after ``in``."""

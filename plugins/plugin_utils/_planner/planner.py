@@ -25,6 +25,7 @@ from .changes.member_changes import find_member_changes
 from .changes.membership_checks import check_foreign_cluster, check_learner_limit, mark_joins_if_unknown_members
 from .changes.order import order_changes
 from .changes.removals import find_removals, separate_leaving_hosts
+from .changes.unmatched_members import UnmatchedMembers
 from .checks.peer_tls import check_peer_trust, check_tls_transition
 from .checks.preflight import (
     check_data,
@@ -52,7 +53,7 @@ from .hosts.cluster_identity import (
     with_member_list,
 )
 from .hosts.kept_data import recognize_kept_data
-from .hosts.matching import check_copies, match_members
+from .hosts.matching import check_copies, match_members, read_roster
 from .hosts.participants import ignore_unused_servers, leave_out_standbys, postpone_renames, select_proxies
 from .hosts.removal_targets import with_removal_targets
 from .left_behind_members import describe_problems
@@ -198,6 +199,7 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member], proxies: 
     messages += refusals
     refused_hosts = {refusal.subject for refusal in select_refusals(messages)}
     listed = {host: member for host, member in match_members(view, members).items() if host not in refused_hosts}
+    unmatched = UnmatchedMembers(view, read_roster(view.with_desired([*view.desired, *proxies])))
     view, leaving = separate_leaving_hosts(view)
 
     # Find out what each member needs, and whether that is safe.
@@ -214,14 +216,14 @@ def _draft_with_quorum(view: ClusterView, members: t.Sequence[Member], proxies: 
     changes += removals
     messages += found
     messages += check_learner_limit(view, listed, changes)
-    messages += check_foreign_cluster(view, listed, changes)
-    changes, found = mark_joins_if_unknown_members(view, listed, changes)
-    messages += found
+    messages += check_foreign_cluster(view, listed, unmatched, changes)
+    changes = mark_joins_if_unknown_members(unmatched, changes)
+    messages += unmatched.describe()
     messages += warn_of_absent_hosts(view)
     raise_if_refused(view, messages)
 
     # Put the changes into turns.
-    turns, found = order_changes(view, listed, changes)
+    turns, found = order_changes(view, listed, unmatched, changes)
     messages += found
     messages += check_links(view, turns, listed)
     raise_if_refused(view, messages)

@@ -1068,12 +1068,26 @@ Members that join, move or leave:
     page: |
       etcd adds a member, even a learner, only if the healthy voters alone form a quorum of the enlarged cluster. Before
       3.5.30 and 3.6.11, all voters must be healthy. One run can
-      [remove a dead member and add a new member](../guides/membership.md#replace-a-dead-machine).
-    reason: >-
-      {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}
-    remedy: >-
-      Start these voters, and run again. If their machines are permanently lost, add the voters to etcd_remove_members.
-      If only their data is lost, add the voters to etcd_replace_members.
+      [remove a dead member and add a new member](../guides/membership.md#replace-a-dead-machine). A join is
+      also refused if it depends on a voter without a host, and the run cannot tell whether that voter is up.
+    on-hosts:
+      reason: >-
+        {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}
+      remedy: >-
+        Start these voters, and run again. If their machines are permanently lost, add the voters to
+        etcd_remove_members. If only their data is lost, add the voters to etcd_replace_members.
+    without-host:
+      reason: >-
+        {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}.
+        The inventory has no host for {missing}{obstacles}
+      remedy: Start these voters, and run again. If the machine of {missing} is gone, run again with {option}.
+    unknown:
+      reason: >-
+        {subject} can only join while {missing} is up, which is unknown. The inventory has no host for
+        {missing}{obstacles}
+      remedy: >-
+        Run again with all hosts, so that the leader shows which members it reaches. If the machine of {missing} is
+        gone, run again with {option}.
 
   learner-in-the-way:
     page: |

@@ -27,8 +27,9 @@ def plan_proxies(planned: PlannedCluster) -> t.Iterator[HostTask]:
     """Yield a task for each host whose proxy must be started or changed."""
     for spec, observed, host in planned.list_hosts():
         if spec.host in planned.plan.proxies:
+            leaving = (*spec.remove, *planned.plan.targets.member_ids)
             member_urls = list_other_voters_client_urls(
-                host.desired, planned.plan, planned.cluster, planned.members, leaving=spec.remove
+                host.desired, planned.plan, planned.cluster, planned.members, leaving=leaving
             )
             options = derive_proxy_variables(spec, host.desired, member_urls, login_options(spec, host.desired))
             with_task = dataclasses.replace(host, tasks={RUN_PROXY: TaskCall(options)})

@@ -26,6 +26,7 @@ import typing as t
 
 from ...module_utils._core.model import ObservedHost
 from .._ansible.hosts import PlayHost
+from .._desired.spec_fields import is_discovery_service
 from .._inputs.cluster import Cluster
 from .._inputs.planned_cluster import HostTask, PlannedCluster
 from .._planner.hosts.roster import IS_EXCLUDED, IS_IN_OTHER_BATCH
@@ -74,24 +75,39 @@ def choose_next_round(planned: PlannedCluster) -> NextRound:
 
 
 def plan_final_failures(planned: PlannedCluster) -> t.Iterator[HostTask]:
-    """Yield a task that fails each host if the run's last plan leaves work undone.
+    """Yield a task that fails each host if the run's last plan leaves work undone, or leaves a voter missing."""
+    if choose_next_round(planned).reason:
+        return
+    cluster, failures = planned.cluster, planned.plan.final_failures
+    undone = _describe_undone_work(planned)
+    reasons = [*(f"{reason}." for reason, _remedy in failures), *([f"work is left undone. {undone}"] if undone else [])]
+    if not reasons:
+        return
+    remedy = " ".join(remedy for _reason, remedy in failures)
+    options = {"message": f"cluster {cluster.name}: {' '.join([*reasons, remedy])}".rstrip(), "remedy": remedy}
+    # Ansible ends the playbook if a play loses all its hosts, and running clusters do not need the discovery service.
+    spares_hosts = not undone and is_discovery_service(cluster.specs)
+    for host in planned.hosts[:1] if spares_hosts else planned.hosts:
+        yield HostTask(host.desired.host, options)
+
+
+def _describe_undone_work(planned: PlannedCluster) -> str:
+    """Return what the run's last plan leaves undone, or an empty string.
 
     Only a later plan can show what the run has achieved, and a run on a part of the hosts cannot answer for the
     cluster.
     """
     cluster, plan = planned.cluster, planned.plan
     is_limited = any(host.why in (IS_EXCLUDED, IS_IN_OTHER_BATCH) for host in cluster.absent)
-    if not cluster.round or choose_next_round(planned).reason or is_limited:
-        return
+    if not cluster.round or is_limited:
+        return ""
     problems = []
     if plan.turns and (planned.has_later_stages or plan.kind in _KINDS_PLANNED_AGAIN):
         problems.append(_describe_partial_plan(plan, cluster.round + 1))
     down = find_members_left_down(cluster.earlier_work, plan, cluster.observed)
     if down:
         problems.append(f"The run has started {name_hosts(down)}, but etcd does not serve there.")
-    message = f"cluster {cluster.name}: work is left undone. {' '.join(problems)}"
-    for host in planned.hosts if problems else ():
-        yield HostTask(host.desired.host, {"message": message})
+    return " ".join(problems)
 
 
 def find_members_left_down(

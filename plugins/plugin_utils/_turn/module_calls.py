@@ -78,6 +78,8 @@ _SERVER_OPTION_TYPES = (RestoreOptions, DestroyOptions, StartWithoutWaiting, Sta
 _SERVER_ACTIONS: dict[StepAction, str] = {"join": "bootstrap", RESTORE: "start"}
 # How long a join waits for members outside the inventory, which may be permanently down.
 _UNKNOWN_MEMBER_WAIT_SECONDS = 20.0
+# How long a member without a host must stay unreachable. That outlasts an election and the restart of a server.
+_MISSING_MEMBER_WAIT_SECONDS = 15.0
 # How often a run asks for the progress of a server that copies or reads much data. It is short enough that the first
 # line of progress has the server's own report.
 _PROGRESS_INTERVAL_SECONDS = 20.0
@@ -339,6 +341,8 @@ def _generate_removal_calls(plan: HostPlan, step: Step, *, check_mode: bool) -> 
     options: dict[str, t.Any]
     if step.remove and not check_mode:
         options = {"unless_healthy": True} if step.unless_healthy else {}
+        if step.unless_reached:
+            options["unreachable_for"] = _MISSING_MEMBER_WAIT_SECONDS
         if step.action == "remove" and not step.decommission:
             options["config_dir"] = plan.desired.config_dir
         yield _make_member_call(plan, id=step.remove, state="absent", **options)

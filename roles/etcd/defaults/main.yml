@@ -16,6 +16,7 @@ etcd_version: ""
 etcd_upgrade_through: []
 etcd_settings: {}
 etcd_replace_lost: false
+etcd_remove_missing_members: false
 
 # How the members of a new cluster find each other: static, discovery or dns
 etcd_bootstrap: static

@@ -587,6 +587,17 @@ argument_specs:
             replaced if a file system that C(/etc/fstab) or a systemd mount unit configures for its data is not mounted.
         type: bool
         default: false
+      etcd_remove_missing_members:
+        description:
+          - Whether to remove a voter that is down and has no host in the inventory, even if O(etcd_remove_members)
+            does not name it.
+          - All hosts must be observed, all other voters must be healthy, and none of them may reach the voter during
+            15 seconds. Either a host without any sign of data must join in the same run, or at least three voters must
+            remain. A learner is only removed if it also keeps such a host from joining.
+          - A run removes at most one member in this way, and no member if a host has O(etcd_datacenter). A new host
+            with the name or the peer URL of a member needs O(etcd_replace_lost) instead.
+        type: bool
+        default: false
       etcd_allow_downtime:
         description:
           - Whether to restart, reboot or defragment a member even if the cluster loses its quorum meanwhile. This
@@ -825,6 +836,7 @@ argument_specs:
           - member-crashing
           - member-data-differs
           - member-lags
+          - member-without-host
           - memory-high
           - nameserver-down
           - network-slow

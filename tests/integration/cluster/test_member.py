@@ -91,7 +91,9 @@ def test_a_dead_leader_is_replaced(clusters: Clusters, version: str) -> None:
     dead.kill()
     silent = eventually(lambda: cluster.client(cluster.leader().name).silent_peers(), why="the new leader misses it")
     assert silent == (gone,)
-    removed = run("member", *cluster.endpoints, id=gone, state="absent")
+    survivor = member_id(cluster, cluster.leader())
+    assert run("member", *cluster.endpoints, id=survivor, state="absent", unreachable_for=1)["failed"]
+    removed = run("member", *cluster.endpoints, id=gone, state="absent", unreachable_for=1)
     assert removed["changed"]
     assert gone not in {one["id"] for one in removed["members"]}
 

@@ -24,6 +24,7 @@ OMISSIONS: dict[str, tuple[str, ...]] = {
         "etcd_install",
         "etcd_python_client",
         "etcd_python_requirements",
+        "etcd_remove_missing_members",
         "etcd_replace_lost",
         "etcd_revoked_certificates",
         "etcd_shutdown_wait",

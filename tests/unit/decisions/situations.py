@@ -51,6 +51,13 @@ def switch_off(project: Project, *hosts: str) -> None:
         project.hosts.world.host(host).reachable = False
 
 
+def terminate(project: Project, host: str) -> None:
+    """Switch a machine off, which the leader notices, and drop its host from the inventory."""
+    switch_off(project, host)
+    project.hosts.world.shows_silent_peers = True
+    del project.inventory[host]
+
+
 def close_client_port(project: Project) -> None:
     """Block the client port in the firewall of the last host."""
     project.variables["etcd_firewall"] = True
@@ -274,6 +281,36 @@ def replace_member(project: Project) -> None:
     """etcd3 has lost its data, and the user replaces its member."""
     erase_data(project, "etcd3")
     project.run(etcd_replace_members=["etcd3"])
+
+
+@situation(default_cluster)
+def missing_voter(project: Project) -> None:
+    """The machine of etcd3 was terminated, and the backup schedule has changed. Later, a new host cannot join."""
+    terminate(project, "etcd3")
+    project.variables["etcd_backup_every"] = "1h"
+    project.run()
+    project.inventory["etcd4"] = {}
+    project.run()
+
+
+@situation(cluster_with_users)
+def missing_voter_replaced(project: Project) -> None:
+    """With etcd_remove_missing_members, the machine of etcd3 is terminated first, and a new host follows."""
+    project.variables["etcd_remove_missing_members"] = True
+    terminate(project, "etcd3")
+    project.run()
+    project.inventory["etcd4"] = {}
+    project.run()
+
+
+@situation(default_cluster)
+def missing_voter_removed(project: Project) -> None:
+    """With etcd_remove_missing_members, a new host has joined, and then the machine of etcd1 was terminated."""
+    project.variables["etcd_remove_missing_members"] = True
+    project.inventory["etcd4"] = {}
+    project.prepare()
+    terminate(project, "etcd1")
+    project.run()
 
 
 @situation(cluster_without_tls)

@@ -42,7 +42,8 @@ class ReportedRun(Run):
 
     :param excluded: the hosts outside ``--limit``.
     :param unobservable: the hosts on which the observation fails. Like excluded hosts, they must not be ``reachable``.
-    :ivar reports_undone_work: whether the last plan fails the run, because work is left undone.
+    :ivar reports_undone_work: whether the last plan fails the run, because work is left undone or a voter is
+        missing.
     """
 
     def __init__(
@@ -182,5 +183,7 @@ def _make_spec(desired: Desired, options: PlanOptions) -> MemberSpec:
         settings={flag: environment[name] for name, flag in _SETTINGS_OF_SCENARIOS.items() if name in environment},
         remove=options.remove,
         replace=options.replace,
+        replace_lost=options.replace_lost,
+        remove_missing_members=options.remove_missing_members,
         allow_downtime=options.allow_downtime,
     )

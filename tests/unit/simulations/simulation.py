@@ -57,7 +57,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Versions,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.changes.membership_checks import max_learners
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.member_list import max_learners
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import HostPlan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planner import (
     AbsentHost,
@@ -305,6 +305,7 @@ class World:
         self.writes = 0
         self.nonce = 0
         self.unsettled = False  # an election is in progress during the observation
+        self.shows_silent_peers = False  # whether the leader reports the members that it does not reach
         self.binds = True  # whether a server starts even if its address is mistyped
         self.datacenters: dict[str, str] = {}  # by host; if set, the units have the fencing check
         self.versions: dict[str, tuple[int, int]] = {}
@@ -800,7 +801,14 @@ class World:
                 downgrade="{}.{}.0".format(*target) if target and process.line >= (3, 6) else "",
             ),
             members=None if learner else self.members(data.cluster),
+            silent_peers=self._list_silent_peers(data),
         )
+
+    def _list_silent_peers(self, data: Data) -> tuple[str, ...]:
+        if not self.shows_silent_peers or self.leaders[data.cluster] != data.member:
+            return ()
+        reached = {host.data.member for host in self.group(data.cluster, data) if host.data}
+        return tuple(sorted(set(data.urls) - reached))
 
 
 def line_of(release: str) -> tuple[int, int]:
@@ -938,7 +946,7 @@ class Run:
         if self.world.leader(cluster) is None:
             raise Broken(f"{what} cost the cluster its quorum")
 
-    def _remove(self, identifier: str) -> None:
+    def _remove(self, identifier: str, *, is_watched: bool) -> None:
         world, cluster = self.world, self._cluster()
         member = next((one for one in world.members(cluster) or () if one.id == identifier), None)
         named = {*self.options.remove, *self.options.replace}
@@ -946,7 +954,9 @@ class Run:
             named |= {host.name for host in world.hosts if host.data is None}
         if self.world.datacenters:  # an interrupted run has not reached them
             named |= {host.name for host in world.hosts if host.data and host.data.cluster != cluster}
-        if member is not None and not member.is_learner:
+        if member is not None and is_watched:
+            self._watch_missing_member(cluster, member)
+        elif member is not None and not member.is_learner:
             owner = world.find_owner(identifier, member.peer_urls)
             home = owner.name if owner else ""
             kept = {
@@ -959,6 +969,21 @@ class Run:
         self._effect()
         world.remove(cluster, identifier)
         self._kept(cluster, "a removal")
+
+    def _watch_missing_member(self, cluster: str, member: Member) -> None:
+        """Simulate the option ``unreachable_for``, which only etcd_remove_missing_members uses.
+
+        :raises Failed: the member is up, or another voter is down.
+        """
+        world = self.world
+        if not self.options.remove_missing_members:
+            raise Broken(f"{member.label} was removed without consent")
+        if any(host.data and host.data.member == member.id for host in map(world.host, self.desired_hosts)):
+            raise Broken(f"{member.label} was removed as missing, but its host is in the inventory")
+        healthy = {host.data.member for host in world.hosts if host.data and world.healthy(host)}
+        voters = {other.id for other in world.members(cluster) or () if not other.is_learner}
+        if member.id in healthy or not voters - {member.id} <= healthy:
+            raise Failed("the member is up, or another voter is down")
 
     def _decommission(self, host: Host) -> t.Iterator[None]:
         config = self.world.config()
@@ -983,7 +1008,7 @@ class Run:
         """Simulate the module ``member``."""
         world, desired = self.world, self.desired_hosts[host.name]
         if options["state"] == "absent":
-            self._remove(options["id"])
+            self._remove(options["id"], is_watched="unreachable_for" in options)
             yield
             return {}
         cluster, peer_urls = self._cluster(), tuple(options["peer_urls"])

@@ -12,9 +12,11 @@ import typing as t
 from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Member
+from ..hosts.missing_members import Liveness
 from ..messages import Message
 from ..plan import Step, Turn
 from ..refusals import make_refusal
+from .unmatched_members import UnmatchedMembers
 
 
 @dataclasses.dataclass(frozen=True)
@@ -28,6 +30,34 @@ class JoinCheck:
     silent_ids: frozenset[str] = frozenset()
     needs_all_voters: bool = False
     includes_learners: bool = False
+    unmatched: UnmatchedMembers | None = None
+
+    def refuse_without_voters(self, new: Member, voters: t.Sequence[Member], up: frozenset[str]) -> t.Iterator[Problem]:
+        """Refuse a join if too many voters are down, or if it relies on a voter without a host that may be down."""
+        if len(voters) < 2 or (new.is_learner and not self.includes_learners):
+            return
+        spare_count = 0 if self.needs_all_voters else len(voters) - quorum(len(voters) + 1)
+        unmatched = [each for each in (self.unmatched.members if self.unmatched else ()) if each.member in voters]
+        dead = [missing for missing in unmatched if missing.liveness is Liveness.DOWN]
+        unknown = [missing for missing in unmatched if missing.liveness is Liveness.UNKNOWN]
+        up = up - self.silent_ids - {missing.member.id for missing in dead}
+        down = [voter.label for voter in voters if voter.id not in up]
+        if len(down) + len(unknown) <= spare_count:
+            return
+        is_certain = len(down) > spare_count
+        named = dead if is_certain else unknown
+        if self.unmatched is None or not named:
+            yield make_refusal("members-down/on-hosts", new.label, count=len(voters), down=", ".join(down))
+            return
+        yield make_refusal(
+            "members-down/without-host" if is_certain else "members-down/unknown",
+            new.label,
+            count=len(voters),
+            down=", ".join(down),
+            missing=", ".join(missing.member.label for missing in named),
+            obstacles="".join(map(self.unmatched.explain_why_not_removed, named)),
+            option=self.unmatched.format_option(named),
+        )
 
 
 @dataclasses.dataclass(frozen=True)
@@ -119,12 +149,7 @@ class Forecast:
 
     def _check_join(self, new: Member, check: JoinCheck) -> t.Iterator[Problem]:
         """Refuse a join if too many voters are down, or if another member has one of the new member's peer URLs."""
-        voters = self.voters
-        down = [member.label for member in voters if member.id not in self.up - check.silent_ids]
-        needed = len(voters) if check.needs_all_voters else quorum(len(voters) + 1)
-        is_checked = len(voters) > 1 and (check.includes_learners or not new.is_learner)
-        if is_checked and len(voters) - len(down) < needed:
-            yield make_refusal("members-down", new.label, count=len(voters), down=", ".join(down))
+        yield from check.refuse_without_voters(new, self.voters, self.up)
         holder = self._find_member_with_urls(new.id, new.peer_urls)
         if holder is not None:
             yield make_refusal("peer-url-taken/join", new.label, urls=",".join(new.peer_urls), holder=holder.label)

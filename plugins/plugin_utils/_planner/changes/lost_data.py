@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.model import Desired, Member, ObservedData
-from ..hosts.data_directory import describe_doubtful_data, describe_loss
+from ....module_utils._core.model import Desired, Member
+from ..hosts.data_directory import describe_loss, describe_signs_of_data
 from ..hosts.majority import are_needed_for_quorum, find_member_ids
 from ..hosts.matching import read_roster, replace_option
 from ..plan import classify_host
@@ -116,15 +116,3 @@ def _describe_unhealthy(
             yield absent.get(voter.id, f"the health of {voter.label} is unknown")
         elif not view.is_healthy(hosts[voter.id]):
             yield f"{voter.label} is not healthy"
-
-
-def describe_signs_of_data(data: ObservedData) -> t.Iterator[str]:
-    """Yield the reasons to believe that missing data still exists."""
-    if data.moves:
-        yield describe_doubtful_data(data)
-    if data.held:
-        yield "its server has a WAL open that was moved or is hidden by a mount"
-    if data.missing_mounts is None:
-        yield "the configuration of its mounts cannot be read"
-    elif data.missing_mounts:
-        yield f"{', '.join(data.missing_mounts)} should be mounted there, and is not"

@@ -14,18 +14,13 @@ from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.certificate_names import TLS
 from ....module_utils._core.text import format_extra_vars_option
 from ..hosts.matching import read_roster
+from ..hosts.member_list import max_learners
 from ..member_options import format_remove_option, format_replace_option
-from ..messages import Message, PlanWarning
 from ..plan import classify_host
 from ..refusals import make_refusal
 from ..view import ClusterView
 from .pending_changes import PendingChanges
-
-
-def max_learners(environment: t.Mapping[str, str]) -> int:
-    """Return how many learners a server with this environment accepts."""
-    value = environment.get("ETCD_MAX_LEARNERS") or environment.get("ETCD_EXPERIMENTAL_MAX_LEARNERS") or "1"
-    return int(value) if value.isdecimal() else 1
+from .unmatched_members import UnmatchedMembers
 
 
 def check_learner_limit(
@@ -66,7 +61,7 @@ def check_learner_limit(
 
 
 def check_foreign_cluster(
-    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+    view: ClusterView, listed: t.Mapping[str, Member], unmatched: UnmatchedMembers, changes: PendingChanges
 ) -> t.Iterator[Problem]:
     """Refuse unconfirmed joins to a cluster in which more than half of the voters are missing from the inventory.
 
@@ -81,7 +76,7 @@ def check_foreign_cluster(
     joining = [new for new in joining if new.name not in view.options.replace and not _has_managed_ca(new)]
     managed = [host for host in listed if classify_host(view.observed[host]) != "unmanaged"]
     voters = [member for member in members if not member.is_learner]
-    others = [member for member in _find_unknown_members(view, listed) if not member.is_learner]
+    others = [missing.member for missing in unmatched.members if not missing.member.is_learner]
     # Any absent host may have a member, whatever its name is.
     absent = [entry for entry in read_roster(view).entries if entry.absence and entry.member is None]
     if joining and managed and 2 * (len(others) - len(absent)) > len(voters):
@@ -95,35 +90,13 @@ def check_foreign_cluster(
         )
 
 
-def mark_joins_if_unknown_members(
-    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
-) -> tuple[PendingChanges, list[Message]]:
-    """Return the changes, and a warning for each listed member that is not in the inventory and is not removed.
+def mark_joins_if_unknown_members(unmatched: UnmatchedMembers, changes: PendingChanges) -> PendingChanges:
+    """Mark all joins with ``Step.strangers`` if a member matches no host.
 
-    If there is such a member, all joins are marked with ``Step.strangers``. etcd may reject joins while that member is
-    down, so marked joins give up sooner.
-
-    :param listed: the listed members, by host.
+    etcd may reject joins while that member is down, so marked joins give up sooner.
     """
-    warnings: list[Message] = []
-    for member in _find_unknown_members(view, listed):
-        is_down = "" if member.started or member.is_learner else ", counts as a voter that is down,"
-        warning = PlanWarning(
-            f"member {member.label} ({member.id}, {', '.join(member.peer_urls)}) is listed{is_down} and is not in "
-            "the inventory; it is left unchanged. If a colleague has added the member, this inventory is outdated: "
-            "update it, for example with git pull. If the member is permanently down, no member can join until it is "
-            f"removed with {format_extra_vars_option('etcd_remove_members', [member.label])}"
-        )
-        warnings.append(warning)
-    joins = tuple(dataclasses.replace(step, strangers=bool(warnings)) for step in changes.joins)
-    return dataclasses.replace(changes, joins=joins), warnings
-
-
-def _find_unknown_members(view: ClusterView, listed: t.Mapping[str, Member]) -> list[Member]:
-    """Return the listed members that belong to no host of the inventory and are not named in etcd_remove_members."""
-    # The view lacks the hosts that leave, but ``listed`` has their members.
-    unknown = [member for member in read_roster(view).members_without_host if member not in listed.values()]
-    return [member for member in unknown if member.id not in view.targets.member_ids]
+    joins = tuple(dataclasses.replace(step, strangers=bool(unmatched.members)) for step in changes.joins)
+    return dataclasses.replace(changes, joins=joins)
 
 
 def _has_managed_ca(desired: Desired) -> bool:

@@ -13,13 +13,13 @@ from ....module_utils._core.address import unreachable_reason, url_host
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.environment import HOSTS_ENTRIES
 from ....module_utils._core.settings.server_settings import ServerSettings
+from ..hosts.member_list import max_learners
 from ..messages import Message, PlanWarning
 from ..plan import RECORD_CHANGE_KEY, Step, Turn
 from ..upgrades.version_checks import needs_all_voters_for_join
 from ..view import ClusterView
 from .forecast import Forecast, JoinCheck
 from .member_changes import make_start_steps_for_unhealthy
-from .membership_checks import max_learners
 from .pending_changes import PendingChanges
 from .restarts import (
     add_healthy_member_restarts,
@@ -27,12 +27,13 @@ from .restarts import (
     add_unhealthy_member_restarts,
     needs_nameserver_for_joins,
 )
+from .unmatched_members import UnmatchedMembers
 
 _STRICT_CHECK = "strict-reconfig-check"
 
 
 def order_changes(
-    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+    view: ClusterView, listed: t.Mapping[str, Member], unmatched: UnmatchedMembers, changes: PendingChanges
 ) -> tuple[list[Turn], list[Message]]:
     """Put the pending changes into turns, and return the turns with their warnings and refusals, without duplicates.
 
@@ -42,14 +43,15 @@ def order_changes(
     :param listed: the listed members, by host.
     """
     waits = make_start_steps_for_unhealthy(view, changes.unhealthy, listed)
-    forecast = _forecast_with_hostless_removals(view, listed, changes).with_turn(waits, "until all are healthy")
+    check = _make_join_check(view, listed, unmatched)
+    forecast = _forecast_with_hostless_removals(view, listed, changes, check).with_turn(waits, "until all are healthy")
     if forecast.is_refused:
-        forecast = _forecast_with_hostless_removals(view, listed, changes + PendingChanges(starts=waits))
+        forecast = _forecast_with_hostless_removals(view, listed, changes + PendingChanges(starts=waits), check)
     return list(forecast.turns), list(dict.fromkeys(forecast.messages))
 
 
 def _forecast_with_hostless_removals(
-    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges
+    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges, check: JoinCheck
 ) -> Forecast:
     """Return the forecast of all turns, with the removals of members without an available host placed early or late.
 
@@ -57,10 +59,10 @@ def _forecast_with_hostless_removals(
     avoids a refusal.
     """
     hostless = changes.hostless_removals
-    early = _forecast_turns(view, listed, changes + PendingChanges(early_removals=hostless))
+    early = _forecast_turns(view, listed, changes + PendingChanges(early_removals=hostless), check)
     if not early.is_refused:
         return early
-    late = _forecast_turns(view, listed, PendingChanges(late_removals=hostless) + changes)
+    late = _forecast_turns(view, listed, PendingChanges(late_removals=hostless) + changes, check)
     if late.is_refused:
         return early
     removed_ids = {step.remove for step in hostless}
@@ -72,7 +74,9 @@ def _forecast_with_hostless_removals(
     return late.with_messages([warning])
 
 
-def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges) -> Forecast:
+def _forecast_turns(
+    view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges, check: JoinCheck
+) -> Forecast:
     """Return the forecast with all turns in their order. Hostless removals must be among the early or late removals."""
     leaving_ids = [step.member_id for step in changes.late_removals]
     urgent_restarts = [pair for pair in changes.restarts if _must_restart_before_joins(view, *pair, changes.joins)]
@@ -94,7 +98,7 @@ def _forecast_turns(view: ClusterView, listed: t.Mapping[str, Member], changes: 
         forecast = forecast.with_turn([step], reason).after_removal(step.remove)
     forecast = add_healthy_member_restarts(view, forecast, urgent_restarts, leaving_ids)
     forecast = _add_peer_url_turns(view, forecast, urgent_updates)
-    forecast = _add_join_turns(view, forecast, changes.joins, _make_join_check(view, listed))
+    forecast = _add_join_turns(view, forecast, changes.joins, check)
     forecast = forecast.with_turn(record_updates, "the left-behind members have rejoined")
     forecast = _add_peer_url_turns(view, forecast, other_updates)
     forecast = add_healthy_member_restarts(view, forecast, other_restarts, leaving_ids)
@@ -142,13 +146,13 @@ def _add_start_turns(
     return forecast
 
 
-def _make_join_check(view: ClusterView, listed: t.Mapping[str, Member]) -> JoinCheck:
+def _make_join_check(view: ClusterView, listed: t.Mapping[str, Member], unmatched: UnmatchedMembers) -> JoinCheck:
     """Return what the running servers check before they add a member."""
     servers = [ServerSettings(view.observed[host].running) for host in listed]
     if any(server.value(_STRICT_CHECK) and not server.is_enabled(_STRICT_CHECK) for server in servers):
         return JoinCheck()
     silent_ids = view.silent_member_ids() - {member.id for member in listed.values()}
-    return JoinCheck(silent_ids, needs_all_voters_for_join(view), includes_learners=True)
+    return JoinCheck(silent_ids, needs_all_voters_for_join(view), includes_learners=True, unmatched=unmatched)
 
 
 def _add_join_turns(view: ClusterView, forecast: Forecast, joins: t.Sequence[Step], check: JoinCheck) -> Forecast:

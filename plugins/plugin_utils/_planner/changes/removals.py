@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the removal of the members that etcd_remove_members names."""
+"""Plan the removal of the members that etcd_remove_members names, or that etcd_remove_missing_members allows."""
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ....module_utils._core.errors import Problem
@@ -37,7 +38,7 @@ def separate_leaving_hosts(view: ClusterView) -> tuple[ClusterView, list[Desired
 def find_removals(
     view: ClusterView, leaving: t.Sequence[Desired], listed: t.Mapping[str, Member]
 ) -> tuple[PendingChanges, list[Message]]:
-    """Return the removals of the members that etcd_remove_members names, and the messages.
+    """Return the removals of the members among the run's targets, and the messages.
 
     :param leaving: the desired members that etcd_remove_members names, which are not in ``view.desired``.
     :param listed: the listed members, by host.
@@ -95,6 +96,10 @@ def _plan_removal_from_other_host(view: ClusterView, member: Member, candidates:
     entry = read_roster(view).find_member_entry(member.id)
     label = entry.host if entry is not None and entry.absence else member.label
     step = Step(helper.host, "remove", reason, remove=member.id, removed_label=label)
+    if member.id == view.targets.missing_id:
+        reason = "it is down and has no host in the inventory, and etcd_remove_missing_members allows removing it"
+        guarded = dataclasses.replace(step, reason=reason, unless_healthy=True, unless_reached=True)
+        return PendingChanges(early_removals=(guarded,))
     if not member.started or member.id in view.silent_member_ids():
         return PendingChanges(early_removals=(step,))
     return PendingChanges(hostless_removals=(step,))

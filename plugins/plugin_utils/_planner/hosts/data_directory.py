@@ -56,6 +56,18 @@ def describe_doubtful_data(data: ObservedData) -> str:
     return " and ".join(f"{move.target} has data that may be older: {move.problem}" for move in data.moves)
 
 
+def describe_signs_of_data(data: ObservedData) -> t.Iterator[str]:
+    """Yield the reasons to believe that missing data still exists."""
+    if data.moves:
+        yield describe_doubtful_data(data)
+    if data.held:
+        yield "its server has a WAL open that was moved or is hidden by a mount"
+    if data.missing_mounts is None:
+        yield "the configuration of its mounts cannot be read"
+    elif data.missing_mounts:
+        yield f"{', '.join(data.missing_mounts)} should be mounted there, and is not"
+
+
 def move_aside_hint(observed: ObservedHost) -> str:
     """Return the phrase "move the directory aside (COMMAND)" for the host's data directory."""
     return f"move the directory aside ({observed.data.aside_command})"

@@ -74,6 +74,12 @@ def list_members_in_wal(observed: t.Iterable[ObservedHost]) -> tuple[Member, ...
     return tuple(Member(member_id, "", urls) for member_id, urls in newest.peer_urls.items()) if newest else ()
 
 
+def max_learners(environment: t.Mapping[str, str]) -> int:
+    """Return how many learners a server with this environment accepts."""
+    value = environment.get("ETCD_MAX_LEARNERS") or environment.get("ETCD_EXPERIMENTAL_MAX_LEARNERS") or "1"
+    return int(value) if value.isdecimal() else 1
+
+
 def _choose_cluster_id(observed: t.Sequence[ObservedHost]) -> str:
     """Return the cluster ID of a running server if possible, and avoid the IDs from before a restore."""
     former_ids = {cluster_id for host in observed for cluster_id in host.data.former_ids}

@@ -6,7 +6,8 @@
 
 A value can name a member, a host, or a left-behind member. The run's own changes would alter that meaning: a restore
 turns members into left-behind members, and a removal frees a name. Therefore the first plan that has a quorum, or that
-restores the cluster, decides for the whole run.
+restores the cluster, decides for the whole run. That plan also chooses the only member that
+etcd_remove_missing_members removes in the run.
 """
 
 from __future__ import annotations
@@ -19,9 +20,10 @@ from ....module_utils._core.model import Desired, FenceRecord, Member
 from ....module_utils._core.text import escape_unprintable
 from ..left_behind_members import find_left_behind_in_record, list_desired_addresses, merge_records
 from ..messages import Message, PlanNote, PlanWarning
-from ..plan import RESTORE, PlanOptions, RemovalTargets
+from ..plan import CONVERGE, RESTORE, PlanOptions, RemovalTargets
 from ..view import ClusterView
-from .matching import find_named_members
+from .matching import find_named_members, read_roster
+from .missing_members import choose_member_to_remove
 
 
 def with_removal_targets(view: ClusterView) -> ClusterView:
@@ -29,9 +31,12 @@ def with_removal_targets(view: ClusterView) -> ClusterView:
     if view.targets.is_final:
         return view
     values = view.options.remove
+    missing = choose_member_to_remove(read_roster(view), view.options) if view.options.operation == CONVERGE else None
+    members = [*find_named_members(view.known_members, values), *filter(None, [missing])]
     targets = RemovalTargets(
         hosts=tuple(host for host, name in _list_member_names(view).items() if name in values),
-        member_ids=tuple(member.id for member in find_named_members(view.known_members, values)),
+        member_ids=tuple(member.id for member in members),
+        missing_id=missing.id if missing else "",
         forgotten_addresses=tuple(each.address for each in _find_left_behind(view) if is_forgotten(each, view.options)),
         is_final=view.members is not None or view.options.operation == RESTORE,
     )

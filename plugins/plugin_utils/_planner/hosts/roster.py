@@ -139,6 +139,11 @@ class Roster:
         """Whether only absent hosts can list the members, which may include members outside the inventory."""
         return not self.member_list.members and any(entry.relation is Relation.ABSENT for entry in self.entries)
 
+    @property
+    def has_unmatched_absent_host(self) -> bool:
+        """Whether an absent host matches no member, and so may have any of the members without a host."""
+        return any(entry.relation is Relation.ABSENT and entry.member is None for entry in self.entries)
+
     def get_entry(self, host: str) -> RosterEntry:
         """Return the entry of a host, which must be in the roster."""
         return next(entry for entry in self.entries if entry.host == host)

@@ -11,7 +11,7 @@ import typing as t
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import format_extra_vars_option
-from ..changes.lost_data import describe_signs_of_data
+from ..hosts.data_directory import describe_signs_of_data
 from ..messages import Message, PlanWarning
 from ..plan import classify_host
 from ..refusals import make_refusal

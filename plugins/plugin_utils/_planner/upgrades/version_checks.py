@@ -142,11 +142,12 @@ def check_join_versions(view: ClusterView, joining: t.AbstractSet[str]) -> t.Ite
 def warn_of_removal_bug(view: ClusterView) -> t.Iterator[Message]:
     """Warn if a member runs a release that may fail to restart after a member removal, and a removal is expected.
 
-    With etcd_replace_lost, the warning appears before any member has lost its data, so that there is time to upgrade.
+    With a lasting consent to removals, the warning appears before any member is lost, so that there is time to upgrade.
     """
     hosts = hosts_that_fail_after_removal(view.observed)
     options = view.options
-    if hosts and (options.datacenter or options.remove or options.replace or options.replace_lost):
+    has_lasting_consent = options.replace_lost or options.remove_missing_members
+    if hosts and (options.datacenter or options.remove or options.replace or has_lasting_consent):
         yield PlanWarning(
             f"{', '.join(hosts)}: etcd before {MIN_VERSION_FOR_REMOVAL} may not start again after a member was "
             f"removed, which a switchover does, too. Upgrade to {MIN_VERSION_FOR_REMOVAL} or newer first"

@@ -66,6 +66,8 @@ class PlannedRemedies:
             return self._closes_all_ports()
         if found.code in ("previous-cluster-running", "restore-pending", "restore-replaced", "fencing-incomplete"):
             return self._covers_split_brain_risk(found)
+        if found.code == "member-without-host":
+            return self.removes(found.subject)
         if found.code == "database-nearly-full":
             return not any(map(self._stays_nearly_full, self.members))
         if codes := read_kinds()[found.code].cluster_changes:

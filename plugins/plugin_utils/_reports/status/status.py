@@ -49,6 +49,7 @@ from ..findings.findings import APPLIED, Server, diagnose_cluster
 from ..findings.hosts import diagnose_hosts
 from ..findings.links import FailedConnection, Peer, diagnose_links, explain_isolation, find_failed_connections
 from ..findings.machines import Machines, diagnose_machines
+from ..findings.missing_members import diagnose_missing_members
 from ..findings.previous_cluster import diagnose_previous_cluster, diagnose_unused_restores, note_left_behind_members
 from ..findings.releases import diagnose_releases
 from ..findings.revocations import diagnose_own_proxies, diagnose_unchecked_ports
@@ -413,6 +414,7 @@ def _single_cluster_status(
         [
             *_diagnose_members(name, rows, observed, performance, failures, controller),
             *_note_unobserved_members(rows, elsewhere),
+            *(() if elsewhere else diagnose_missing_members(roster)),  # another part may have a member's host
             *diagnose_machines(name, rows, peers, observed, controller.machines),
             *diagnose_backups(name, evidence, repository),
             *diagnose_differing_data(name, peers),

@@ -28,6 +28,7 @@ _INVALID_VARIABLE = "variable-invalid"
 _PREFIXES = ("__etcd_", "__proxy_", "__dnsmasq_", "__site_")
 _TURN_RESULTS = (TURN_RESULT, "__etcd_waited", "__etcd_awaited_quorum")
 _TOKEN_REMOVAL = "__etcd_removed_token"  # also runs after a failed start
+_FINAL_FAILURE = "__etcd_undone"
 
 
 def read_failure(host: str, host_variables: Result) -> Failure:
@@ -40,6 +41,9 @@ def read_failure(host: str, host_variables: Result) -> Failure:
         cause = _describe_lost_connection(_read_message(result))
         remedy = f"Make {host} reachable for Ansible."
         return Failure(host, (cause,), (remedy,), stage, is_unreachable=True, server=UNKNOWN)
+    if name == _FINAL_FAILURE:  # the module fail returns no remedy
+        task = (host_variables.get("__etcd_plan") or {}).get("tasks", {}).get("report_undone_work", {})
+        result = {**result, "remedy": task.get("options", {}).get("remedy", "")}
     causes, remedies = _split_message(result)
     return Failure(
         host,

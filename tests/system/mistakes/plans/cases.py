@@ -191,6 +191,13 @@ _MEMBERS = (
         preparation=preparations.lost_data(SPARE_HOST),
     ),
     Case("etcd_replace_lost", {"etcd_replace_lost": True}, preparation=preparations.lost_data(SPARE_HOST)),
+    Case(
+        "etcd_remove_missing_members",
+        {"etcd_remove_missing_members": True},
+        preparation=preparations.terminated_machine(SPARE_HOST),
+    ),
+    Case("removed-host-returns", host=SPARE_HOST, expected=Expected.REFUSAL),
+    Case("removed-host-joins", extra_variables={"etcd_replace_members": [SPARE_HOST]}),
     _REMOVE_SPARE_HOST,
     _BACK_WITHOUT_CHANGE,
 )

@@ -47,6 +47,16 @@ def lost_data(host: str) -> Preparation:
     return command(host, "systemctl stop etcd; rm -r /var/lib/etcd")
 
 
+def terminated_machine(host: str) -> Preparation:
+    """Stop a member and its backups for good, and drop its host from the inventory."""
+
+    def prepare(production: Production) -> None:
+        production.hosts[host].run("systemctl stop 'etcd*'")
+        del production.members[host]
+
+    return prepare
+
+
 def restic_repository(name: str, password: str) -> Preparation:
     """Create another repository, as a subdirectory of the example's repository."""
     return lambda production: create_repository(production.repository.directory / name, password)

@@ -79,6 +79,7 @@ OTHER_VALUES: dict[str, list[t.Any]] = {
     "destroy_data": [True],
     "failover_to": ["fra"],
     "remove": [["etcd3"]],
+    "remove_missing_members": [True],
     "replace": [["etcd3"], ["typo"]],
     "replace_lost": [True],
     "restore": ["restic@1970-01-01 00:01 UTC"],

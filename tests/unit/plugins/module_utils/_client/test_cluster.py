@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import threading
 import typing as t
+from unittest import mock
 
 import pytest
 
@@ -303,3 +304,11 @@ def test_request_from_any_skips_a_learner() -> None:
     assert request_from_any([learner, voter], lambda client: client.get(b"k")) is None
     with pytest.raises(ForVoters, match="Ask a voting member"):
         request_from_any([learner], lambda client: client.get(b"k"))
+
+
+def test_the_silent_peers_are_unknown_if_the_metrics_of_the_leader_cannot_be_read() -> None:
+    leader = FakeCluster().client("n1")
+    assert not check_endpoint(leader, peers=True).silent_peers_unknown
+    with mock.patch.object(Client, "metrics", side_effect=Unreachable("The request timed out.")):
+        observed = check_endpoint(leader, peers=True)
+    assert (observed.healthy, observed.silent_peers, observed.silent_peers_unknown) == (True, (), True)

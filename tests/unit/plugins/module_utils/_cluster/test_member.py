@@ -845,3 +845,44 @@ def test_the_addition_of_a_second_voter_can_be_repeated_without_a_quorum() -> No
         with pytest.raises(Refused):
             run(cluster, other, timeout=0.0)
     assert changes(cluster) == [("n1", "MemberAdd")]
+
+
+def watched_removal(cluster: FakeCluster, name: str) -> DesiredMember:
+    return DesiredMember("absent", id=f"{cluster.members[name].id:x}", unless_healthy=True, unreachable_for=15)
+
+
+def test_a_watched_member_is_removed_after_the_whole_time() -> None:
+    cluster = FakeCluster(3)
+    cluster.members["n3"].up = False
+    assert run(cluster, watched_removal(cluster, "n3"), dry=True).changed
+    removed = run(cluster, watched_removal(cluster, "n3"), timeout=0)
+    assert (removed.changed, 15 <= removed.waited < 16) == (True, True)
+
+
+def test_a_watched_member_that_returns_stays() -> None:
+    cluster = FakeCluster(3)
+    member = cluster.members["n3"]
+    member.up = False
+    with pytest.raises(Refused):
+        run(cluster, watched_removal(cluster, "n3"), lambda: None, lambda: setattr(member, "up", True))
+    assert not changes(cluster)
+
+
+def test_a_watched_member_stays_if_only_its_peers_reach_it() -> None:
+    cluster = FakeCluster(3)
+    cluster.members["n3"].up = False
+    desired = watched_removal(cluster, "n3")
+    with mock.patch.object(Client, "peer_activity", return_value={desired.id: True}), pytest.raises(Refused):
+        run(cluster, desired)
+    assert not changes(cluster)
+
+
+def test_a_watched_member_stays_while_another_voter_is_down_or_hides_its_connections() -> None:
+    cluster = FakeCluster(5)
+    cluster.members["n5"].up = False
+    with mock.patch.object(Client, "peer_activity", side_effect=Unreachable("No metrics.")), pytest.raises(Refused):
+        run(cluster, watched_removal(cluster, "n5"), timeout=1)
+    cluster.members["n4"].up = False
+    with pytest.raises(Refused, match="n4"):
+        run(cluster, watched_removal(cluster, "n5"), timeout=1)
+    assert not changes(cluster)

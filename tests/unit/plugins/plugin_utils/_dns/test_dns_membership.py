@@ -13,7 +13,11 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint, Status
 from ansible_collections.quorum.etcd.plugins.module_utils._dns.names.usage import Membership
-from ansible_collections.quorum.etcd.plugins.plugin_utils._dns.membership import DesiredNames, compare_membership
+from ansible_collections.quorum.etcd.plugins.plugin_utils._dns.membership import (
+    DesiredNames,
+    compare_membership,
+    list_removed_missing_ids,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._dns.usage import DnsClient, find_leaving_names
 from ansible_collections.quorum.etcd.tests.unit.plugins.lookup.blank_host import BLANK
 
@@ -110,3 +114,15 @@ def test_a_dry_run_publishes_a_host_that_would_join() -> None:
 
 def test_a_returned_machine_does_not_need_the_names_of_its_previous_cluster() -> None:
     assert find_leaving_names([RESTORED, observe("c1 d1 a1")]) == {"c.test", "d.test"}
+
+
+@pytest.mark.parametrize("objector", ["", "c"])
+def test_a_missing_member_leaves_like_a_named_member_if_all_hosts_consent(objector: str) -> None:
+    empty = dataclasses.replace(BLANK, data=dataclasses.replace(BLANK.data, missing_mounts=()))
+    hosts = [observe("a1 b1 c1", silent_id="b1"), observe("c1 a1 b1"), DnsClient("d", observed=empty)]
+    consenting = [dataclasses.replace(host, removes_missing_members=host.name != objector) for host in hosts]
+    named = [dataclasses.replace(host, remove=() if objector else ("b",)) for host in hosts]
+    names = {host.name: DesiredNames(host.name, f"{host.name}.test") for host in hosts}
+    leaving = find_leaving_names(consenting, list_removed_missing_ids(consenting, names))
+    assert leaving == find_leaving_names(named) == (set() if objector else {"b.test"})
+    assert compare(*consenting) == compare(*named)

@@ -103,6 +103,18 @@ class Scene:
         self.absent.append(AbsentHost(desired.host, desired.name, why))
         return self
 
+    def terminate(self, *numbers: int) -> Scene:
+        """Stop these machines, which the leader notices, and drop their hosts from the inventory."""
+        self.world.shows_silent_peers = True
+        return self.down(*numbers).drop(*numbers)
+
+    def drop(self, *numbers: int) -> Scene:
+        """Drop hosts from the inventory."""
+        hosts = set(map(host_name, numbers))
+        self.desired = [desired for desired in self.desired if desired.host not in hosts]
+        self.observed = {host: observed for host, observed in self.observed.items() if host not in hosts}
+        return self
+
     def plan(self, **options: t.Any) -> Plan:
         gone = {one.host for one in self.absent}
         desired_hosts = [desired for desired in self.desired if desired.host not in gone]

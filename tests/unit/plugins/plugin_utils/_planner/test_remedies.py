@@ -1240,11 +1240,25 @@ CASES: dict[str, Case] = {
         },
         {"remove": ("etcd1",)},
     ),
-    "members-down": Case(
+    "members-down/on-hosts": Case(
+        lambda: Scene().terminate(3).more(3).leave_out(3).more(4),
+        {"add the voters to `etcd_remove_members`": lambda _scene: {"remove": ("etcd3",)}},
+    ),
+    "members-down/without-host": Case(
         with_stranger,
+        {"start them": lambda scene: scene.members(*scene.listed[:-1]) and {}, "`-e etcd_remove_members=ff`": again},
+    ),
+    "members-down/unknown": Case(
+        lambda: (
+            Scene()
+            .drop(3)
+            .change(1, "local", silent_peers_unknown=True)
+            .change(2, "local", silent_peers_unknown=True)
+            .more(4)
+        ),
         {
-            "start them first": lambda scene: scene.members(*scene.listed[:-1]) and {},
-            "name them in `etcd_replace_members` or `etcd_remove_members`": lambda _scene: {"remove": ("ff",)},
+            "run again": lambda scene: scene.observe().drop(3) and {},
+            "`-e etcd_remove_members=etcd3`": again,
         },
     ),
     "learner-in-the-way": Case(

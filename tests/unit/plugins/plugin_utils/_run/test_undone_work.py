@@ -81,3 +81,13 @@ def test_a_member_that_is_meant_to_be_down_is_no_undone_work() -> None:
     assert find_members_left_down([*STARTS, Work("stop {}", "etcd1", 1, STOPPED)], NOTHING, observed) == []
     drained = dataclasses.replace(observed["etcd1"], service=dataclasses.replace(observed["etcd1"].service, away=1.0))
     assert find_members_left_down(STARTS, NOTHING, {**observed, "etcd1": drained}) == []
+
+
+@pytest.mark.parametrize("is_discovery_service", [False, True])
+def test_a_missing_voter_of_the_discovery_service_does_not_end_the_playbook(*, is_discovery_service: bool) -> None:
+    cluster = gather("etcd1", HOSTS, variables(hostvars(observe_with_stopped())))
+    service_hosts = tuple(HOSTS) if is_discovery_service else ()
+    specs = tuple(dataclasses.replace(spec, discovery_hosts=service_hosts) for spec in cluster.specs)
+    plan = dataclasses.replace(NOTHING, final_failures=(("a voter is down", "Remove it."),))
+    tasks = list(plan_final_failures(with_plan(cluster._replace(specs=specs), plan)))
+    assert len(tasks) == (1 if is_discovery_service else len(HOSTS))

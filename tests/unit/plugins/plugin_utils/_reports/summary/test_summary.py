@@ -112,6 +112,13 @@ def test_undone_work_fails_the_run_after_all_of_its_steps() -> None:
     assert (summary.progress.done, len(summary.failures)) == (RESTARTS, len(HOSTS))
 
 
+def test_the_remedy_for_a_missing_voter_is_the_next_step() -> None:
+    plan = {"tasks": {"report_undone_work": {"options": {"remedy": "Remove it."}}}}
+    run = Run().register("__etcd_plan", plan, *HOSTS)
+    (summary,) = run.register("__etcd_undone", {"failed": True, "msg": "It is down. Remove it."}, *HOSTS).summarize()
+    assert {(failure.causes, failure.remedies) for failure in summary.failures} == {(("It is down.",), ("Remove it.",))}
+
+
 def test_servers_that_could_not_be_queried_are_not_reported_as_down() -> None:
     scene = Scene()
     for host in HOSTS:

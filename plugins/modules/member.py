@@ -90,7 +90,7 @@ options:
   unreachable_for:
     description:
       - With O(state=absent), first watch the member for this many seconds, and fail without changes if another voter
-        is connected with it. The removal then also waits until all other voters are healthy.
+        receives a message from it. The removal then also waits until all other voters are healthy.
       - The time is added to O(wait_timeout). V(0) does not watch the member.
     type: float
     default: 0

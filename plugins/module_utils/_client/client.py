@@ -23,6 +23,7 @@ from .._core.errors import (
     other_cluster_error,
 )
 from .._core.model import Alarm, Member, Space, Status, Versions
+from .._machine.waiting import poll_until
 from .auto import AutoTransport, grpc_transport
 from .gateway import (
     AUTHENTICATION_OFF,
@@ -49,6 +50,14 @@ TRANSPORTS: dict[str, TransportFactory] = {
 _OK = 200
 _SERVER_ID = re.compile(r'^etcd_server_id\{server_id="0*([0-9a-f]+)"\} 1$', re.MULTILINE)
 _PEER_ACTIVITY = re.compile(r'^etcd_network_active_peers\{.*Remote="0*([0-9a-f]+)"\} (\S+)$', re.MULTILINE)
+_PEER_DISCONNECTIONS = re.compile(
+    r'^etcd_network_disconnected_peers_total\{.*Remote="0*([0-9a-f]+)"\} (\S+)$', re.MULTILINE
+)
+_PEER_RECEIVED_BYTES = re.compile(
+    r'^etcd_network_peer_received_bytes_total\{From="0*([0-9a-f]+)"\} (\S+)$', re.MULTILINE
+)
+_HEARTBEAT_TIMEOUT_SECONDS = 3.0
+_HEARTBEAT_PAUSE_SECONDS = 0.2
 _DB_SIZE = re.compile(r"^etcd_mvcc_db_total_size_in_bytes (\S+)$", re.MULTILINE)
 _QUOTA = re.compile(r"^etcd_server_quota_backend_bytes (\S+)$", re.MULTILINE)
 _COMPACTED = "has been compacted"
@@ -214,32 +223,53 @@ class Client:
         return match.group(1)
 
     def silent_peers(self, *, timeout: float | None = None) -> tuple[str, ...]:
-        """Return the IDs of the other members to which this server has no active connection, according to its metrics.
+        """Return the IDs of the other members that this server, which must be the leader, does not reach.
 
-        The metrics only name members that have been connected since the server started, so the server's local member
-        list is read too.
+        The metrics only name members that have been connected since the server started, so the member list is read too.
+        A member that has ever disconnected must also answer a heartbeat, see ``peer_activity``.
 
         :raises ClientError: a request failed, or the metrics have no etcd server ID.
         """
-        metrics = self.metrics(timeout=timeout)
-        own = _SERVER_ID.findall(metrics)
-        if not own:
-            raise not_etcd_error(self.endpoint, "/metrics")
-        reached = {*own, *(peer for peer, value in _PEER_ACTIVITY.findall(metrics) if value == "1")}
-        members = self.members(linearizable=False, timeout=timeout)
+        metrics = self._read_server_metrics(timeout)
+        members = self.members(timeout=timeout)  # a linearizable read sends a heartbeat to all members
+        reached = {*_SERVER_ID.findall(metrics), *_select_positive(_PEER_ACTIVITY, metrics)}
+        doubtful = reached & _select_positive(_PEER_DISCONNECTIONS, metrics) & {member.id for member in members}
+        earlier_bytes = _parse_by_peer(_PEER_RECEIVED_BYTES, metrics)
+
+        def find_quiet_peers() -> set[str]:
+            received_bytes = self.peer_traffic(timeout=timeout)
+            return {peer for peer in doubtful if received_bytes.get(peer) == earlier_bytes.get(peer)}
+
+        if doubtful:
+            reached -= poll_until(
+                find_quiet_peers, lambda quiet: not quiet, _HEARTBEAT_TIMEOUT_SECONDS, _HEARTBEAT_PAUSE_SECONDS
+            )
         return tuple(member.id for member in members if member.id not in reached)
 
     def peer_activity(self, *, timeout: float | None = None) -> dict[str, bool]:
         """Return whether the server is connected now, for each member ID that it has been connected to since its start.
 
         Needs no credentials. A server whose own attempts to connect fail reports false, even if the peer is connected.
+        A server that has joined or has received a raft snapshot since its start may report true for a dead peer,
+        because etcd goes on counting the connections that the server has used until then.
 
         :raises ClientError: the request failed, or the metrics have no etcd server ID.
         """
+        counts = _parse_by_peer(_PEER_ACTIVITY, self._read_server_metrics(timeout))
+        return {peer: count > 0 for peer, count in counts.items()}
+
+    def peer_traffic(self, *, timeout: float | None = None) -> dict[str, float]:
+        """Return the bytes of raft messages that the server has received since its start, by the sender's member ID.
+
+        :raises ClientError: the request failed, or the metrics have no etcd server ID.
+        """
+        return _parse_by_peer(_PEER_RECEIVED_BYTES, self._read_server_metrics(timeout))
+
+    def _read_server_metrics(self, timeout: float | None) -> str:
         metrics = self.metrics(timeout=timeout)
         if not _SERVER_ID.search(metrics):
             raise not_etcd_error(self.endpoint, "/metrics")
-        return {peer: value == "1" for peer, value in _PEER_ACTIVITY.findall(metrics)}
+        return metrics
 
     def metrics(self, *, timeout: float | None = None) -> str:
         """Return the body of the server's ``/metrics`` page, whatever the HTTP status. Needs no credentials."""
@@ -616,3 +646,11 @@ def _too_many_keys_error(prefix: bytes, count: int) -> InvalidInput:
         f"{MAX_VALUE_BYTES >> 20} MiB of values.",
         remedy="Use a longer prefix.",
     )
+
+
+def _parse_by_peer(series: re.Pattern[str], metrics: str) -> dict[str, float]:
+    return {peer: float(value) for peer, value in series.findall(metrics)}
+
+
+def _select_positive(series: re.Pattern[str], metrics: str) -> set[str]:
+    return {peer for peer, value in _parse_by_peer(series, metrics).items() if value > 0}

@@ -68,7 +68,7 @@ class _EndpointReader:
 def check_endpoint(client: Client, *, timeout: float = 1.5, peers: bool = False) -> ObservedEndpoint:
     """Read the health, versions, status, members and alarms of a server.
 
-    This takes up to six requests of ``timeout`` seconds each, and two more with ``peers``.
+    This takes up to six requests of ``timeout`` seconds each, and some more with ``peers``.
 
     A ``ClientError`` is never raised. Failures are described in the result's ``problem``.
 

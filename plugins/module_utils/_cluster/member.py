@@ -133,6 +133,7 @@ class _Reconciler:
         self._requested = False
         self._failures = 0
         self._created_at = time.monotonic()
+        self._received_bytes: dict[str, float] = {}  # from the watched member, by the ID of the receiving voter
 
     @property
     def first_listed(self) -> Member | None:
@@ -265,19 +266,25 @@ class _Reconciler:
             return False
 
     def _observe_contact(self, now: ClusterHealth) -> Contact:
-        """Ask the other voters whether they are connected with a member that must be unreachable to be removed."""
+        """Ask the other voters whether they have heard from a watched member since the previous attempt.
+
+        A running member answers the leader's heartbeats, or else asks the other voters for their votes.
+        """
         member = find_desired_member(self._desired, now.rows)
         if member is None or self._desired.state != "absent" or not self._desired.unreachable_for:
             return Contact()
         others = [row for row in now.rows if not row.is_learner and row.id != member.id]
-        is_connected = {}
+        earlier_bytes = dict(self._received_bytes)
+        received_bytes = {}
         for row in (row for row in others if row.healthy):
             with contextlib.suppress(ClientError):
-                activity = self._cluster.client(row.endpoint).peer_activity(timeout=CHECK_TIMEOUT_SECONDS)
-                is_connected[row.id] = activity.get(member.id, False)
+                traffic = self._cluster.client(row.endpoint).peer_traffic(timeout=CHECK_TIMEOUT_SECONDS)
+                received_bytes[row.id] = traffic.get(member.id, 0.0)
+        self._received_bytes.update(received_bytes)
+        has_heard = {voter for voter, count in received_bytes.items() if count > earlier_bytes.get(voter, count)}
         return Contact(
-            connected=tuple(row.label for row in others if is_connected.get(row.id)),
-            unknown=tuple(row.label for row in others if row.id not in is_connected),
+            connected=tuple(row.label for row in others if row.id in has_heard),
+            unknown=tuple(row.label for row in others if row.id not in received_bytes),
             watched_seconds=time.monotonic() - self._created_at,
         )
 

@@ -73,7 +73,7 @@ class MemberChange:
 class Contact:
     """What the other voters have shown about their connections with a member.
 
-    :param connected: the labels of the voters that are connected with the member.
+    :param connected: the labels of the voters that have just received a message from the member.
     :param unknown: the labels of the voters that are not healthy, or whose connections cannot be read.
     :param watched_seconds: how long the member has been watched.
     """

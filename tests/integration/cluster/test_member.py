@@ -106,6 +106,23 @@ def test_a_dead_leader_is_replaced(clusters: Clusters, version: str) -> None:
     cluster.wait_healthy()
 
 
+@pytest.mark.parametrize("version", VERSIONS)
+def test_a_leader_that_has_joined_tells_running_members_from_dead_members(clusters: Clusters, version: str) -> None:
+    """The metrics of such a leader also count the connections that it has used while it joined."""
+    cluster = clusters(version).bootstrap(2)
+    joining, dead = cluster.add_server("n3"), cluster.leader()
+    gone = member_id(cluster, dead)
+    run("member", dead.client_url, peer_urls=[joining.peer_url])
+    start(cluster, joining)
+    run("member", *cluster.endpoints, peer_urls=[joining.peer_url], state="voter")
+    cluster.client(dead.name).move_leader(member_id(cluster, joining))
+    assert cluster.client("n3").silent_peers() == ()
+
+    dead.kill()
+    assert eventually(cluster.client("n3").silent_peers, why="the leader misses the member") == (gone,)
+    assert run("member", joining.client_url, id=gone, state="absent", unreachable_for=1)["changed"]
+
+
 def test_changes_that_cost_quorum_are_refused(clusters: Clusters) -> None:
     cluster = clusters(ETCD_3_6).bootstrap(3)
     ids = {name: member_id(cluster, server) for name, server in cluster.servers.items()}

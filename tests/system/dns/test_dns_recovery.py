@@ -82,7 +82,9 @@ def test_a_new_dns_host_serves_the_name_of_a_dead_member_until_its_removal(make_
     use_dns_hosts(cluster, "etcd3", "etcd2")
     servers = cluster.servers()
 
-    assert "dnsmasq on etcd3" in read_summary(cluster.site())
+    summary = read_summary(cluster.site(fails=True))
+    assert "dnsmasq on etcd3" in summary
+    assert "etcd_remove_members=etcd1" in summary
     for name in cluster.members:
         assert f"host-record=etcd1.{DOMAIN},{cluster.hosts['etcd1'].address}" in cluster.hosts[name].run(CONFIG)
     assert "127.0.0.1" in cluster.hosts["etcd3"].run("cat /etc/resolv.conf")

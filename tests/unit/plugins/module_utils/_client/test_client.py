@@ -84,6 +84,7 @@ CALLS: dict[str, t.Callable[[Client], t.Any]] = {
 # They tell of the server alone, or are no calls of etcd's.
 OWN = {
     *("close", "endpoint", "healthy", "metrics", "peer_activity", "server_id", "silent_peers", "space", "status"),
+    "peer_traffic",
     *("is_proxy", "verify_cluster", "versions", "withholds_login"),
 }
 

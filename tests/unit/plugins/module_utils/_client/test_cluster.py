@@ -4,12 +4,14 @@
 
 from __future__ import annotations
 
+import itertools
 import threading
 import typing as t
 from unittest import mock
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._client import client as _client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.client import Client
 from ansible_collections.quorum.etcd.plugins.module_utils._client.cluster import (
     ClusterClient,
@@ -312,3 +314,25 @@ def test_the_silent_peers_are_unknown_if_the_metrics_of_the_leader_cannot_be_rea
     with mock.patch.object(Client, "metrics", side_effect=Unreachable("The request timed out.")):
         observed = check_endpoint(leader, peers=True)
     assert (observed.healthy, observed.silent_peers, observed.silent_peers_unknown) == (True, (), True)
+
+
+@pytest.mark.parametrize(
+    ("connections", "disconnections", "is_sending", "is_silent"),
+    [(1, 0, False, False), (2, 0, True, False), (1, 1, True, False), (1, 1, False, True), (0, 1, False, True)],
+)
+def test_a_leader_that_has_joined_counts_further_connections(
+    connections: int, disconnections: int, *, is_sending: bool, is_silent: bool
+) -> None:
+    cluster = FakeCluster(2)
+    own, peer = (f"{member.id:x}" for member in cluster.members.values())
+    pages = (
+        f'etcd_server_id{{server_id="{own}"}} 1\n'
+        f'etcd_network_active_peers{{Local="{own}",Remote="{peer}"}} {connections}\n'
+        f'etcd_network_disconnected_peers_total{{Local="{own}",Remote="{peer}"}} {disconnections}\n'
+        f'etcd_network_peer_received_bytes_total{{From="{peer}"}} {count}\n'
+        for count in itertools.count(100, int(is_sending))
+    )
+    with mock.patch.object(Client, "metrics", side_effect=pages), mock.patch.object(
+        _client, "_HEARTBEAT_TIMEOUT_SECONDS", 0
+    ):
+        assert cluster.client("n1").silent_peers() == ((peer,) if is_silent else ())

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 import typing as t
 from unittest import mock
@@ -872,7 +873,8 @@ def test_a_watched_member_stays_if_only_its_peers_reach_it() -> None:
     cluster = FakeCluster(3)
     cluster.members["n3"].up = False
     desired = watched_removal(cluster, "n3")
-    with mock.patch.object(Client, "peer_activity", return_value={desired.id: True}), pytest.raises(Refused):
+    traffic = ({desired.id: count} for count in itertools.count())
+    with mock.patch.object(Client, "peer_traffic", side_effect=traffic), pytest.raises(Refused):
         run(cluster, desired)
     assert not changes(cluster)
 
@@ -880,7 +882,7 @@ def test_a_watched_member_stays_if_only_its_peers_reach_it() -> None:
 def test_a_watched_member_stays_while_another_voter_is_down_or_hides_its_connections() -> None:
     cluster = FakeCluster(5)
     cluster.members["n5"].up = False
-    with mock.patch.object(Client, "peer_activity", side_effect=Unreachable("No metrics.")), pytest.raises(Refused):
+    with mock.patch.object(Client, "peer_traffic", side_effect=Unreachable("No metrics.")), pytest.raises(Refused):
         run(cluster, watched_removal(cluster, "n5"), timeout=1)
     cluster.members["n4"].up = False
     with pytest.raises(Refused, match="n4"):

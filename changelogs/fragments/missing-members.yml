@@ -16,9 +16,9 @@ breaking_changes:
     ``etcd_remove_missing_members``.
 bugfixes:
   - >-
-    etcd role - a leader that had joined the cluster since its last start could show a dead member as connected, and a
-    running member as disconnected. A plan could then promise a join that etcd rejected. ``silent_peers`` in the result
-    of ``server_info`` had the same fault.
+    etcd role - if the leader had received a raft snapshot since its last start, as a new member often does, a dead
+    member could count as connected, and a running member as disconnected. A plan could then promise a join that etcd
+    rejected. ``silent_peers`` in the result of ``server_info`` had the same fault.
   - >-
     etcd role - the plan no longer promises a join that depends on a voter without a host whose state is unknown. The
     refusal ``members-down`` prints the option that removes a voter without a host.

@@ -250,8 +250,8 @@ class Client:
         """Return whether the server is connected now, for each member ID that it has been connected to since its start.
 
         Needs no credentials. A server whose own attempts to connect fail reports false, even if the peer is connected.
-        A server that has joined or has received a raft snapshot since its start may report true for a dead peer,
-        because etcd goes on counting the connections that the server has used until then.
+        A server that has received a raft snapshot since its start, as a new member often does, may report true for a
+        dead peer, because etcd goes on counting the connections from before that snapshot.
 
         :raises ClientError: the request failed, or the metrics have no etcd server ID.
         """

@@ -106,10 +106,9 @@ def test_a_dead_leader_is_replaced(clusters: Clusters, version: str) -> None:
     cluster.wait_healthy()
 
 
-@pytest.mark.parametrize("version", VERSIONS)
-def test_a_leader_that_has_joined_tells_running_members_from_dead_members(clusters: Clusters, version: str) -> None:
-    """The metrics of such a leader also count the connections that it has used while it joined."""
-    cluster = clusters(version).bootstrap(2)
+def test_a_leader_that_has_joined_tells_running_members_from_dead_members(clusters: Clusters) -> None:
+    """The metrics of such a leader also count the connections from before the raft snapshot that it has received."""
+    cluster = clusters(ETCD_3_6).bootstrap(2, ETCD_SNAPSHOT_COUNT="1", ETCD_SNAPSHOT_CATCHUP_ENTRIES="1")
     joining, dead = cluster.add_server("n3"), cluster.leader()
     gone = member_id(cluster, dead)
     run("member", dead.client_url, peer_urls=[joining.peer_url])

@@ -42,7 +42,7 @@ class Meaning:
         snapshot cannot show the change.
     :ivar side_effects: what else may happen on these hosts.
     :ivar subject: the change's subject, in which ``{}`` stands for the name of the changed user or member. If it is
-        set, the name must match instead of the host.
+        set, the name must match instead of the host, except for a server's files.
     """
 
     evidence: tuple[Pattern, ...]
@@ -97,7 +97,8 @@ MEANINGS = {
         ),
     ),
     "member-add": Meaning(_created(Kind.MEMBER)),
-    "member-remove": Meaning(_removed(Kind.MEMBER), subject="member {}"),
+    # The host that removes a member without a host records the removal among its past changes.
+    "member-remove": Meaning(_removed(Kind.MEMBER), _altered(Kind.SERVER_FILE), subject="member {}"),
     # A member that joins and is promoted in the same run is a learner in neither snapshot.
     "member-promote": Meaning((*_any(Kind.LEARNER), *_created(Kind.MEMBER))),
     "member-peer-url": Meaning(_altered(Kind.PEER_URL)),

@@ -71,7 +71,8 @@ def _announces(change: Change, effect: Effect) -> bool:
 
 def _matches(change: Change, host: str, patterns: t.Iterable[Pattern], effect: Effect) -> bool:
     subject = MEANINGS[change["code"]].subject
-    is_concerned = change["subject"] == subject.format(effect.name) if subject else effect.host == host
+    is_named = subject and effect.kind is not Kind.SERVER_FILE
+    is_concerned = change["subject"] == subject.format(effect.name) if is_named else effect.host == host
     return is_concerned and any(pattern.matches(effect) for pattern in patterns)
 
 

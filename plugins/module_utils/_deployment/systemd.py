@@ -25,7 +25,7 @@ from .._machine import process as _process
 from .._machine.files import modification_time, read_text
 from .._machine.reboot import drained_until
 from .._machine.systemd.jobs import awaited_units, blocking_units, list_start_jobs
-from .._machine.systemd.properties import read_systemd_version, show_unit
+from .._machine.systemd.properties import needs_reload, read_systemd_version, show_unit
 from . import containers as _containers
 from .dependents import PROPERTIES as DEPENDENT_PROPERTIES
 from .dependents import Dependents
@@ -233,8 +233,9 @@ class SystemdService(Service):
             if self._manager_runs and self._show().get("NeedDaemonReload") == "yes":
                 self._systemctl("daemon-reload")
             return False
+        is_new = not os.path.lexists(self.path)
         write_text(self.path, unit)
-        if self._manager_runs:
+        if self._manager_runs and (not is_new or needs_reload([self.path], self._run)):
             self._systemctl("daemon-reload")
         return True
 

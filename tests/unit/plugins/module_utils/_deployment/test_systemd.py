@@ -190,6 +190,20 @@ def test_write_unit_and_reload(root: Path) -> None:
     assert run.commands == ["daemon-reload"] * 2
 
 
+@pytest.mark.parametrize(
+    ("directory", "is_stale", "commands"),
+    [("etc", "no", []), ("etc", "yes", ["daemon-reload"]), ("lib", "no", ["daemon-reload"])],
+)
+def test_a_new_unit_needs_no_reload_if_systemd_loads_it_on_demand(
+    root: Path, directory: str, is_stale: str, commands: list[str]
+) -> None:
+    run = FakeSystemd(shown=f"FragmentPath={root}/{directory}/systemd/system/etcd.service\nNeedDaemonReload={is_stale}")
+    assert unit(root, run).write_unit(_UNIT)
+    assert run.commands == commands
+    assert unit(root, run).write_unit(f"{_UNIT}Nice=1\n")
+    assert run.commands == [*commands, "daemon-reload"]
+
+
 def test_reload_after_a_killed_run(root: Path) -> None:
     run = systemd_with("changed on disk")
     Path(unit(root, run).path).write_text(_UNIT)

@@ -246,6 +246,7 @@ class MachineCluster(Cluster):
             run = finish(started)
         if fails is not None:
             assert (run.code != 0) == fails, f"the playbook {'succeeded' if fails else 'failed'}: {run.messages}"
+        self._start_first_snapshots(run)
         return run
 
 

@@ -187,6 +187,17 @@ class Host:
         """Start a shell command as root, and do not wait for it."""
         return subprocess.Popen(self._ssh(command), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
 
+    def start_first_snapshot(self) -> bool:
+        """Start a new default schedule's first snapshot in the place of its timer. Return whether a timer was waiting.
+
+        The snapshot would otherwise begin a minute after the run, in the middle of the test's next steps.
+        """
+        command = (
+            "systemctl list-units --state=active --plain --no-legend '*-backup-first.timer' | while read timer _; do"
+            " systemctl stop $timer && systemctl start --no-block ${timer%-first.timer}.service && echo $timer; done"
+        )
+        return bool(self.run(command, check=False))
+
     def add_sudo_user(self, user: str) -> None:
         """Create a user who logs in with the lab's SSH key and runs sudo without a password, as on a cloud image."""
         self.run(
@@ -372,6 +383,22 @@ class Run:
     def remote_tasks(self, host: str) -> list[str]:
         return [result.task for result in self.results if result.remote and result.host == host]
 
+    def list_addresses_before_first_snapshot(self) -> set[str]:
+        """Return the addresses of the hosts whose default schedule this run, or a killed run, may have installed."""
+        scheduled = {
+            change.host
+            for change in self.changes
+            if change.action == "backup_schedule" or change.result.get("internal", {}).get("has_schedule")
+        }
+        addresses = set()
+        for each in self.results:
+            server, spec = each.result.get("server"), each.result.get("spec") or {}
+            if each.action == "observe" and server and spec.get("backup_every") is None:
+                backup = server.get("backup") or {}
+                lacks_snapshot = self.code == 0 and backup.get("scheduled") and not backup.get("path")
+                addresses.update(server["system"]["addresses"] if each.host in scheduled or lacks_snapshot else ())
+        return addresses
+
 
 def _has_no_backup_job(host: Host) -> bool:
     return "-backup.service" not in host.run("systemctl list-jobs")
@@ -473,7 +500,8 @@ class Cluster:
     ``hosts`` has all hosts of the lab: the hosts in the group ``etcd``, and the spare hosts. Playbooks come from the
     collections path ``collections``, which is this checkout unless a test changes it. They run with the ansible-core of
     ``python``, and with the environment variables in ``ansible_settings``. Each run gets its own inventory file,
-    unless ``inventory_file`` is set. Set it if runs must share the files that they keep next to the inventory.
+    unless ``inventory_file`` is set. Set it if runs must share the files that they keep next to the inventory. Unless
+    ``starts_first_snapshots`` is false, ``play`` takes the first snapshots of the default schedule without their delay.
     """
 
     def __init__(
@@ -484,6 +512,7 @@ class Cluster:
         self.collections = ROOT / ".cache"
         self.python = sys.executable
         self.has_hostile_host = False
+        self.starts_first_snapshots = True
         self.ansible_settings: dict[str, str] = {}
         self.inventory_file: Path | None = None
         self.is_rolled_out = False
@@ -564,23 +593,15 @@ class Cluster:
         has_succeeded = run.code == 0 or (bool(run.changes) and not run.failures)
         if isinstance(playbook, str) and is_real_run and has_succeeded:
             record_run(playbook)
-        if is_real_run:
-            self._wait_for_first_snapshots(run)
+        # Tests would count the temporary servers that verify the snapshots.
+        for host in self._start_first_snapshots(run) if is_real_run else ():
+            eventually(functools.partial(_has_no_backup_job, host), "the first snapshot has ended")
         return run
 
-    def _wait_for_first_snapshots(self, run: Run) -> None:
-        """Wait for the snapshots that a new default schedule starts. Tests would count their temporary servers."""
-        scheduled = {change.host for change in run.changes if change.action == "backup_schedule"}
-        observations = [each.result for each in run.results if each.host in scheduled and each.action == "observe"]
-        addresses = {
-            address
-            for observation in observations
-            if "server" in observation and (observation.get("spec") or {}).get("backup_every") is None
-            for address in observation["server"]["system"]["addresses"]
-        }
-        for host in self.hosts.values():
-            if host.address in addresses:
-                eventually(functools.partial(_has_no_backup_job, host), "the first snapshot has ended")
+    def _start_first_snapshots(self, run: Run) -> list[Host]:
+        """Start the first snapshots that are waiting after a run, and return their hosts."""
+        addresses = run.list_addresses_before_first_snapshot() if self.starts_first_snapshots else ()
+        return [host for host in self.hosts.values() if host.address in addresses and host.start_first_snapshot()]
 
     def site(self, *options: str, fails: bool | None = False, **variables: t.Any) -> Run:
         run = self.play(SITE, *options, fails=fails, **variables)

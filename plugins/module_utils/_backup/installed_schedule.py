@@ -9,9 +9,10 @@ An instance has these files::
     CONFIG/backup.pyz   a link to the host tool, which both units run
     CONFIG/backup.sum   the checksum of the host tool with which the units were last started
     CONFIG/backup.json  the configuration of the backups
+    CONFIG/backup.due   an empty file that exists until the default schedule has taken its first snapshot
     CONFIG/backup.env   secrets for etcdctl and restic, 0600
     CONFIG/python       a link to a stable path of the interpreter that ran the module
-    SERVICE-backup.service, SERVICE-backup.timer, SERVICE-backup-log.service
+    SERVICE-backup.service, SERVICE-backup.timer, SERVICE-backup-first.timer, SERVICE-backup-log.service
 """
 
 from __future__ import annotations
@@ -72,6 +73,7 @@ class InstalledSchedule:
         units = os.path.join(root, "etc/systemd/system")
         self._unit = f"{service}-backup"
         self._log_unit = f"{service}-backup-log.service"
+        self._first_timer = f"{service}-backup-first.timer"
         self._run = run
         self._enabled = os.path.join(units, "timers.target.wants", f"{self._unit}.timer")
         self._log_enabled = os.path.join(units, "multi-user.target.wants", self._log_unit)
@@ -80,12 +82,14 @@ class InstalledSchedule:
         self._tool = tool or HostTool()
         self._tool_link = os.path.join(config_dir, "backup.pyz")
         self._started_checksum = os.path.join(config_dir, "backup.sum")
+        self._first_snapshot_due = os.path.join(config_dir, "backup.due")
         self._former = [os.path.join(config_dir, f"{name}.py") for name in _LEGACY_SCRIPTS]
         self._paths = {
             "config": os.path.join(config_dir, FILE_NAME),
             "environment": os.path.join(config_dir, "backup.env"),
             "service": os.path.join(units, f"{self._unit}.service"),
             "timer": os.path.join(units, f"{self._unit}.timer"),
+            "first_timer": os.path.join(units, self._first_timer),
             "log_service": os.path.join(units, self._log_unit),
         }
         self._unit_paths = [path for path in self._paths.values() if os.path.dirname(path) == units]

@@ -10,16 +10,12 @@ This is separate from ``schedule``, so that the modules of every run do not have
 from __future__ import annotations
 
 import contextlib
-import os
 import typing as t
 
 from .._core.backup_config import BackupConfig
-from .._core.backup_schedule import repository_location
 from .._core.settings.envfile import parse
-from .._machine.unresponsive import require_responsive
 from .schedule import Schedule
 from .snapshot.files import SnapshotError
-from .snapshot.stored_note import schedule_note_path
 
 
 def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, check_mode: bool) -> str:
@@ -30,14 +26,9 @@ def find_repository_problem(schedule: Schedule, files: t.Mapping[str, str], *, c
     :param files: the content of the schedule's files by kind, such as ``config`` and ``environment``.
     :raises Unresponsive: the file system of the backup directory does not answer.
     """
-    if not files or schedule.has_secrets(files):
+    if not schedule.needs_repository_test(files, check_mode=check_mode):
         return ""
     config, secrets = BackupConfig.parse(files["config"], schedule.config_dir), parse(files["environment"])
-    require_responsive([config.directory])
-    may_have_earlier_outcome = schedule.has_files or os.path.exists(schedule_note_path(config))
-    # The test copies the binaries out of a container image, which a dry run must not do without need.
-    if not repository_location(secrets) and (check_mode or not may_have_earlier_outcome):
-        return ""
     return _test_variables(config, secrets, check_mode=check_mode)
 
 

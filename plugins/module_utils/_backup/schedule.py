@@ -26,12 +26,14 @@ from .._deployment.host_tool.installer import stable_interpreter_path
 from .._machine.files import modification_time, read_text, remove_file, write_atomically
 from .._machine.pinned_paths import open_pinned
 from .._machine.systemd.jobs import blocking_units
+from .._machine.systemd.properties import needs_reload
 from .._machine.trust import reclaim_directory
 from .._machine.unresponsive import require_responsive
 from .installed_schedule import InstalledSchedule, is_managed_unit, read_config
 from .snapshot.directory import make_directory, verify_directory
 from .snapshot.files import Snapshot
 from .snapshot.metrics import remove_metrics, write_metrics
+from .snapshot.stored_note import schedule_note_path
 
 _SECRET = "environment"
 _DIFF_FILES = ("timer", "config")
@@ -91,17 +93,26 @@ class Schedule(InstalledSchedule):
         os.symlink(self._tool.path, temporary)
         os.replace(temporary, self._tool_link)
 
-    def has_secrets(self, files: t.Mapping[str, str]) -> bool:
-        """Return whether the installed ``backup.env`` already has the content ``files["environment"]``."""
-        return read_text(self._paths[_SECRET]) == files[_SECRET]
+    def needs_repository_test(self, files: t.Mapping[str, str], *, check_mode: bool) -> bool:
+        """Return whether the desired ``files`` have new variables for a repository, or outdate an earlier test.
+
+        :raises Unresponsive: the file system of the backup directory does not answer.
+        """
+        if not files or read_text(self._paths[_SECRET]) == files[_SECRET]:
+            return False
+        config = BackupConfig.parse(files["config"], self.config_dir)
+        require_responsive([config.directory])
+        may_have_earlier_outcome = self.has_files or os.path.exists(schedule_note_path(config))
+        # The test copies the binaries out of a container image, which a dry run must not do without need.
+        return bool(repository_location(parse(files[_SECRET]))) or (may_have_earlier_outcome and not check_mode)
 
     def write(self, files: t.Mapping[str, str], *, check_mode: bool, service_user: str = "etcd") -> list[str]:
         """Install the host tool and the files that differ, and restart the units if needed. Return the actions.
 
         A backup directory of ``service_user`` is always given to root.
 
-        :param files: the desired content by kind: ``config``, ``environment``, ``service``, ``timer`` and
-            ``log_service``. A file whose kind is missing is removed.
+        :param files: the desired content by kind: ``config``, ``environment``, ``service``, ``timer``,
+            ``first_timer`` and ``log_service``. A file whose kind is missing is removed.
         :raises Refused: another tool has units with the same names, or a directory belongs to a user other than root
             and ``service_user``.
         """
@@ -122,26 +133,19 @@ class Schedule(InstalledSchedule):
             return actions
         actions += self.set_repository_aside(files, check_mode=check_mode)
         if not check_mode:
-            # The timer is not enabled while a previous run is unfinished.
-            had_default = previous.is_default and previous.directory == config.directory
-            begins_default = config.is_default and not (had_default and os.path.islink(self._enabled))
-            needs_snapshot = begins_default or self._changes_repository(files)
+            has_new_repository = self._changes_repository(files)
             self._install_tool(service_user)
+            self._plan_first_snapshot(config, previous)
             # The timer is enabled last, so that the next run completes an interrupted run.
             remove_file(self._enabled)
             if not self._has_python:
                 remove_file(self._python)
                 os.symlink(stable_interpreter_path(sys.executable), self._python)
-            if self._paths["log_service"] in unused:
-                self._disable_archiver()
-            for path in unused:
-                os.unlink(path)
+            self._stop_unused_units(unused)
             if _reporting_settings(config) != _reporting_settings(previous):
                 self._remove_metrics("backup", "certificate", "log_archive", "repository", "repository_pruning")
-            for name in changed:
-                write_atomically(self._paths[name], files[name], 0o600 if name == _SECRET else 0o644)
-            self._systemctl("daemon-reload")
-            self._start_backups(has_archiver="log_service" in files, needs_snapshot=needs_snapshot)
+            self._replace_files({name: files[name] for name in changed}, unused)
+            self._start_backups(has_archiver="log_service" in files, has_new_repository=has_new_repository)
             for path in self._former:  # only now, because the previous units ran these files
                 remove_file(path)
             if self._tool.is_requested:
@@ -149,6 +153,35 @@ class Schedule(InstalledSchedule):
             self._restart(f"{self._unit}.timer")
             self._systemctl("enable", f"{self._unit}.timer")
         return [*actions, f"schedule {self._unit}"]
+
+    def _stop_unused_units(self, unused_paths: t.Container[str]) -> None:
+        if self._paths["log_service"] in unused_paths:
+            self._disable_archiver()
+        if self._paths["first_timer"] in unused_paths:
+            self._run(["systemctl", "stop", self._first_timer])  # fails for a unit that is not loaded
+
+    def _replace_files(self, changed: t.Mapping[str, str], unused_paths: t.Collection[str]) -> None:
+        """Write the ``changed`` files by kind, remove the unused files, and reload systemd if the units need that."""
+        outdated_paths = {*unused_paths, *(self._paths[name] for name in changed)}
+        replaces_unit = any(map(os.path.lexists, outdated_paths.intersection(self._unit_paths)))
+        for path in unused_paths:
+            os.unlink(path)
+        for name, text in changed.items():
+            write_atomically(self._paths[name], text, 0o600 if name == _SECRET else 0o644)
+        if replaces_unit or needs_reload(list(filter(os.path.exists, self._unit_paths)), self._run):
+            self._systemctl("daemon-reload")
+
+    def _plan_first_snapshot(self, config: BackupConfig, previous: BackupConfig) -> None:
+        """Write the file that arms the first timer if the default schedule is new in its directory.
+
+        The snapshot's unit removes the file. Until then, each start of the daily timer also starts the first timer,
+        even after a reboot.
+        """
+        had_default = previous.is_default and previous.directory == config.directory
+        if not config.is_default:
+            remove_file(self._first_snapshot_due)
+        elif not (had_default and os.path.islink(self._enabled)):  # an unfinished run has not enabled the timer
+            write_atomically(self._first_snapshot_due, "", 0o644)
 
     def set_repository_aside(self, files: t.Mapping[str, str], *, check_mode: bool) -> list[str]:
         """Keep restic's variables in a file of their own if the desired ``files`` have no repository.
@@ -189,12 +222,12 @@ class Schedule(InstalledSchedule):
         location = repository_location(describe_schedule(files).variables)
         return self.exists and location not in ("", repository_location(self.describe().variables))
 
-    def _start_backups(self, *, has_archiver: bool, needs_snapshot: bool) -> None:
-        """Restart the WAL archiver, which gives a new repository a snapshot, or else start a snapshot if needed."""
+    def _start_backups(self, *, has_archiver: bool, has_new_repository: bool) -> None:
+        """Restart the WAL archiver, which gives a new repository a snapshot, or else start that snapshot."""
         if has_archiver:
             self._restart(self._log_unit)
-            self._systemctl("enable", self._log_unit)
-        elif needs_snapshot:
+            self._systemctl("enable", "--no-reload", self._log_unit)  # enabling the timer reloads systemd
+        elif has_new_repository:
             self._systemctl("start", "--no-block", f"{self._unit}.service")
 
     def remove(self, *, check_mode: bool = False) -> list[str]:
@@ -203,7 +236,7 @@ class Schedule(InstalledSchedule):
         A backup in progress is not stopped. The backups are kept, as are unit files that another tool has written.
         """
         units = [path for path in self._unit_paths if is_managed_unit(path)]
-        own = [self._python, self._tool_link, self._started_checksum, *self._former]
+        own = [self._python, self._tool_link, self._started_checksum, self._first_snapshot_due, *self._former]
         files = [*(path for path in self._paths.values() if path not in self._unit_paths), *own]
         if not any(map(os.path.lexists, files)):
             return []

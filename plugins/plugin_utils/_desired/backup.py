@@ -26,6 +26,8 @@ from .variables import MemberSpec
 _DEFAULT_INTERVAL = "1d"
 _DEFAULT_RETENTION = "7d"  # for the default schedule if etcd_backup_keep is empty
 _MAX_OFFSET_SECONDS = 600  # The longest delay of a cluster's snapshots after the start of a period.
+_START_FIRST_TIMER = "Wants={service}-backup-first.timer\n"
+_DISARM_FIRST_TIMER = "ExecStartPost=-+/bin/rm -f {config_dir}/backup.due\n"
 # restic needs one variable from each of these groups.
 _RESTIC_REQUIRED_VARIABLES = (
     ("RESTIC_REPOSITORY", "RESTIC_REPOSITORY_FILE"),
@@ -136,8 +138,8 @@ def timer_environment(restic: t.Mapping[str, t.Any], user: object, password: obj
 def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
     """Render the files for scheduled backups, or return an empty dictionary if the schedule is off or invalid.
 
-    The keys are ``config``, ``environment``, ``service`` and ``timer``, and ``log_service`` if the WAL is archived. The
-    host tool that the units run is not included.
+    The keys are ``config``, ``environment``, ``service`` and ``timer``, ``log_service`` if the WAL is archived, and
+    ``first_timer`` for the default schedule. The host tool that the units run is not included.
 
     :param options: ``cluster``, ``service``, ``config_dir``, ``every``, ``log_every``, ``keep``, ``directory`` and
         ``metrics``. For an unmanaged server, ``server`` has its ``data_dir``, ``wal_dir``, ``programs`` and
@@ -178,8 +180,12 @@ def render_schedule_files(options: t.Mapping[str, t.Any]) -> dict[str, str]:
     names["directory"] = _quote(config.directory).replace("$", "$$")
     names["sandbox"] = _render_sandbox(config, secrets, private_tmp=names["private_tmp"] == "true")
     log = {"log_service": render_template("log.service", **names)} if config.log_every_seconds else {}
+    first = {"first_timer": render_template("backup-first.timer", **names)} if is_default else {}
+    names["start_first_timer"] = _START_FIRST_TIMER.format(**names) if is_default else ""
+    names["disarm_first_timer"] = _DISARM_FIRST_TIMER.format(**names) if is_default else ""
     return {
         **log,
+        **first,
         "config": config.render(),
         "environment": "# Managed by quorum.etcd\n" + render_quoted(secrets),
         "service": render_template("backup.service", **names),

@@ -11,7 +11,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, eventually
 
 BACKUPS = "/var/backups/etcd"
 
@@ -58,3 +58,26 @@ def test_a_repository_needs_an_explicit_schedule_and_off_keeps_the_snapshots(clu
     assert list_scheduled_hosts(cluster) == []
     assert len(read_descriptions(cluster, "etcd1")) == 1
     assert cluster.servers() == servers
+
+
+@pytest.mark.soak
+def test_the_first_snapshot_follows_a_minute_after_the_run_or_the_reboot(make_cluster: MakeCluster) -> None:
+    cluster = make_cluster(1, rolled_out=False)
+    cluster.starts_first_snapshots = False
+    host = cluster.hosts["etcd1"]
+    run = cluster.site()
+    assert [change.action for change in run.changes] == ["release", "turn"]
+    assert host.run("journalctl --boot _PID=1 --output=cat | grep -c '^Reloading\\.'") == "2\n"
+
+    assert not cluster.site().changes
+    assert "[backup-" not in cluster.play("quorum.etcd.status").output
+    assert host.run("systemctl is-active etcd-backup-first.timer") == "active\n"
+    assert not host.run(f"ls {BACKUPS}", check=False)
+
+    host.reboot()
+    eventually(lambda: not host.run("ls /etc/etcd/backup.due", check=False), "the first snapshot has ended")
+    assert [each["proven"] for each in read_descriptions(cluster, "etcd1")] == [True]
+    assert not cluster.site().changes
+
+    host.reboot()
+    assert host.run("systemctl is-active etcd-backup-first.timer", check=False) == "inactive\n"

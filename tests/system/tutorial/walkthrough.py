@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.tests.system.tutorial import samples
 from ansible_collections.quorum.etcd.tests.system.tutorial.reader import Reader, prepare_controller
 from ansible_collections.quorum.etcd.tests.system.tutorial.tasks import Edit, Task
 
+_NEW_DEFAULT_SCHEDULE = "start, the default of one snapshot a day"  # in a plan
 _SITE_COMMAND = "ansible-playbook -i inventory.yml quorum.etcd.site"
 _LOG_DIRECTORY = ROOT / ".cache" / "logs" / "samples"
 _PROJECT_IN_MANUAL = "/srv/inventory"
@@ -37,6 +38,7 @@ class Walkthrough:
     def __init__(self, reader: Reader, machines: t.Sequence[Host]) -> None:
         self.reader = reader
         self.problems: list[str] = []
+        self._machines = machines
         self._lab_values = {_ADDRESSES_IN_MANUAL[machine.name]: machine.address for machine in machines}
         self._lab_values[_PROJECT_IN_MANUAL] = str(reader.project)
 
@@ -84,7 +86,11 @@ class Walkthrough:
 
     def run(self, command: str) -> str:
         """Run a command of the manual, and return its output with the manual's addresses and paths."""
-        return self._translate_to_manual(self.reader.run(self._translate_to_lab(command)))
+        output = self.reader.run(self._translate_to_lab(command))
+        if _NEW_DEFAULT_SCHEDULE in output:
+            for machine in self._machines:
+                machine.start_first_snapshot()
+        return self._translate_to_manual(output)
 
     def _translate_to_lab(self, text: str) -> str:
         unknown_addresses = set(re.findall(r"\b\d+\.\d+\.\d+\.\d+\b", text)) - set(self._lab_values)

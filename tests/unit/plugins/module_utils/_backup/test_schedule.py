@@ -501,7 +501,7 @@ def test_a_new_repository_gets_a_snapshot_without_an_archiver(
     assert systemd.verbs.count("start") == starts
 
 
-DEFAULT = {**FILES, "config": BackupConfig("etcd", is_default=True).render()}
+DEFAULT = {**FILES, "first_timer": UNIT, "config": BackupConfig("etcd", is_default=True).render()}
 WITH_REPOSITORY = {
     **FILES,
     "environment": f'{UNIT}RESTIC_REPOSITORY="/srv"\nRESTIC_PASSWORD="a $b"\nETCDCTL_PASSWORD="c"\n',
@@ -509,27 +509,63 @@ WITH_REPOSITORY = {
 
 
 @pytest.mark.parametrize("kill_at", [0, 1, 2])
-def test_a_new_default_schedule_takes_a_snapshot_at_once(tmp_path: Path, systemd: FakeSystemd, kill_at: int) -> None:
-    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+def test_a_new_default_schedule_arms_the_first_timer(tmp_path: Path, systemd: FakeSystemd, kill_at: int) -> None:
+    schedule, due = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path)), tmp_path / "backup.due"
     systemd.kill_at = kill_at
     with contextlib.suppress(Killed):
         schedule.write(DEFAULT, check_mode=False)
     systemd.kill_at = 0
     schedule.write(DEFAULT, check_mode=False)
-    assert "start" in systemd.verbs
-    systemd.verbs.clear()
-    assert schedule.write({**DEFAULT, "environment": "new login"}, check_mode=False)
+    assert due.exists()
     assert "start" not in systemd.verbs
+    assert schedule.compare(compute_digests(DEFAULT)) == ()
+
+    assert schedule.write({**DEFAULT, "environment": "new login"}, check_mode=False)
+    assert due.exists(), "the snapshot has not been taken yet"
+    due.unlink()
+    assert schedule.write(DEFAULT, check_mode=False)
+    assert not due.exists()
 
 
 def test_the_default_schedule_takes_a_snapshot_in_a_new_directory(tmp_path: Path, systemd: FakeSystemd) -> None:
     """Restores do not find the snapshots in the previous directory, and the next turn may be a day away."""
     schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
     schedule.write(DEFAULT, check_mode=False)
-    systemd.verbs.clear()
+    (tmp_path / "backup.due").unlink()
     moved = BackupConfig("etcd", directory=str(tmp_path / "backups"), is_default=True)
     schedule.write({**DEFAULT, "config": moved.render()}, check_mode=False)
-    assert "start" in systemd.verbs
+    assert (tmp_path / "backup.due").exists()
+
+
+@pytest.mark.parametrize("files", [{}, FILES], ids=["ended", "explicit"])
+def test_the_first_timer_ends_with_the_default_schedule(
+    tmp_path: Path, systemd: FakeSystemd, files: dict[str, str]
+) -> None:
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+    schedule.write(DEFAULT, check_mode=False)
+    assert schedule.write(files, check_mode=False) if files else schedule.remove()
+    assert not [*tmp_path.glob("backup.due"), *tmp_path.rglob("etcd-backup-first.timer")]
+    assert ("stop etcd-backup-first.timer" if files else "disable --now etcd-backup.timer") in systemd.commands
+
+
+@pytest.mark.parametrize(
+    ("changed", "is_stale", "reloads"),
+    [({"config": "new"}, False, False), ({"config": "new"}, True, True), ({"timer": f"{UNIT}new"}, False, True)],
+)
+def test_systemd_is_reloaded_only_for_units_that_it_has_loaded_before(
+    tmp_path: Path, changed: dict[str, str], is_stale: bool, reloads: bool
+) -> None:
+    units = {
+        name: {"FragmentPath": str(tmp_path / "etc/systemd/system" / name), "NeedDaemonReload": "no"}
+        for name in ("etcd-backup.service", "etcd-backup.timer")
+    }
+    systemd = FakeSystemd(tmp_path, units=units)
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+    schedule.write(FILES, check_mode=False)
+    assert systemd.verbs == ["restart", "enable"]
+    units["etcd-backup.service"]["NeedDaemonReload"] = "yes" if is_stale else "no"
+    schedule.write({**FILES, **changed}, check_mode=False)
+    assert ("daemon-reload" in systemd.verbs) == reloads
 
 
 @pytest.mark.parametrize("files", [{}, DEFAULT, FILES], ids=["ended", "default", "no repository"])

@@ -124,45 +124,17 @@ remedy:
   sample: Open it for all members.
 """
 
-import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.errors import Problem
-from ..module_utils._core.finding import MAX_WAL_WRITE_SECONDS, cpu_wait_share, slow_writes_text, write_latency_limit
-from ..module_utils._core.model import dataclass_from_mapping
-from ..module_utils._core.text import escape_unprintable
-from ..module_utils._machine.disk_latency import time_writes
-from ..module_utils._machine.progress import cpu_times
 from ..module_utils._module_support.argspec import ArgumentSpec, run_module
-from ..module_utils._rollout.port_check import PortCheck, verify_ports
-
-
-def report_slow_disk(host: str, evidence: str) -> Problem:
-    """Build the finding ``disk-slow``. Its texts are repeated here, because hosts do not have ``findings.yml``."""
-    return Problem("disk-slow", host, f"the disk is slow: {evidence}", "Give etcd a faster disk, or a dedicated disk.")
+from ..module_utils._rollout.host_check import check_host
 
 
 def act(module: AnsibleModule) -> dict[str, t.Any]:
-    """Check the peer ports, measure the disk latency if ``log_dir`` is set, and return the module's result.
-
-    A slow disk only causes a warning, whose threshold allows for the time that this process has waited for a CPU.
-    """
-    params = module.params
-    verify_ports(dataclass_from_mapping(PortCheck, params), module.run_command)
-    if not params["log_dir"]:
-        return {}
-    before = cpu_times(os.getpid())
-    times = time_writes(params["log_dir"])
-    waits = cpu_wait_share(*cpu_times(os.getpid()).since(before))
-    warnings = []
-    if times is not None and times.percentile >= write_latency_limit(MAX_WAL_WRITE_SECONDS, waits):
-        evidence = slow_writes_text(
-            times.writes, f"writes in {times.directory}", times.percentile, MAX_WAL_WRITE_SECONDS
-        )
-        warnings.append(escape_unprintable(str(report_slow_disk(params["host"], evidence))))
-    return {"disk": None if times is None else times._asdict(), "warnings": warnings}
+    """Check the peer ports, measure the disk latency if ``log_dir`` is set, and return the module's result."""
+    return check_host(module.params, module.run_command)
 
 
 def main() -> None:

@@ -218,6 +218,12 @@ internal:
   type: dict
   version_added: 2.0.0
   sample: {}
+closed:
+  description: RV(quorum.etcd.peer_ports#module:closed), if O(internal) has asked the module to test the ports first.
+  returned: failure of that test
+  type: dict
+  version_added: 3.0.0
+  sample: {"etcd3": "timed out"}
 remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
@@ -232,7 +238,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils._core.model import dataclass_from_mapping
+from ..module_utils._core.model import RunCommand, dataclass_from_mapping
 from ..module_utils._core.url_passwords import with_password
 from ..module_utils._deployment.releases.desired import (
     UPSTREAM,
@@ -317,8 +323,11 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         cache=cache,
     )
 
+    check_host = _prepare_host_check(params["internal"].get("host_check"), run)
+
     def install() -> dict[str, t.Any]:
         """Download or build the release unless it is installed, and return the result with its warnings."""
+        warnings = check_host().get("warnings", [])
         outcome = ensure(
             desired,
             fetcher=fetcher,
@@ -327,11 +336,24 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
             check_mode=module.check_mode,
             service_user=params["owner"],
         )
-        return {**_build_result(desired, outcome), "warnings": [*outcome.warnings, *_source_warnings(desired, outcome)]}
+        warnings += [*outcome.warnings, *_source_warnings(desired, outcome)]
+        return {**_build_result(desired, outcome), "warnings": warnings}
 
     result = run_in_background(install, lambda: describe_progress(desired), params)
     key_options = params["internal"].get("keys")
     return _with_keys(result, module, key_options) if key_options and not result.get("waiting") else result
+
+
+def _prepare_host_check(options: t.Mapping[str, t.Any] | None, run: RunCommand) -> t.Callable[[], dict[str, t.Any]]:
+    """Return a function that tests a new member's ports and disk, which saves a run of the module ``peer_ports``.
+
+    The background job calls that function, but cannot import its code.
+    """
+    if not options:
+        return dict
+    from ..module_utils._rollout.host_check import check_host  # imported late: for new members
+
+    return functools.partial(check_host, options, run)
 
 
 def _with_keys(result: dict[str, t.Any], module: AnsibleModule, options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

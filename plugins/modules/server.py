@@ -480,6 +480,12 @@ peer_urls:
   type: list
   elements: str
   version_added: 1.3.0
+internal:
+  description: Details for the role P(quorum.etcd.etcd#role), which can change in any release.
+  returned: success, if O(internal) asks for them
+  type: dict
+  version_added: 3.0.0
+  sample: {}
 remedy:
   description: A suggestion for how to fix the failure.
   returned: failure
@@ -495,7 +501,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._cluster.skipped_checks import SKIPPABLE_START_CHECKS
 from ..module_utils._core.choices import NO_PEER_CHECK, ROLL_BACK_UNLESS_CONNECTED
-from ..module_utils._core.errors import InvalidInput, refusals_as_failures
+from ..module_utils._core.errors import InvalidInput, QuorumError, refusals_as_failures
 from ..module_utils._core.model import FenceRecord, decode, is_masked
 from ..module_utils._deployment.files import PREVIOUS
 from ..module_utils._deployment.relocation import describe_progress
@@ -726,7 +732,35 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         from ..module_utils._client import grpc  # noqa: F401  # pylint: disable=unused-import
 
         return run_in_background(work, progress, params)
-    return work()
+    result = work()
+    schedule_files = params["internal"].get("schedule_files")
+    return _with_schedule(result, module, schedule_files) if schedule_files and not result["waiting"] else result
+
+
+def _with_schedule(result: dict[str, t.Any], module: AnsibleModule, files: t.Mapping[str, str]) -> dict[str, t.Any]:
+    """Install the backup schedule of a new, healthy member, which saves a run of the module ``backup_schedule``.
+
+    The start must not fail because of the backups. Unless the result has ``has_schedule``, the role therefore runs that
+    module after the turns, which tests the repository and reports errors.
+    """
+    from ..module_utils._backup.schedule import Schedule, diff_text  # imported late: for new clusters
+
+    instance = instance_from_params(module.params)
+    schedule = Schedule(instance.service, instance.config_dir, module.run_command, tool=instance.tool)
+    try:
+        if schedule.needs_repository_test(files, check_mode=module.check_mode):
+            return result
+        diff = diff_entry("backup schedule", schedule.read_diff_text(), diff_text(files))
+        actions = schedule.write(files, check_mode=module.check_mode, service_user=instance.owner)
+    except (QuorumError, OSError):
+        return result
+    return {
+        **result,
+        "changed": result["changed"] or bool(actions),
+        "actions": [*result["actions"], *actions],
+        "diff": [*result["diff"], diff],
+        "internal": {"has_schedule": True},
+    }
 
 
 def main() -> None:

@@ -78,6 +78,17 @@ def plan_schedules(planned: PlannedCluster) -> t.Iterator[HostTask]:
         yield HostTask(spec.host, options, own_changes, (phrase,), required_hosts)
 
 
+def can_schedule_with_start(planned: PlannedCluster) -> bool:
+    """Return whether the module ``server`` can install the schedules of a new cluster once their members are healthy.
+
+    A schedule with a login must wait for the users, and a schedule with a repository needs a test of that repository.
+    """
+    if planned.plan.kind != "bootstrap" or planned.has_remaining_steps:
+        return False
+    has_secrets = any(spec.auth_user or spec.backup_restic for spec in planned.cluster.specs)
+    return not has_secrets and all(task.options["every"] for task in planned.tasks["schedule_backups"])
+
+
 def forecast_schedule_changes(planned: PlannedCluster) -> t.Iterator[PlannedChange]:
     """Yield the changes of the schedules in the next round."""
     observed = planned.cluster.observed

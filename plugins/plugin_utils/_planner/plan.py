@@ -529,11 +529,13 @@ class TaskCall:
 
     :ivar required_hosts: the hosts that must not have failed.
     :ivar yields_to_next_round: whether the task is skipped if the cluster is planned again.
+    :ivar is_combined: whether the module run of other work also does the task.
     """
 
     options: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     required_hosts: tuple[str, ...] = ()
     yields_to_next_round: bool = False
+    is_combined: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

@@ -65,6 +65,30 @@ def _list_release_changes(
         yield PlannedChange("release-install", f"etcd {release['version']}", (spec.host,), description, verb="install")
 
 
+def can_test_with_release(planned: PlannedCluster) -> bool:
+    """Return whether the module ``release`` can test the ports and the disk on all hosts that need these tests.
+
+    The tests must still precede every change of their host, and must not run while a listener stands in for a server.
+    On a shared machine, one member would measure the disk while another member unpacks its release.
+    """
+    specs = {spec.host: spec for spec in planned.cluster.specs}
+    releases = {task.host: task.options["releases"] for task in planned.tasks["install"]}
+    if planned.tasks["prove_peer_urls"] or len({spec.machine for spec in specs.values()}) < len(specs):
+        return False
+    return all(
+        _installs_in_one_call(specs[task.host], releases.get(task.host, ())) for task in planned.tasks["verify_ports"]
+    )
+
+
+def _installs_in_one_call(spec: MemberSpec, releases: t.Sequence[t.Mapping[str, t.Any]]) -> bool:
+    """Return whether a host's whole installation is one job of the module ``release``."""
+    from ...module_utils._deployment.releases.desired import is_on_controller  # imported late: few runs need it
+
+    if len(releases) != 1 or spec.runs_in_container or spec.install != "release" or TRUST_STORE in spec.packages:
+        return False
+    return not any(map(is_on_controller, releases[0]["sources"]))
+
+
 def plan_bridge_tests(planned: PlannedCluster) -> t.Iterator[HostTask]:
     """Yield a task for each host that tests Podman's bridge network, and installs packages if the test fails."""
     starting = {step.host for turn in planned.plan.turns for step in turn.steps if step.starts}

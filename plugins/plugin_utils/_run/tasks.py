@@ -12,7 +12,13 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from .._backups.schedule_changes import forecast_restic, forecast_schedule_changes, plan_restic, plan_schedules
+from .._backups.schedule_changes import (
+    can_schedule_with_start,
+    forecast_restic,
+    forecast_schedule_changes,
+    plan_restic,
+    plan_schedules,
+)
 from .._inputs.planned_cluster import HostTask, PlannedCluster
 from .._planner.plan import (
     BACKUP,
@@ -35,7 +41,7 @@ from .._ports.peer_proof import plan_listeners, plan_port_tests
 from .._proxies.plan_proxies import RUN_PROXY, plan_proxies
 from .._users.end_watches import plan_final_markers, plan_markers
 from .._users.plan_users import MARK_MEMBERS, forecast_user_changes, plan_user_changes
-from .installations import plan_bridge_tests, plan_releases
+from .installations import can_test_with_release, plan_bridge_tests, plan_releases
 from .rounds import plan_final_failures
 
 _CHANGING_SERVERS: tuple[Operation, ...] = (CONVERGE, RESTORE, SWITCHOVER)
@@ -52,6 +58,8 @@ class Task:
     :ivar forecast: returns the changes that the task makes in the next round, which check mode never reaches.
     :ivar file: the file in the role's directory ``tasks/apply``, unless it has the task's name.
     :ivar is_part_of: another file that also runs the task, so that the task's own file is then left out.
+    :ivar is_combined: returns whether the module run of other work also does this task, which saves a module run.
+    :ivar repeats_if_combined: whether the task's own file still runs then, for the hosts that have not done the task.
     """
 
     name: str
@@ -63,12 +71,20 @@ class Task:
     forecast: t.Callable[[PlannedCluster], t.Iterable[PlannedChange]] = lambda _planned: ()
     file: str = ""
     is_part_of: str = ""
+    is_combined: t.Callable[[PlannedCluster], bool] = lambda _planned: False
+    repeats_if_combined: bool = False
 
 
 TASKS = (
     Task("open_ports", plan_opening_ports, _CHANGING_SERVERS, result="__etcd_opened_ports"),
     Task("prove_peer_urls", plan_listeners, _CHANGING_SERVERS),
-    Task("verify_ports", plan_port_tests, _CHANGING_SERVERS, is_part_of="prove_peer_urls"),
+    Task(
+        "verify_ports",
+        plan_port_tests,
+        _CHANGING_SERVERS,
+        is_part_of="prove_peer_urls",
+        is_combined=can_test_with_release,
+    ),
     Task("install", plan_releases, _CHANGING_SERVERS, runs_with_install_tag=True),
     Task("prepare_bridge", plan_bridge_tests, _CHANGING_SERVERS, runs_with_install_tag=True),
     Task("install_restic", plan_restic, (*_CHANGING_SERVERS, BACKUP, RESTORE_KEYS), forecast=forecast_restic),
@@ -99,6 +115,8 @@ TASKS = (
         follows_turns=True,
         result="__etcd_scheduled",
         forecast=forecast_schedule_changes,
+        is_combined=can_schedule_with_start,
+        repeats_if_combined=True,
     ),
     Task("report_undone_work", plan_final_failures, (CONVERGE,), follows_turns=True, result="__etcd_undone"),
 )
@@ -122,8 +140,9 @@ def list_host_plans(planned: PlannedCluster, next_round: NextRound) -> list[Host
     calls: dict[str, dict[str, TaskCall]] = {plan.desired.host: {} for plan in planned.hosts}
     for task in TASKS:
         yields = task.follows_turns and next_round.reason == REMAINING_STEPS
+        is_combined = task.is_combined(planned)
         for own in planned.tasks[task.name]:
-            calls[own.host][task.name] = TaskCall(dict(own.options), own.required_hosts, yields)
+            calls[own.host][task.name] = TaskCall(dict(own.options), own.required_hosts, yields, is_combined)
     return [dataclasses.replace(plan, tasks=calls[plan.desired.host], next_round=next_round) for plan in planned.hosts]
 
 
@@ -166,13 +185,18 @@ def list_task_files(parts: t.Collection[t.Mapping[str, t.Any]]) -> t.Iterator[di
 
     :param parts: the hosts' plans, as ``encode_host_plan`` returns them.
     """
-    needed = [task for task in TASKS if any(task.name in part["tasks"] for part in parts)]
+    needed = [task for task in TASKS if any(_needs_file(task, part["tasks"].get(task.name)) for part in parts)]
     yield from _list_files([task for task in needed if not task.follows_turns])
     turns = max((part["length"] for part in parts), default=0)
     for number in range(turns):
         title = _make_turn_title(parts, number) + (f" ({number + 1} of {turns})" if turns > 1 else "")
         yield {"tasks": _choose_turn_task_file(parts, number), "turn": number, "title": title}
     yield from _list_files([task for task in needed if task.follows_turns])
+
+
+def _needs_file(task: Task, call: t.Mapping[str, t.Any] | None) -> bool:
+    """Return whether a host needs a task's own file, given the host's encoded ``TaskCall`` if it has the task."""
+    return call is not None and (task.repeats_if_combined or not call["is_combined"])
 
 
 def _list_files(tasks: t.Sequence[Task]) -> list[dict[str, t.Any]]:

@@ -20,6 +20,7 @@ from ...module_utils._core.choices import NO_PEER_CHECK
 from ...module_utils._core.errors import Refused
 from ...module_utils._core.left_behind_members import Succession
 from ...module_utils._core.model import FenceRecord, encode
+from .._desired.backup import render_schedule_files
 from .._desired.errors import make_fatal_error
 from .._planner.plan import CERTIFY, DESTROY, RESTORE, HostPlan, Step, StepAction
 from .._planner.planner import step_text
@@ -431,4 +432,7 @@ def _server_options(
         options["bootstrap_environment"] = {**step.bootstrap, **discovery}
         if step.token and secrets:
             options["bootstrap_secrets"] = dict(secrets)
+    schedule = plan.tasks.get("schedule_backups")
+    if schedule is not None and schedule.is_combined and options["phase"] == "turn":
+        options["internal"]["schedule_files"] = render_schedule_files(schedule.options)
     return options

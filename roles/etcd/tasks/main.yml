@@ -20,6 +20,9 @@
 #   apply/manage_users.yml       creates users and turns on authentication, if configured
 #   apply/schedule_backups.yml   installs the backup timers, unless backups are off
 #
+# To save module runs, the module that unpacks the release usually does the work of verify_ports.yml too, and the module
+# that starts a member does the work of schedule_backups.yml.
+#
 # In a running cluster, apply/turn.yml takes the place of the bootstrap. It adds, restarts or removes one member in each
 # turn.
 

@@ -154,8 +154,10 @@ class SimulatedHosts:
             result: Values = getattr(self, f"_{module}")(host, options)
             return result
         if check_mode or module in _MODULES_WITHOUT_EFFECT:
-            return {"changed": True, **({"public_keys": {}} if module == "certificate_files" else {})}
-        return {"changed": True, **(getattr(self, f"_{module}")(host, options) or {})}
+            result = {"changed": True, **({"public_keys": {}} if module == "certificate_files" else {})}
+        else:
+            result = {"changed": True, **(getattr(self, f"_{module}")(host, options) or {})}
+        return {**result, **self._schedule_with_start(host, options, check_mode=check_mode)}
 
     def replace_machine(self, name: str) -> None:
         """Replace a host with a blank machine that has the same address."""
@@ -307,6 +309,14 @@ class SimulatedHosts:
 
     def _backup_schedule(self, host: Host, options: Values) -> None:
         self.machines[host.name].schedule_files = options.get("files", {})
+
+    def _schedule_with_start(self, host: Host, options: Values, *, check_mode: bool) -> Values:
+        files = options.get("internal", {}).get("schedule_files")
+        if not files or "backup_schedule" in self.machines[host.name].failing_modules:
+            return {}
+        if not check_mode:
+            self._backup_schedule(host, {"files": files})
+        return {"internal": {"has_schedule": True}}
 
     def _access_marker(self, host: Host, options: Values) -> Values:
         machine = self.machines[host.name]

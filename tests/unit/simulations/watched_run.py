@@ -137,6 +137,8 @@ class WatchedRun:
         result = self._hosts.run_module(host, module, json.loads(json.dumps(options)), check_mode=False)
         if _does_work(name, options):
             self._work_of_task.add((host, "server" if name == "member" else name))
+        if result.get("internal", {}).get("has_schedule"):
+            self._work_of_task.add((host, "backup_schedule"))
         self.lockouts += [f"{lockout} in the task {self._task_name!r}" for lockout in find_lockouts(self._hosts)]
         world.write()
         for cluster in list(world.versions):

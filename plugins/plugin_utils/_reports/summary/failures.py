@@ -37,10 +37,11 @@ def read_failure(host: str, host_variables: Result) -> Failure:
     if not result:
         return Failure(host, (_UNKNOWN_CAUSE,))
     stage = _find_stage(name, result, host_variables)
+    finished = _list_finished_tasks(stage, host_variables)
     if result.get("unreachable"):
         cause = _describe_lost_connection(_read_message(result))
         remedy = f"Make {host} reachable for Ansible."
-        return Failure(host, (cause,), (remedy,), stage, is_unreachable=True, server=UNKNOWN)
+        return Failure(host, (cause,), (remedy,), stage, is_unreachable=True, server=UNKNOWN, finished_tasks=finished)
     if name == _FINAL_FAILURE:  # the module fail returns no remedy
         task = (host_variables.get("__etcd_plan") or {}).get("tasks", {}).get("report_undone_work", {})
         result = {**result, "remedy": task.get("options", {}).get("remedy", "")}
@@ -54,6 +55,7 @@ def read_failure(host: str, host_variables: Result) -> Failure:
         is_about_host=name == OBSERVED or _omits_own_host(host, result),
         is_refusal=bool(result.get("refusals")),
         server=_find_server_state(name, result),
+        finished_tasks=finished,
     )
 
 
@@ -101,6 +103,16 @@ def _find_stage(name: str, result: Result, host_variables: Result) -> int | None
         return turn + 1 if name == _TOKEN_REMOVAL else turn
     is_installing_restic = "install_restic" in plan.get("tasks", ()) and "__etcd_reached_restic" in host_variables
     return STAGES["install_restic" if is_installing_restic else "install"]
+
+
+def _list_finished_tasks(stage: int | None, host_variables: Result) -> tuple[str, ...]:
+    """Return the later tasks that a host has done in its last turn, if the host has failed after the turns."""
+    plan = host_variables.get("__etcd_plan") or {}
+    is_combined = plan.get("tasks", {}).get("schedule_backups", {}).get("is_combined")
+    if not is_combined or stage is None or stage < plan["length"]:
+        return ()
+    details = (host_variables.get(TURN_RESULT) or {}).get("internal")
+    return ("schedule_backups",) if isinstance(details, dict) and details.get("has_schedule") else ()
 
 
 def _find_server_state(name: str, result: Result) -> str:

@@ -25,6 +25,7 @@ class Failure:
     :ivar follows: whether the host only stopped because of another host's failure.
     :ivar is_about_host: whether a refusal needs the host's name before its reasons.
     :ivar server: the state in which a failed step has left the server, or an empty string if the step changed nothing.
+    :ivar finished_tasks: the tasks of later stages that the host has already done, as a part of a turn.
     """
 
     host: str
@@ -36,6 +37,7 @@ class Failure:
     is_about_host: bool = False
     is_unreachable: bool = False
     server: str = ""
+    finished_tasks: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -78,15 +80,18 @@ class ClusterState:
         return None if may_serve else False
 
 
-def judge_progress(work: t.Iterable[Work], failures: t.Iterable[Failure]) -> Progress:
+def judge_progress(work: t.Iterable[Work], failures: t.Collection[Failure]) -> Progress:
     """Divide the work of a plan. A host does its work until it fails, or until a host that the work requires has."""
     stages = {failure.host: failure.stage for failure in failures}
+    finished = {(failure.host, task) for failure in failures for task in failure.finished_tasks}
     done, not_done, unknown = [], [], []
     for each in work:
         own_stage = stages.get(each.host, each.stage + 1)
         required_stages = [stages[host] for host in each.required_hosts if host in stages]
         has_failed = own_stage is not None and own_stage <= each.stage
-        if has_failed or any(stage is not None and stage < each.stage for stage in required_stages):
+        if (each.host, each.task) in finished:
+            done.append(each)
+        elif has_failed or any(stage is not None and stage < each.stage for stage in required_stages):
             not_done.append(each)
         elif own_stage is None or None in required_stages:
             unknown.append(each)

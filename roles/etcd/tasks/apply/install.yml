@@ -10,3 +10,5 @@
   loop_control:
     loop_var: __etcd_installed
     label: "{{ __etcd_installed.version }}"
+  vars:
+    __etcd_checks_host: "{{ __etcd_plan.tasks.verify_ports.is_combined | default(false) }}"

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Runs before anything is installed.
+# Runs before anything is installed. If the plan has combined the task, install/release.yml makes these tests instead.
 - name: Verify that the members reach each other, and test the disk
   quorum.etcd.peer_ports:
     host: "{{ inventory_hostname }}"
@@ -17,4 +17,4 @@
   register: __etcd_task
   vars:
     __etcd_tests: "{{ __etcd_plan.tasks.verify_ports.options }}"
-  when: "'verify_ports' in __etcd_due_tasks"
+  when: "'verify_ports' in __etcd_due_tasks and not __etcd_plan.tasks.verify_ports.is_combined"

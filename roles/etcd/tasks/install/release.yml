@@ -10,8 +10,10 @@
 
 # Downloads the release archive, verifies its checksum, and unpacks it into etcd_release_dir/VERSION, which is
 # /opt/etcd/VERSION by default. On a new member, the module also creates the private keys, for which the first turn
-# installs the certificates.
-- name: Unpack the release
+# installs the certificates. In a new cluster, the module first makes the tests of apply/verify_ports.yml.
+- name: >-
+    {{ 'Verify that the members reach each other, test the disk, and unpack' if __etcd_checks_host | default(false)
+    else 'Unpack' }} the release
   quorum.etcd.release:
     version: "{{ __etcd_installed.version }}"
     dest: "{{ __etcd_installed.release }}"
@@ -21,6 +23,9 @@
     checksums: "{{ __etcd_plan.spec.release_checksums }}"
     cache: "{{ __etcd_plan.spec.release_cache | default(omit, true) }}"
     internal:
+      host_check: >-
+        {{ dict(__etcd_plan.tasks.verify_ports.options, host=inventory_hostname)
+        if __etcd_checks_host | default(false) else {} }}
       keys: "{{ __etcd_plan.keys_with_release | default({}) }}"
   register: __etcd_unpacked
   when: not (ansible_check_mode and 'trust_store' in __etcd_plan.spec.packages)

@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import WriteTimes
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.progress import CpuTimes
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout import host_check
 from ansible_collections.quorum.etcd.plugins.modules import peer_ports
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
@@ -45,9 +46,9 @@ def test_a_slow_disk_is_a_warning(
 ) -> None:
     warnings: list[str] = []
     monkeypatch.setattr(AnsibleModule, "warn", lambda _self, text, **_options: warnings.append(text))
-    monkeypatch.setattr(peer_ports, "time_writes", lambda _directory: times)
+    monkeypatch.setattr(host_check, "time_writes", lambda _directory: times)
     readings = iter((CpuTimes(1.0, 1.0), CpuTimes(1.5, 1.0 + waited)))
-    monkeypatch.setattr(peer_ports, "cpu_times", lambda _pid: next(readings))
+    monkeypatch.setattr(host_check, "cpu_times", lambda _pid: next(readings))
     with patch_module_args({"host": "etcd\x1b1", "peers": {}, "log_dir": "/var/lib/etcd"}), pytest.raises(SystemExit):
         peer_ports.main()
     answer: dict[str, t.Any] = json.loads(capfd.readouterr().out)

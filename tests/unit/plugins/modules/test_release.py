@@ -8,6 +8,7 @@ import errno
 import hashlib
 import json
 import os
+import socket
 import tarfile
 import typing as t
 from pathlib import Path
@@ -17,6 +18,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.quorum.etcd.plugins.doc_fragments._background import ModuleDocFragment
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import upstream_arch
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.disk_latency import WriteTimes
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout import host_check
 from ansible_collections.quorum.etcd.plugins.modules import release
 from ansible_collections.quorum.etcd.tests.unit.support.module_args import patch_module_args
 from ansible_collections.quorum.etcd.tests.unit.support.release_archive import packed
@@ -186,3 +189,35 @@ def test_the_keys_of_a_new_member_are_created_once_with_the_release(
     assert (first["changed"], second["changed"]) == (True, False)
     assert first["internal"]["public_keys"].keys() == {"peer", "server"}
     assert second["internal"] == first["internal"]
+
+
+@pytest.mark.parametrize("return_after", [0, 60], ids=["directly", "in the background"])
+def test_a_new_member_tests_its_ports_before_anything_is_installed(
+    tmp_path: Path, mirror: Path, capfd: pytest.CaptureFixture[str], return_after: int
+) -> None:
+    dest = tmp_path / "opt" / "3.6.16"
+    params = {"version": "3.6.16", "dest": str(dest), "sources": [f"file://{mirror}"], "return_after": return_after}
+    with socket.socket() as peer:
+        peer.bind(("127.0.0.1", 0))
+        peers = {"etcd2": f"http://127.0.0.1:{peer.getsockname()[1]}"}
+        check = {"host": "etcd1", "peers": peers, "listening": ["etcd2"], "timeout": 0.1, "log_dir": ""}
+
+        refused = run_module(capfd, **params, internal={"host_check": check})
+        assert [refusal["code"] for refusal in refused["refusals"]] == ["peer-unreachable"]
+        assert list(refused["closed"]) == ["etcd2"]
+        assert not dest.parent.exists()
+
+        peer.listen()
+        assert run_module(capfd, **params, internal={"host_check": check})["changed"]
+
+
+def test_a_slow_disk_is_a_warning_of_the_installation(
+    tmp_path: Path, mirror: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    reported: list[str] = []
+    monkeypatch.setattr(AnsibleModule, "warn", lambda _self, warning, **_options: reported.append(warning))
+    monkeypatch.setattr(host_check, "time_writes", lambda directory: WriteTimes(directory, 6, 0.5))
+    internal = {"host_check": {"host": "etcd1", "peers": {}, "log_dir": str(tmp_path)}}
+    params = {"version": "3.6.16", "dest": str(tmp_path / "3.6.16"), "sources": [f"file://{mirror}"]}
+    assert run_module(capfd, **params, internal=internal)["changed"]
+    assert ["[disk-slow]" in warning for warning in reported] == [True]

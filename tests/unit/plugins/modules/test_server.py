@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import shutil
 import time
@@ -16,6 +17,8 @@ from unittest import mock
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup import schedule
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_config import BackupConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     Change,
@@ -30,6 +33,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment import rel
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import local, removal
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.modules import server
+from ansible_collections.quorum.etcd.tests.unit.support.fake_systemd import FakeSystemd
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 REQUIRED = {
@@ -243,3 +247,28 @@ def test_data_written_since_the_plan_is_not_decommissioned(monkeypatch: pytest.M
             lambda: server._apply_state(replanned, context),
         )
     assert retired == ([["/var/lib/etcd"]] if unused else [])
+
+
+@pytest.mark.parametrize("obstacle", ["", "check mode", "waiting", "systemd fails", "earlier upload"])
+def test_a_start_installs_the_schedule_or_leaves_it_to_its_own_task(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, obstacle: str
+) -> None:
+    started = UpdateResult(actions=["start etcd"], waiting=obstacle == "waiting")
+    monkeypatch.setattr(server, "update_with_lock", lambda _module: started)
+    monkeypatch.setattr(schedule, "Schedule", functools.partial(schedule.Schedule, root=str(tmp_path)))
+    systemd = FakeSystemd(tmp_path)
+    if obstacle == "systemd fails":
+        systemd.answers["restart"] = (1, "", "masked")
+    if obstacle == "earlier upload":
+        (tmp_path / f"etcd-{tmp_path.name}.stored").touch()
+    unit = "# Managed by quorum.etcd\n"
+    config = BackupConfig("etcd", "etcd", str(tmp_path), str(tmp_path)).render()
+    files = {"config": config, "environment": unit, "service": unit, "timer": unit}
+    options = params(config_dir=str(tmp_path), internal={"schedule_files": files})
+
+    result = server.act(mock.Mock(params=options, check_mode=obstacle == "check mode", run_command=systemd))
+
+    is_done = obstacle in ("", "check mode")
+    assert result.get("internal") == ({"has_schedule": True} if is_done else None)
+    assert [entry["after"] for entry in result["diff"]] == ([unit + config] if is_done else [])
+    assert ("enable" in systemd.verbs) == (not obstacle)

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.finding import Metrics, ObservedPeer
-from ansible_collections.quorum.etcd.plugins.modules.peer_ports import report_slow_disk
+from ansible_collections.quorum.etcd.plugins.module_utils._rollout.host_check import report_slow_disk
 from ansible_collections.quorum.etcd.plugins.plugin_utils._ansible.argument_specs import read_main_options
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.finding_kinds import finding, read_kinds
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.planned_changes import CODES

@@ -6,9 +6,7 @@
 
 from __future__ import annotations
 
-from ..modules.backup_schedule import argument_spec
 from ..plugin_utils._ansible.action import Action, Result
-from ..plugin_utils._backups.schedule_options import build_schedule, require_valid_options
 from ..plugin_utils._desired import backup
 
 
@@ -23,6 +21,9 @@ class ActionModule(Action):
         """
         schedule = options.pop("schedule", None)
         if options.get("every"):
+            from ..modules.backup_schedule import argument_spec  # imported late: the role needs neither
+            from ..plugin_utils._backups.schedule_options import build_schedule, require_valid_options
+
             # Paths refer to the host, so they must not be expanded on the controller. With no_log, Ansible would mask
             # each restic value in all later output.
             spec = {

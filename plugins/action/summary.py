@@ -15,7 +15,6 @@ from ..plugin_utils._ansible.hosts import OBSERVED, KnownHost, known_hosts
 from ..plugin_utils._ansible.output import show
 from ..plugin_utils._ansible.task_variables import TaskVariables, make_variables_getter
 from ..plugin_utils._reports.summary.collect import collect_summaries
-from ..plugin_utils._reports.summary.dns import SETUP, summarize_with_dns
 from ..plugin_utils._reports.summary.text import format_summaries
 
 
@@ -39,10 +38,13 @@ class ActionModule(Action):
     def act(self, arguments: Result, variables: Result) -> Result:
         """Print the summary, and return it as ``msg``."""
         operation, check_mode = arguments["operation"], self._task.check_mode
-        inventory = () if arguments.get("dns") == SETUP else self._list_unobserved_hosts(variables)
         if arguments.get("dns"):
+            from ..plugin_utils._reports.summary.dns import SETUP, summarize_with_dns  # imported late: for DNS
+
+            inventory = () if arguments["dns"] == SETUP else self._list_unobserved_hosts(variables)
             result = summarize_with_dns(arguments["dns"], operation, variables, inventory, check_mode=check_mode)
         else:
+            inventory = self._list_unobserved_hosts(variables)
             result = {
                 "msg": format_summaries(collect_summaries(operation, variables, inventory, check_mode=check_mode))
             }

@@ -57,7 +57,6 @@ from ansible.plugins.lookup import LookupBase
 from ..plugin_utils._ansible.compat import LookupFailed, command_line_option
 from ..plugin_utils._inputs.required_group import require_hosts
 from ..plugin_utils._inputs.site_hosts import DISCOVERY_GROUP, MEMBERS_GROUP, Site
-from ..plugin_utils._reports.summary.dns import has_final_summary
 from .dns_hosts import LookupModule as DnsHostsLookup
 
 if t.TYPE_CHECKING:
@@ -96,6 +95,8 @@ class LookupModule(LookupBase):
             return site.members if dns_hosts() else []
 
         def cleanup_hosts() -> list[str]:
+            from ..plugin_utils._reports.summary.dns import has_final_summary  # imported late: for runs with DNS
+
             if "hostvars" in variables and has_final_summary(site.members, variables["hostvars"]):
                 return []
             return [*members_if_dns(), *dns_hosts()]

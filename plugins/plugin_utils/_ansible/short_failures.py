@@ -11,7 +11,6 @@ import typing as t
 
 from ansible.utils.display import Display
 
-from ...module_utils._core.formats.server_log import parse_line
 from ...module_utils._core.text import shortened
 
 _SHOWN_LOG_LINES = 3
@@ -58,5 +57,7 @@ def refer_to_first_host(result: t.Mapping[str, t.Any], first_host: str, message:
 
 
 def _shorten_line(line: str) -> str:
+    from ...module_utils._core.formats.server_log import parse_line  # imported late: few runs need it
+
     record = parse_line(line)
     return shortened(": ".join(filter(None, record)) if record.message else line, _SHOWN_LOG_COLUMNS)

@@ -9,7 +9,6 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._backup.snapshot.files import list_local_snapshots
 from ...module_utils._core.branches import COPY
 from .._ansible.inventory_dir import existing_path
 from .._controller_state.identification import identify_cluster
@@ -77,6 +76,8 @@ def note_remaining_copies(cluster: Cluster) -> list[str]:
     common = cluster_values(cluster.specs)
     if cluster.operation != DESTROY or cluster.name not in common.destroy or not common.backup_fetch_dir:
         return []
+    from ...module_utils._backup.snapshot.files import list_local_snapshots  # imported late: few runs need it
+
     authorities = find_cluster_directory(common.tls_dir, cluster.owner, asks=False)[0]
     directory = existing_path(snapshot_copy_directory(common.backup_fetch_dir, cluster.owner, authorities, reads=True))
     return [f"the snapshots in {directory} on the controller remain"] if list_local_snapshots(directory) else []

@@ -26,7 +26,6 @@ from pathlib import Path
 
 from ansible.errors import AnsibleError
 
-from ...module_utils._backup.snapshot.files import list_local_snapshots
 from ...module_utils._core.address import url_host
 from ...module_utils._core.errors import InvalidInput, Refused
 from ...module_utils._core.identity import Identity, known_ids
@@ -418,6 +417,8 @@ def claim_snapshot_directory(path: str, cluster: NamedCluster) -> None:
     default = os.path.join(os.path.dirname(path), cluster.cluster)
     if not is_default_directory(path, cluster) or path == default:
         return
+    from ...module_utils._backup.snapshot.files import list_local_snapshots  # imported late: few runs need it
+
     # A host can report any ID, including the ID of the cluster that owns the default directory.
     own_ids = set(cluster.ids).difference((read_owner(default) or NamedCluster()).ids)
     for snapshot in list_local_snapshots(existing_path(default)):

@@ -16,18 +16,18 @@ from .._desired.variables import MemberSpec
 from .._inputs.cluster import Cluster
 from .._planner.plan import CONVERGE
 from .changes import DNS_PLAN
-from .inventory import Variables
-from .view import read_report
 
 _LOOPBACK = ("127.0.0.1", "::1")
 
 
 def with_restarts_for_nameservers(
-    cluster: Cluster, variables: Variables, variables_of: VariablesOf, *, check_mode: bool
+    cluster: Cluster, variables: t.Mapping[str, t.Any], variables_of: VariablesOf, *, check_mode: bool
 ) -> Cluster:
     """Return the cluster with the specs that restart its containers if they have a nameserver that the run removes."""
     if not any(spec.runs_in_container for spec in cluster.specs):
         return cluster
+    from .view import read_report  # imported late: few runs need it
+
     hostvars, plan = variables["hostvars"], variables.get(DNS_PLAN) or {}
     dns_hosts = plan.get("dns_hosts", ())
     # A recovery removes no DNS host.

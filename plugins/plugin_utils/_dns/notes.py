@@ -9,14 +9,17 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.model import ObservedHost
-from ...module_utils._dns.content_changes import SAME_NAMESERVERS
 from .._desired.variables import MemberSpec
 from .._planner.plan import Plan
 from .._planner.planned_changes import PlannedChange
 
 
-def may_change_nameservers(changes: t.Iterable[PlannedChange], observed: t.Mapping[str, ObservedHost]) -> bool:
+def may_change_nameservers(changes: t.Collection[PlannedChange], observed: t.Mapping[str, ObservedHost]) -> bool:
     """Return whether the changes to DNS may give an existing member other nameservers."""
+    if not changes:
+        return False
+    from ...module_utils._dns.content_changes import SAME_NAMESERVERS  # imported late: few runs need it
+
     return any(
         host in observed and observed[host].data.initialised
         for change in changes

@@ -35,14 +35,6 @@ from .checks.preflight import (
     check_servers_are_observable,
     check_service_names,
 )
-from .datacenters.failover import (
-    describe_unreached_hosts,
-    draft_failover,
-    has_all_votes,
-    has_survivors_with_other_cluster_id,
-    select_survivors,
-)
-from .datacenters.switchover import draft_switchover
 from .draft import Draft
 from .finish import finish_plan
 from .hosts.cluster_identity import (
@@ -58,8 +50,6 @@ from .hosts.participants import ignore_unused_servers, leave_out_standbys, postp
 from .hosts.removal_targets import with_removal_targets
 from .left_behind_members import describe_problems
 from .maintenance.alarms import plan_alarm_disarming
-from .maintenance.defragment import draft_defragmentation
-from .maintenance.destroy import draft_destruction
 from .messages import Message, PlanNote, PlanWarning, raise_if_refused, select_refusals, warn_of_absent_hosts
 from .pending_restore import check_completion
 from .plan import (
@@ -81,10 +71,6 @@ from .plan import (
     with_name,
 )
 from .snapshots.backup import append_version_backup, draft_backup
-from .snapshots.keys import draft_key_restore, draft_usage
-from .snapshots.restore import CLIENT_ADVICE, draft_restore
-from .startup.bootstrap import draft_bootstrap
-from .startup.cold_start import draft_cold_start
 from .startup.lagging_members import admit_lagging_followers
 from .text import plan_text, step_text
 from .upgrades.version_checks import check_join_versions, check_version_changes, warn_of_removal_bug
@@ -104,8 +90,7 @@ __all__ = (
 )
 
 _AFTER_INTERRUPTED_FAILOVER = (
-    "if you are repeating an interrupted failover, point the applications at the members in this data center. "
-    + CLIENT_ADVICE.rstrip(".")
+    "if you are repeating an interrupted failover, point the applications at the members in this data center."
 )
 
 
@@ -182,6 +167,9 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     if not view.desired:
         return finish_plan(Draft(view, "nothing"), messages)
     raise_if_refused(view, check_servers_are_observable(view))
+    from .startup.bootstrap import draft_bootstrap  # imported late: most clusters have a quorum
+    from .startup.cold_start import draft_cold_start
+
     draft = draft_bootstrap(view) or draft_cold_start(view)
     return finish_plan(draft, [*messages, *check_completion(draft.view)])
 
@@ -240,6 +228,15 @@ def _plan_failover(view: ClusterView, earlier_messages: t.Sequence[Message]) -> 
 
     :raises PlanRefused: the other data center is not lost, or the restore or the convergence is refused.
     """
+    from .datacenters.failover import (  # imported late: few runs need it
+        describe_unreached_hosts,
+        draft_failover,
+        has_all_votes,
+        has_survivors_with_other_cluster_id,
+        select_survivors,
+    )
+    from .snapshots.restore import CLIENT_ADVICE
+
     datacenter = view.options.failover_to
     view = with_removal_targets(with_member_list(view))
     survivors = select_survivors(view)
@@ -249,7 +246,7 @@ def _plan_failover(view: ClusterView, earlier_messages: t.Sequence[Message]) -> 
 
     messages = [*earlier_messages, PlanNote(f"{datacenter} serves already")]
     if not view.options.again:
-        messages.append(PlanWarning(_AFTER_INTERRUPTED_FAILOVER))
+        messages.append(PlanWarning(f"{_AFTER_INTERRUPTED_FAILOVER} {CLIENT_ADVICE.rstrip('.')}"))
     if not has_survivors_with_other_cluster_id(survivors):
         return finish_plan(Draft(survivors, "nothing"), messages)
     # The hosts that the interrupted run did not reach join as new members.
@@ -262,6 +259,12 @@ def _draft_operation(view: ClusterView) -> Draft:
 
     :raises PlanRefused: the hosts are in several clusters, or the operation is refused.
     """
+    from .datacenters.switchover import draft_switchover  # imported late: a convergence needs none of these
+    from .maintenance.defragment import draft_defragmentation
+    from .maintenance.destroy import draft_destruction
+    from .snapshots.keys import draft_key_restore, draft_usage
+    from .snapshots.restore import draft_restore
+
     operation = view.options.operation
     if operation in (BACKUP, DEFRAGMENT, SWITCHOVER, USAGE) or view.options.keys:
         view = with_member_list(view)

@@ -15,7 +15,6 @@ import typing as t
 from ..._planner.member_options import advise_on_combining
 from ..._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE, STOP, UNADOPT, Operation
 from ..._planner.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
-from ..._planner.snapshots.restore import CLIENT_ADVICE
 from ..._planner.titles import list_actions, name_hosts
 from ..._turn.reports import LEFT_OUT_PREFIX
 from .judge import IN_OTHER_CLUSTER, MEMBER_STATES, REMOVED_EARLIER, ClusterState, Failure, Progress
@@ -240,6 +239,8 @@ def _advise_applications(summary: Summary) -> list[str]:
     """Return what applications must do, once any member has started with restored data."""
     if not _has_restored(summary) or summary.check_mode or summary.record.restores_copy:
         return []
+    from ..._planner.snapshots.restore import CLIENT_ADVICE  # imported late: few runs need it
+
     return [f"{_AFTER_FAILOVER} {CLIENT_ADVICE}" if summary.operation == FAILOVER else CLIENT_ADVICE]
 
 

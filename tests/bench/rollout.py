@@ -4,7 +4,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compare the run time of the role with minimal baselines.
 
-    tests/bench/rollout.py [--rounds N] [--keep] [--against RELEASE | --only-bootstrap-methods]
+    tests/bench/rollout.py [--rounds N] [--keep] [--against RELEASE [--only-default] | --only-bootstrap-methods]
 
 On three test hosts, the benchmark measures a first rollout, a run without changes, and rolling changes of a setting and
 of the patch version while a client writes. These runs turn TLS off, so that they do the same as tests/bench/floor.sh.
@@ -17,7 +17,8 @@ Wall-clock times depend on the machine and its load, so the measurements alterna
 round. The report shows medians.
 
 With --against, the baseline is another version of the collection. The two versions take turns to create each kind of
-cluster with TLS, to run without changes, and to change a setting.
+cluster with TLS, to run without changes, and to change a setting. With --only-default, they only create the README's
+cluster, and run without changes.
 
 The benchmark fails if a write is lost, or if there are more tasks than expected. Ratios are only reported.
 """
@@ -62,6 +63,11 @@ SSH = (
 SETTINGS = [{"etcd_settings": {"snapshot-count": count}} for count in (20000, 20001)]
 SITE = "quorum.etcd.site"
 REPOSITORIES = "/srv/restic"
+# Version 2.0.0 has no timer for the first snapshot, and has started the unit itself.
+FINISH_FIRST_SNAPSHOT = """
+if [ -e /etc/etcd/backup.due ]; then systemctl stop etcd-backup-first.timer && systemctl start etcd-backup; fi
+while systemctl list-jobs | grep -q etcd-backup.service; do sleep 0.2; done
+"""
 RUNS_WITHOUT_CHANGES = 3  # for each cluster, because these runs are short
 URLS = [f"http://{address}:2379" for address in HOSTS.values()]
 
@@ -242,11 +248,17 @@ class Bench:
             call("ssh", f"-oControlPath={path}", "-Oexit", "host")
         shutil.rmtree(self.directory / ".etcd", ignore_errors=True)
 
+    def finish_first_snapshots(self) -> None:
+        """Take the first snapshots now, so that no later measurement includes them, or finds no backups to observe."""
+        for address in (*HOSTS.values(), SERVICES_ADDRESS):
+            self.run_on(address, FINISH_FIRST_SNAPSHOT)
+
     def create_cluster(self, kind: str, inventory: t.Mapping[str, t.Any]) -> None:
         """Measure the first rollout of an inventory, and runs without changes beside the empty play."""
         self.forget()
         self.use_inventory(inventory)
         self.play(f"first {kind}", SITE)
+        self.finish_first_snapshots()
         for _run in range(RUNS_WITHOUT_CHANGES):
             self.play(f"again {kind}", SITE)
             self.play(f"trivial {kind}", str(BENCH / "trivial.yml"))
@@ -278,8 +290,8 @@ class Bench:
     def report(self) -> bool:
         """Print the table, and return whether no write was lost and no host ran more remote tasks than expected."""
         rows = (
-            ("first rollout, no TLS", "first plain", "floor first", "plain script", 4.5, 5),
-            ("first rollout, default", "first default", "floor first", "plain script", None, 6),
+            ("first rollout, no TLS", "first plain", "floor first", "plain script", 4.5, 3),
+            ("first rollout, default", "first default", "floor first", "plain script", None, 4),
             ("first rollout, production", "first production", "floor first", "plain script", None, 7),
             ("nothing to do, no TLS", "again plain", "trivial plain", "empty play", 2.0, 1),
             ("nothing to do, default", "again default", "trivial default", "empty play", 2.0, 1),
@@ -339,8 +351,9 @@ class BootstrapComparison(Bench):
 class ReleaseComparison(Bench):
     """A benchmark that alternates between the checkout and another version of the collection."""
 
-    def __init__(self, directory: Path, release_collections: Path) -> None:
+    def __init__(self, directory: Path, release_collections: Path, *, only_default: bool) -> None:
         super().__init__(directory)
+        self._only_default = only_default
         self._collections_by_side = {"checkout": CACHE, "release": release_collections}
 
     def round(self, number: int) -> None:
@@ -348,7 +361,10 @@ class ReleaseComparison(Bench):
         for side in sides:
             self.collections = self._collections_by_side[side]
             self.create_cluster(f"default {side}", build_inventory())
-            self.play(f"setting {side}", SITE, **SETTINGS[0])
+            if not self._only_default:
+                self.play(f"setting {side}", SITE, **SETTINGS[0])
+        if self._only_default:
+            return
         for side in sides:
             self.collections = self._collections_by_side[side]
             self.create_cluster(f"production {side}", build_production_inventory(f"{REPOSITORIES}/{side}-{number}"))
@@ -374,6 +390,8 @@ class ReleaseComparison(Bench):
         has_passed = True
         for label, name in rows.items():
             checkout, release = self.of(f"{name} checkout"), self.of(f"{name} release")
+            if not checkout.walls:
+                continue
             ratios = [new / old for new, old in zip(checkout.walls, release.walls)]
             medians = f"{checkout.wall:12.1f}{release.wall:12.1f}{statistics.median(ratios):7.2f}"
             print(f"{label:26}{medians}  {min(ratios):.2f} to {max(ratios):.2f}")
@@ -390,7 +408,10 @@ def main() -> int:
     selection = parser.add_mutually_exclusive_group()
     selection.add_argument("--only-bootstrap-methods", action="store_true", help="compare static, DNS and discovery")
     selection.add_argument("--against", metavar="RELEASE", help="compare the checkout with this tag or commit")
+    parser.add_argument("--only-default", action="store_true", help="with --against, measure only the README's cluster")
     options = parser.parse_args()
+    if options.only_default and not options.against:
+        parser.error("--only-default needs --against")
     try:
         release_collections = released.checkout(options.against) if options.against else None
     except LookupError as error:
@@ -410,8 +431,9 @@ def main() -> int:
             print(f"The test hosts will stay up. Their restic repositories are in {repositories}.")
         bench = BootstrapComparison(directory) if options.only_bootstrap_methods else Bench(directory)
         if release_collections:
-            bench = ReleaseComparison(directory, release_collections)
-        bench.prepare_dns()
+            bench = ReleaseComparison(directory, release_collections, only_default=options.only_default)
+        if not options.only_default:
+            bench.prepare_dns()
         for number in range(options.rounds):
             print(f"round {number + 1} of {options.rounds}, load {os.getloadavg()[0]:.1f}", flush=True)
             bench.round(number)

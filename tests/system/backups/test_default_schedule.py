@@ -11,7 +11,7 @@ import typing as t
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, eventually
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, eventually
 
 BACKUPS = "/var/backups/etcd"
 
@@ -32,6 +32,10 @@ def read_descriptions(cluster: Cluster, name: str) -> list[dict[str, t.Any]]:
 
 def list_scheduled_hosts(cluster: Cluster) -> list[str]:
     return [name for name, host in cluster.hosts.items() if "etcd-backup.timer" in host.run("systemctl list-timers")]
+
+
+def count_reloads(host: Host) -> int:
+    return sum(line.startswith("Reloading.") for line in host.run("journalctl --output=cat _PID=1").splitlines())
 
 
 def test_each_voter_takes_a_verified_snapshot_unless_another_tool_has_its_directory(cluster: Cluster) -> None:
@@ -65,13 +69,15 @@ def test_the_first_snapshot_follows_a_minute_after_the_run_or_the_reboot(make_cl
     cluster = make_cluster(1, rolled_out=False)
     cluster.starts_first_snapshots = False
     host = cluster.hosts["etcd1"]
+    earlier_reloads = count_reloads(host)
     run = cluster.site()
     assert [change.action for change in run.changes] == ["release", "turn"]
-    assert host.run("journalctl --boot _PID=1 --output=cat | grep -c '^Reloading\\.'") == "2\n"
+    assert count_reloads(host) - earlier_reloads == 2, "one for each unit that is enabled"
 
+    # The minute must not end during the next runs, even on a busy machine.
+    host.run("systemctl is-active etcd-backup-first.timer && systemctl stop etcd-backup-first.timer")
     assert not cluster.site().changes
     assert "[backup-" not in cluster.play("quorum.etcd.status").output
-    assert host.run("systemctl is-active etcd-backup-first.timer") == "active\n"
     assert not host.run(f"ls {BACKUPS}", check=False)
 
     host.reboot()

@@ -25,7 +25,7 @@ from .pages import repository_url, with_links
 SITE = CACHE / "docsite"
 SOURCE = SITE / "source"
 SETTINGS = ROOT / "docs" / "docsite"
-PICTURE = ROOT / "docs" / "run.svg"
+PICTURES = list(ROOT.glob("docs/**/*.svg"))
 
 # The site has all these pages in one directory, so a page keeps its URL when it moves to another folder.
 MANUAL = [page for page in ROOT.glob("docs/*/*.md") if page.parent != SETTINGS]
@@ -44,7 +44,7 @@ NAMES = {"README.md": "index.md", "docs/README.md": "guides.md", "CHANGELOG.md":
 def _site_url(path: PurePosixPath) -> str | None:
     if path.parent == PurePosixPath("plugins/modules"):
         return f"reference/{path.stem}_module.rst"
-    if str(path) in NAMES or ROOT / path in (*MANUAL, PICTURE):
+    if str(path) in NAMES or ROOT / path in (*MANUAL, *PICTURES):
         return NAMES.get(str(path), path.name)
     return repository_url(path)
 
@@ -64,7 +64,8 @@ def write_sources() -> None:
     for page in [*MANUAL, *(ROOT / path for path in NAMES)]:
         name = NAMES.get(page.relative_to(ROOT).as_posix(), page.name)
         (SOURCE / name).write_text(with_links(page, _site_url))
-    shutil.copy(PICTURE, SOURCE)
+    for picture in PICTURES:
+        shutil.copy(picture, SOURCE)
     with (SOURCE / "index.md").open("a") as start:
         start.write(f"\n{(SETTINGS / 'navigation.md').read_text()}")
 

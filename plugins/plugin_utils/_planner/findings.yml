@@ -322,10 +322,24 @@ data-in-memory:
 
 disk-space-low:
   page: |
-    The file system of the data directory or the WAL has less free space than
-    [the member needs](files.md#free-disk-space). etcd exits if it cannot write, and may have worked until then without
-    an error. The finding says how much of that file system the backups hold, and which snapshots you can delete. Free
-    some space, or [give the member another disk](../guides/membership.md#give-a-member-another-disk).
+    The file system of the data directory or the WAL has less free space than the member needs. etcd exits if it cannot
+    write, and may have worked until then without an error. The finding says how much of that file system the backups
+    hold, and which snapshots you can delete. Free some space, or
+    [give the member another disk](../guides/membership.md#give-a-member-another-disk).
+
+    Each file system needs free space for the parts that it holds:
+
+    * **The WAL** needs `max-wals` + 2 files of 64 MB, less the present files, but at least one file. etcd keeps
+      `max-wals` files (5 by default), allocates the next file in advance, and deletes old files only every 30 seconds.
+    * **The database** needs the size of the largest database of the member or any voter, plus 16 MiB. etcd writes a
+      snapshot from the leader, or a defragmented copy, next to the database. The file grows in steps of 16 MiB.
+    * **A new database** needs that size once more, because a join, a restore or a move to another file system first
+      has to write the database.
+
+    With the default settings, a member of a new cluster therefore needs 443 MiB. This minimum includes neither growth
+    of the database up to its quota, nor other members or backups on the same disk. etcd also keeps all WAL files since
+    its last raft snapshot, which can be more than `max-wals` if values are large. To size a disk, follow the
+    [production checklist](../guides/production.md#size-the-disks).
   problem: disk space is low
   remedy: Free or add space there, or choose a larger disk with etcd_data_dir or with wal-dir in etcd_settings.
   cases:
@@ -447,11 +461,19 @@ repository-overdue:
 backup-disk-too-small:
   page: |
     At the present sizes of the database and the WAL archive, the schedule needs
-    [more space](files.md#disk-space-for-backups) than the file system of `etcd_backup_dir` has. The member keeps
+    [more space](../guides/backup.md#disk-space) than the file system of `etcd_backup_dir` has. The member keeps
     running, but its backups will stop or go unverified. Enlarge that file system, or choose another file system. If a
     shorter `etcd_backup_keep` or a [repository](../guides/backup.md#store-backups-off-site-with-restic) is enough, the
     finding says so. If the next snapshot already lacks room, it also names the snapshots that you can delete. `site`
     judges the schedule in the inventory, and the status judges the installed schedule.
+
+    The forecast adds up what the member cannot delete, but not the future needs of other clusters on the file system:
+
+    * The member's share of the snapshots, and one more verified snapshot. With a repository, only two snapshots count,
+      and `site` prints a note if the other snapshots do not fit. Present snapshots count if they need more space.
+    * The WAL archive. An archive that is younger than its retention is extrapolated with its median growth in its last
+      3 to 24 whole hours.
+    * The space for the next verified snapshot.
   problem: the scheduled backups will not fit
   remedy: >-
     Enlarge that file system, or set etcd_backup_dir to a larger file system and run

@@ -68,7 +68,26 @@ Backups and restores:
   snapshot-missing:
     page: |
       The restore found no [backup](../guides/restore.md#choose-the-backup) of the cluster, or
-      [cannot tell which cluster you mean](../explanations/backup-history.md).
+      [cannot tell which cluster you mean](../guides/restore.md#which-backups-a-restore-uses). For hosts without data,
+      the first of these that matches identifies the cluster: the IDs in `cluster.json`, the members' addresses, the
+      members' names, and the cluster's name.
+
+      If the backups of two clusters could be yours, the refusal lists their IDs, and you
+      [name the ID](../guides/restore.md#choose-the-backup) of your cluster. This happens in these situations:
+
+      * **You recover production on machines that a copy has used.** The machines belong to the copy, but you probably
+        want the backups of the original.
+      * **You recover on new machines, and an earlier drill ran without `etcd_restore_as`.** The backups do not show
+        whether that cluster was a drill, or has replaced production.
+      * **You recover on empty machines for the second time, and the first recovery ran without `etcd_restore_as`.** If
+        `cluster.json` has only the IDs from before the first recovery, that recovery looks like a drill.
+        `quorum.etcd.backup` adds the current ID to the file.
+      * **You start a drill after you have moved or recovered production without `etcd_restore_as`.** If the old cluster
+        has made another backup since, today's production looks like its copy. The drill stops asking once the old
+        cluster's backups lead by 12 hours.
+      * **You have recently started an empty cluster in place of a lost cluster.** The hosts belong to the empty
+        cluster, but your data is in the
+        [backups of the lost cluster](../guides/restore.md#an-empty-cluster-was-started-on-the-new-machines).
     none:
       reason: "no snapshot of the cluster was found on the hosts of this run or on the controller{limit}"
       remedy: >-
@@ -1043,7 +1062,11 @@ Adopting a cluster:
     page: |
       `quorum.etcd.unadopt` does not restart a member that reaches
       [too few voters for a quorum](../guides/takeover.md#undo-an-adoption-while-members-are-down), because the member
-      could not become healthy with its previous unit.
+      could not become healthy with its previous unit. The playbook first waits for the voters for `etcd_start_timeout`
+      seconds.
+
+      A stopped member is not refused. The playbook starts its previous unit. If no quorum forms, the playbook starts
+      the collection's unit instead, and fails with the names of the missing voters.
 
 Members that join, move or leave:
   quorum-would-be-lost:
@@ -1710,8 +1733,24 @@ Start checks on a host:
 
   cluster-maybe-replaced:
     page: |
-      Fencing [keeps a voter waiting](../explanations/fencing.md#a-voter-that-waits), because it cannot rule out that a
-      restore or a failover has replaced the cluster. Unlike the other checks, this check is part of each start.
+      Fencing [keeps a voter waiting](../guides/fencing.md#a-voter-that-waits), because it cannot rule out that a
+      restore or a failover has replaced the cluster. Unlike the other checks, this check is part of each start. While
+      its own cluster has no quorum, a voter waits if it finds:
+
+      * a newer cluster that has served before, but has no quorum now;
+      * any other restore of its cluster that has a quorum;
+      * only with strict fencing, a stranger at a current member's address.
+
+      A stranger does not delay a voter that was only briefly away:
+
+      * After a **restart**, the voter starts if it has been down for less than a minute.
+      * After a **reboot or a power cut**, the voter starts if running members of its cluster form a majority with it,
+        and its last write to disk was at most ten minutes ago. The voter's clock and the clocks of these members must
+        all agree on that. While a member sees a stranger, it keeps an idle cluster writing an empty entry each minute.
+        With authentication, that needs the login of the [scheduled backups](../guides/backup.md#the-daily-snapshot).
+
+      A waiting voter starts when its own cluster has a quorum, when the other server rejoins that cluster, or when the
+      stranger has been silent for a minute.
 
   token-key-unusable:
     page: |

@@ -47,6 +47,7 @@ def test_no_file_of_the_collection_is_left_out() -> None:
         "plugins",
         "roles",
         "*.md",
+        "*.svg",
         ":!docs/docsite",
         ":!.github",
     )

@@ -22,7 +22,7 @@ etcd:
 
     etcd_address: 127.0.0.1
     etcd_tls: false
-    # Do not copy a fixed token to other inventories: docs/explanations/cluster-start.md explains the risk.
+    # Do not copy a fixed token to other inventories: docs/guides/plan.md#how-a-cluster-starts explains the risk.
     etcd_bootstrap_token: etcd-cluster-1
     etcd_settings:
       enable-pprof: true

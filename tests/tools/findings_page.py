@@ -39,10 +39,11 @@ finding whose remedy is in its plan, but the outcome file lists that finding.
 A line `not checked` names what the run could not examine. Three slow checks run only in `quorum.etcd.status`: the
 checksums of snapshots, the test container for [start-blocked](#start-blocked), and the connections from standby members
 to their peers. The status also observes the DNS hosts and the discovery service, unless `--limit` excludes them. The
-run [fails](outcome-file.md) if one of these hosts is unreachable.
+run [fails](../guides/schedule.md#the-outcome-file) if one of these hosts is unreachable.
 
-For scripts, the [outcome file](outcome-file.md) and the JSON file at `etcd_status_file` have the lists
-`findings` and `not_checked`. The status file also has the [findings about performance](#findings-about-performance).
+For scripts, the [outcome file](../guides/schedule.md#the-outcome-file) and the JSON file at `etcd_status_file` have the
+lists `findings` and `not_checked`. The status file also has the
+[findings about performance](#findings-about-performance).
 
 ## Accept a finding
 

@@ -36,7 +36,7 @@ The playbooks run on the group `etcd`, and read the description of each cluster 
 [variables in the inventory](variables.md). This page lists the variables that control a single run, which you pass with
 `-e`. Put passwords into an Ansible Vault file instead, because other users can see a command line.
 
-Add `--check` for a [dry run](../explanations/plan.md#dry-run-check-mode). If Ansible does not log in as root, set
+Add `--check` for a [dry run](../guides/plan.md#dry-run-check-mode). If Ansible does not log in as root, set
 `ansible_become: true` in the inventory, except for members that run [from a Procfile](../guides/procfile.md).
 """
 

@@ -33,7 +33,7 @@ cluster etcd: nothing was changed:
 
 With [DNS hosts](../guides/dns.md), the playbook sets up DNS before it checks the cluster. A refused run may therefore
 have changed DNS, which its summary lists as `DNS done`.
-[Separate checks](../explanations/name-resolution.md#changes-that-would-break-name-resolution) guard these changes.
+[Separate checks](../guides/dns.md#changes-that-would-break-name-resolution) guard these changes.
 
 Each host also checks its own state immediately before its step. If a host refuses, that step has changed nothing, and
 the run ends for its cluster. Earlier steps are kept, and the run's summary lists them.

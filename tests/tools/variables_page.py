@@ -30,7 +30,7 @@ This page summarizes the variables of the collection's roles. For the full descr
 By default, the collection's playbooks run on the hosts in the inventory group `etcd`. To use another group, pass
 `-e etcd_inventory_group=GROUP`. The variable does not work in the inventory. With another group, `site` changes neither
 the DNS hosts nor the discovery service, and refuses members that need records from the DNS hosts. To
-[choose the DNS hosts](../explanations/name-resolution.md#which-hosts-run-dnsmasq), pass `-e etcd_dns_group=GROUP`.
+[choose the DNS hosts](../guides/dns.md#choose-the-dns-hosts), pass `-e etcd_dns_group=GROUP`.
 
 The playbooks warn about a variable whose name differs from a name on this page by one character, or by two swapped
 characters. `etcd_version` may begin with `v`, and a directory may end with a slash. Adding or removing either does not
@@ -63,7 +63,7 @@ GUIDES = {
     "etcd_discovery_protocol": "../guides/discovery.md",
     "etcd_install": "../guides/releases.md#use-an-installed-binary-or-a-package",
     "etcd_proxy_kind": "../../roles/proxy/README.md",
-    "etcd_python_client": "../explanations/transports.md#install-the-python-library-etcd3",
+    "etcd_python_client": "../guides/modules.md#install-the-python-library-etcd3",
     "etcd_restore": "../guides/restore.md#choose-the-backup",
     "proxy_kind": "../../roles/proxy/README.md",
 }

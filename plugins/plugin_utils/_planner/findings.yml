@@ -222,8 +222,9 @@ peer-tls-failed:
 
 start-blocked:
   page: |
-    The server is running, but [would not start again](../explanations/start-checks.md), for example because a
-    key has become unreadable. Repair the cause that the finding names before the member stops or its host reboots.
+    The server is running, but [would not start again](../guides/plan.md#checks-before-a-member-stops), for example
+    because a key has become unreadable. Repair the cause that the finding names before the member stops or its host
+    reboots.
   problem: the server would not start again
   remedy: "{advice} Without a repair, the member stays down after its next stop."
   cases:
@@ -234,7 +235,7 @@ start-blocked:
 fencing-stopped:
   page: |
     The [host tool](files.md#the-host-tool) cannot run, or the unit `etcd-fence.service` is not running, so nothing
-    would [stop the member](../explanations/fencing.md) after a restore. systemd restarts the unit after a crash or a
+    would [stop the member](../guides/fencing.md) after a restore. systemd restarts the unit after a crash or a
     signal, but not after `systemctl stop`. No metric shows this state, so there is no alert for it.
   problem: fencing does not work
   remedy: Run quorum.etcd.site, which does not restart the member for that.
@@ -246,7 +247,7 @@ fencing-incomplete:
   page: |
     A member cannot identify the server at another member's address, cannot resolve that member's host name, or sees
     that a left-behind member still serves. With strict fencing, repair this before the whole cluster next has to start,
-    because its voters may then [wait](../explanations/fencing.md#a-voter-that-waits).
+    because its voters may then [wait](../guides/fencing.md#a-voter-that-waits).
   problem: fencing is incomplete
   remedy: >-
     Repair that member's host. If the cluster has a quorum without that member, you can instead stop the member
@@ -429,14 +430,14 @@ backup-overdue:
 backup-unverified:
   # yamllint disable rule:line-length
   page: |
-    Snapshots are taken, but none has been [verified](../explanations/backup-design.md#resources-that-a-backup-needs)
+    Snapshots are taken, but none has been [verified](../guides/backup.md#how-a-snapshot-is-verified)
     within the limit of [backup-overdue](#backup-overdue). Their checksums are correct, but they may not restore, or may
     have the data of a damaged member. The finding quotes the reason for the latest snapshot:
 
     | Reason | Remedy |
     |---|---|
-    | No test restore, or no space for the data of another member | Provide [more space](files.md#disk-space-for-backups). |
-    | Lack of memory | Provide [more memory](../explanations/backup-design.md#memory). |
+    | No test restore, or no space for the data of another member | Provide [space](../guides/backup.md#disk-space). |
+    | Lack of memory | Provide [more memory](../guides/backup.md#memory). |
     | No other voter has returned its data | Start the other voters, and let each voter reach their client URLs. A loopback URL, or a URL that several voters share, does not count. |
     | The members have discarded the history | Compact less often than a backup takes. |
     | A member has other data | See [member-data-differs](#member-data-differs). |

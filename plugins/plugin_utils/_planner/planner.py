@@ -9,7 +9,7 @@ This file composes the stages in the order in which they run. Each stage is a fu
 Every path ends in ``finish_plan``, which checks the starts of servers in a ``Draft`` and returns the ``Plan``.
 
 The planner does no I/O and uses neither a clock nor randomness, so the same input gives the same plan.
-``docs/explanations/plan.md`` explains what each rule protects against.
+``docs/guides/plan.md`` explains what each rule protects against.
 """
 
 from __future__ import annotations

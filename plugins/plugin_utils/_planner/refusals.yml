@@ -133,7 +133,7 @@ Backups and restores:
 
   cluster-serves-elsewhere:
     page: |
-      The restore would [fence](../explanations/fencing.md) members that still serve on other
+      The restore would [fence](../guides/fencing.md) members that still serve on other
       machines. This happens if you use a former member's machine for a drill without erasing its data.
     reason: the hosts have data of a cluster that still serves on {members}, which this restore would stop
     remedy: >-
@@ -173,7 +173,7 @@ Backups and restores:
   memory-short:
     page: |
       A history query, or a snapshot of an earlier point in time, needs a temporary etcd server, which would take
-      [memory that a member on the host needs](../explanations/backup-design.md#memory).
+      [memory that a member on the host needs](../guides/backup.md#memory).
 
   no-healthy-member:
     page: |
@@ -692,7 +692,7 @@ Data:
       [regain the quorum](../guides/disaster.md#the-quorum-is-lost-permanently). A member whose host you have deleted
       from the inventory counts for the quorum until you
       [remove the member](../guides/membership.md#remove-a-member-scale-down). If no host has data, `etcd_start_empty`
-      can [replace the cluster](../explanations/cluster-identity.md#the-record-of-a-lost-cluster) with an empty cluster.
+      can [replace the cluster](ca-directory.md#the-record-of-a-lost-cluster) with an empty cluster.
 
       In a [cold start](../guides/plan.md#cold-start), a new voter counts towards the majority in two cases:
 
@@ -870,7 +870,7 @@ Data:
 
   cluster-lost:
     page: |
-      No host has data, but [the controller's record](../explanations/cluster-identity.md#the-record-of-a-lost-cluster)
+      No host has data, but [the controller's record](ca-directory.md#the-record-of-a-lost-cluster)
       says that the cluster has existed, and was not destroyed. Applications would take a new, empty cluster for
       their own cluster. `etcd_start_empty` does not apply while a recorded member answers outside the inventory. The
       hosts ask these members just before they would change their servers, with the certificates for the new cluster.
@@ -1265,8 +1265,8 @@ Members that join, move or leave:
         can connect, set etcd_verify_ports: false.
   member-cannot-be-spared:
     page: |
-      The cluster would [lose its quorum](../explanations/plan.md#safety-rules) while a member restarts, or
-      [joins as a second voter](../explanations/member-changes.md#a-new-member-joins-as-a-learner). A reboot even
+      The cluster would [lose its quorum](../guides/plan.md#safety-rules) while a member restarts, or
+      [joins as a second voter](../guides/membership.md#add-a-member-scale-up). A reboot even
       requires that all other voters are healthy, because it takes long, and another member could fail meanwhile.
     others-down:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"

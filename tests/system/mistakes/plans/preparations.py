@@ -51,7 +51,7 @@ def terminated_machine(host: str) -> Preparation:
     """Stop a member and its backups for good, and drop its host from the inventory."""
 
     def prepare(production: Production) -> None:
-        production.hosts[host].run("systemctl stop 'etcd*'")
+        production.hosts[host].run("systemctl stop 'etcd-backup*' etcd")
         del production.members[host]
 
     return prepare

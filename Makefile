@@ -78,6 +78,8 @@ samples: setup ## run the common tasks of the manual, and rewrite the samples of
 	@$(STAGES) releases lab
 	@REWRITE_SAMPLES=1 .venv/bin/python -m pytest --soak tests/system/guides/test_readme.py tests/system/guides/test_guides.py \
 		tests/system/guides/test_credentials.py \
+		tests/system/adoption/test_adopt.py::test_the_commands_of_the_manual_adopt_a_cluster \
+		tests/system/datacenters/test_failover.py \
 		tests/system/tutorial/test_tutorial.py::test_the_page_shows_the_summary_of_the_first_run
 	@$(PYTHON) -m tests.tools.picture
 

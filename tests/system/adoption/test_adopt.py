@@ -22,6 +22,9 @@ from cryptography.x509.oid import ExtendedKeyUsageOID
 from ansible_collections.quorum.etcd.tests.integration.authority import Authority
 from ansible_collections.quorum.etcd.tests.system.harness import APT, VERSION, Cluster, Host, MakeCluster, Writer
 from ansible_collections.quorum.etcd.tests.system.steps import play
+from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks
+from ansible_collections.quorum.etcd.tests.system.tutorial.reader import install_collection
+from ansible_collections.quorum.etcd.tests.system.tutorial.walkthrough import walk_through
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5
 
 pytestmark = pytest.mark.soak
@@ -288,6 +291,22 @@ def test_a_cluster_of_another_tool_is_adopted_and_unadopted(hosts: Cluster, name
     for host in left_behind_members(hosts):
         assert host.server(tool.service).executable == PROGRAM
         assert host.run("find /etc -name etcdctl.env") == ""
+
+
+def test_the_commands_of_the_manual_adopt_a_cluster(hosts: Cluster, tmp_path: Path) -> None:
+    tool = TOOLS["autobase"]
+    set_up(hosts, tool, Authority(tmp_path, "ca"))
+    members = left_behind_members(hosts)
+    first = members[0]
+    first.run(f"{client_of(tool, first)} etcdctl put before adoption")
+
+    with walk_through(members) as walkthrough:
+        install_collection(walkthrough.reader)
+        walkthrough.follow(common_tasks.ADOPT)
+        assert {host.server().executable for host in members} == {f"/opt/etcd/{ETCD_3_5}/etcd"}
+        assert first.run(f"{client_of(tool, first)} etcdctl get --print-value-only before") == "adoption\n"
+        # The next test uses the same hosts, and must not inherit the backup schedule or the watcher.
+        walkthrough.run("ansible-playbook -i inventory.yml quorum.etcd.unadopt")
 
 
 def test_an_adopted_cluster_gets_new_cas_a_member_and_an_upgrade(hosts: Cluster, tmp_path: Path) -> None:

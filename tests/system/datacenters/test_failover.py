@@ -14,6 +14,8 @@ import pytest
 
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster, Writer, eventually
 from ansible_collections.quorum.etcd.tests.system.steps import FAILOVER, podman
+from ansible_collections.quorum.etcd.tests.system.tutorial import common_tasks
+from ansible_collections.quorum.etcd.tests.system.tutorial.walkthrough import walk_through
 
 SIDES = {"fra": ("etcd1", "etcd2", "etcd3"), "ams": ("etcd4", "etcd5", "etcd6")}
 
@@ -39,6 +41,15 @@ def routes(cluster: Cluster, verb: str, side: str) -> None:
         podman(cluster.hosts[host], "exec", "sh", "-c", commands)
 
 
+def check_sample_in_manual(cluster: Cluster, output: str) -> None:
+    """Compare the output of a failover with the manual, which names the hosts after their data centers."""
+    for side, hosts in SIDES.items():
+        for number, host in enumerate(hosts, start=1):
+            output = output.replace(host, f"{side}{number}")
+    with walk_through(list(cluster.hosts.values())) as walkthrough:
+        walkthrough.check_output(common_tasks.FAIL_OVER, output)
+
+
 @pytest.mark.soak
 def test_a_lost_data_center_comes_back_and_stands_by(make_cluster: MakeCluster, tmp_path: Path) -> None:
     cluster = make_cluster(members=6, rolled_out=False, etcd_tls=True)
@@ -56,7 +67,7 @@ def test_a_lost_data_center_comes_back_and_stands_by(make_cluster: MakeCluster, 
         before = {host: cluster.hosts[host].server().pid for host in SIDES["ams"]}
         cluster.play(FAILOVER, "--check", etcd_failover_to="ams")
         assert {host: cluster.hosts[host].server().pid for host in SIDES["ams"]} == before
-        cluster.play(FAILOVER, etcd_failover_to="ams")
+        first_failover = cluster.play(FAILOVER, etcd_failover_to="ams")
         assert serves(cluster, "ams")
     finally:
         writer.stop()
@@ -93,3 +104,5 @@ def test_a_lost_data_center_comes_back_and_stands_by(make_cluster: MakeCluster, 
     assert "only-here" in podman(
         cluster.hosts["etcd1"], "exec", "sh", "-c", "grep -raho only-here /var/lib/etcd.aside-*/member/wal | head -1"
     )
+
+    check_sample_in_manual(cluster, first_failover.output)

@@ -30,6 +30,7 @@ _VARYING_VALUES = {
     r"\b\d+ (?:s|min) old": "AGE",
     r"\b[\d.]+ [KMG]iB\b": "SIZE",
     r"\bterm \d+, index \d+": "POSITION",
+    r"(?<=surviving data on )ams\d\b": "NEWEST_STANDBY",
     # Each attempt to take the cluster lock is a write.
     r"\brevision \d+(?:,\d{3})*": "REVISION",
 }

@@ -23,7 +23,7 @@ _SITE_COMMAND = "ansible-playbook -i inventory.yml quorum.etcd.site"
 _LOG_DIRECTORY = ROOT / ".cache" / "logs" / "samples"
 _PROJECT_IN_MANUAL = "/srv/inventory"
 _ADDRESSES_IN_MANUAL = {
-    **{f"etcd{number}": f"192.0.2.1{number}" for number in range(1, 6)},
+    **{f"etcd{number}": f"192.0.2.1{number}" for number in range(1, 7)},
     "registry1": "192.0.2.21",
     "nameserver": "192.0.2.53",
 }
@@ -70,6 +70,12 @@ class Walkthrough:
         _write_log(task, transcript)
         self.check_samples(task, printed_samples)
         return transcript
+
+    def check_output(self, task: Task, output: str) -> None:
+        """Check the only sample of a task against the output of a command that the test has run itself."""
+        translated = self._translate_to_manual(output)
+        _write_log(task, translated)
+        self.check_samples(task, [samples.extract_sample(translated)])
 
     def check_samples(self, task: Task, printed_samples: t.Sequence[str]) -> None:
         """Record each difference from the samples of a task as a problem, or rewrite the samples on request."""

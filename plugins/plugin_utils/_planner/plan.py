@@ -749,6 +749,8 @@ def with_certificates(cluster_plan: Plan, reasons: t.Mapping[str, str]) -> Plan:
     """
     last = {step.host: step for turn in cluster_plan.turns for step in turn.steps}
     leaving = {host for host, step in last.items() if step.action == "remove" and step.decommission}
+    if cluster_plan.kind in (CONVERGE, "nothing"):
+        leaving |= set(cluster_plan.targets.hosts) - set(last)  # an earlier run has removed their members
     leaving -= set(cluster_plan.proxies)
     steps = tuple(Step(host, CERTIFY, reason) for host, reason in reasons.items() if host not in leaving)
     if not steps:

@@ -88,6 +88,14 @@ def test_a_removed_host_that_stays_in_the_inventory_is_not_recorded_again(open_p
         assert list_recorded_hosts(project) == list_endpoint_hosts(project) == [1, 2]
 
 
+def test_a_removed_host_that_stays_in_the_inventory_gets_no_new_certificates(open_project: OpenProject) -> None:
+    project = open_project(default_cluster)
+    project.prepare(etcd_remove_members=["etcd3"])
+    with mock.patch.object(project.hosts, "run_module", wraps=project.hosts.run_module) as run_module:
+        project.prepare(etcd_remove_members=["etcd3"])
+    assert {call.args[1].rpartition(".")[2] for call in run_module.call_args_list} == {"server_info"}
+
+
 @pytest.mark.parametrize(
     ("module", "expected"), [("member", ["etcd1", "etcd2", "etcd3"]), ("server", ["etcd1", "etcd2"])]
 )

@@ -155,7 +155,7 @@ class Pipeline:
             for name, machine in reversed(self._cloud.machines.items())
         }
         (clone / _MACHINES_FILE).write_text(json.dumps({"all": {"hosts": hosts}}))
-        run = steps.play(self.cluster, clone, "--inventory=inventory", playbook, *options)
+        run = steps.play(self.cluster, clone, "--inventory=inventory", playbook, *options, uses_caches=True)
         assert (run.code != 0) == fails, run.messages
         if pushes:
             _commit(clone)

@@ -84,7 +84,7 @@ class Rollout:
 
     @contextlib.contextmanager
     def _writing(self) -> t.Iterator[None]:
-        writer = Writer(self.pipeline.cluster, self._directory, pause_seconds=0.15)
+        writer = Writer(self.pipeline.cluster, self._directory, pause_seconds=0.3)
         writer.max_gap_seconds = MAX_WRITE_GAP_SECONDS
         try:
             yield

@@ -390,7 +390,7 @@ class Run:
             for change in self.changes
             if change.action == "backup_schedule" or change.result.get("internal", {}).get("has_schedule")
         }
-        addresses = set()
+        addresses: set[str] = set()
         for each in self.results:
             server, spec = each.result.get("server"), each.result.get("spec") or {}
             if each.action == "observe" and server and spec.get("backup_every") is None:

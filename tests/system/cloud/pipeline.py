@@ -117,7 +117,7 @@ class Pipeline:
         secrets = {"vault_root_password": _ROOT_PASSWORD, "vault_restic": cloud.repository.variables}
         vault = self.origin / "inventory/group_vars/all/vault.yml"
         vault.parent.mkdir(parents=True)
-        program = Path(sys.executable).with_name("ansible-vault")
+        program = str(Path(sys.executable).with_name("ansible-vault"))
         command = [program, "encrypt", f"--vault-password-file={self._password_file}", f"--output={vault}"]
         subprocess.run(command, input=json.dumps(secrets).encode(), capture_output=True, check=True)
         mirror = self.cluster.variables["etcd_release_sources"]

@@ -106,7 +106,7 @@ class Cloud:
         self.hosts[name].run("systemctl kill --kill-whom=main --signal=CONT etcd")
         return self.boot(copy)
 
-    def list_member_ids(self) -> set[str]:
+    def list_member_ids(self) -> set[int]:
         return {member.id for member in self.cluster.state().values()}
 
 

@@ -14,6 +14,7 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.datadir import choose_directories_with_data
+from ansible_collections.quorum.etcd.plugins.module_utils._deployment.systemd import SystemdService
 from ansible_collections.quorum.etcd.plugins.module_utils._instance import unconfigured_data
 
 DATA_DIR = "/var/lib/etcd"
@@ -36,9 +37,7 @@ def test_units_that_may_start_the_data(
 ) -> None:
     (tmp_path / "kv.service").write_text("[Service]\nExecStart=/usr/bin/etcd\n")
     monkeypatch.setattr(unconfigured_data, "_UNIT_DIRECTORY", str(tmp_path))
-    monkeypatch.setattr(
-        unconfigured_data.SystemdService, "environment", lambda self: {"ETCD_DATA_DIR": data_dirs.get(self.name, "")}
-    )
+    monkeypatch.setattr(SystemdService, "environment", lambda self: {"ETCD_DATA_DIR": data_dirs.get(self.name, "")})
     instance: t.Any = types.SimpleNamespace(deployment="systemd", service="etcd", config_dir="/etc/etcd")
     assert (
         unconfigured_data.is_named_by_other_unit(instance, unit, DATA_DIR, lambda *_args, **_options: (0, "", ""))

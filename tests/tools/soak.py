@@ -129,6 +129,7 @@ PARTS = (
             "--dist=worksteal",
             f"--hypothesis-seed={_SEED}",
             "tests/unit/simulations/test_simulation.py",
+            "tests/unit/simulations/test_cloud.py",
             "tests/unit/simulations/test_reports.py",
             "tests/unit/simulations/test_rounds.py",
             variables=["HYPOTHESIS_PROFILE=search"],

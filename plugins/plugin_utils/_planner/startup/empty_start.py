@@ -74,6 +74,9 @@ def _describe_signs_of_member(host: str, observed: ObservedHost) -> t.Iterator[s
     elif observed.data.initialised:
         yield f"{host} has data"
     else:
-        yield from (f"{host} may still have data ({sign})" for sign in describe_signs_of_data(observed.data))
+        signs = ", and ".join(describe_signs_of_data(observed.data))
+        if signs:
+            is_explained = classify_host(observed) == "lost"  # by the refusal for that host
+            yield f"{host} may still have data" + ("" if is_explained else f" ({signs})")
         if observed.process is not None:
             yield f"{host} runs etcd"

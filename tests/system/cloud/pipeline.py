@@ -87,10 +87,12 @@ class Cloud:
         address = address or f"{self._network.prefix}.{next(self._numbers)}"
         machine = Host(self._network.name, f"ip-{address.replace('.', '-')}", address)
         options = [f"--volume={volume}" for volume in volumes]
+        if self.resolv_conf:  # Podman would overwrite the machine's own file at each boot
+            path = self._directory / f"resolv-{address}.conf"
+            path.write_text(self.resolv_conf)
+            options.append(f"--volume={path}:/etc/resolv.conf")
         subprocess.run([LAB / "hosts", "add", *options, machine.lab, f"{machine.name}={address}"], check=True)
         machine.add_sudo_user(_LOGIN)
-        if self.resolv_conf:
-            machine.write("/etc/resolv.conf", self.resolv_conf)
         self.machines[machine.name] = machine
         self.tags[machine.name] = {"Role": role}
         return machine

@@ -7,7 +7,6 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import re
 import shutil
 import typing as t
@@ -147,7 +146,7 @@ def test_a_cluster_outlives_its_machines_in_each_order(rollout: Rollout) -> None
     for machine in rollout.cloud.etcd_machines:
         rollout.cloud.destroy(machine)
         rollout.cloud.create()
-    assert "cluster-lost" in json.dumps([failure.result for failure in rollout.pipeline.run(fails=True).failures])
+    assert not rollout.pipeline.run(fails=True).changes, "no empty cluster replaces the lost cluster"
     options = ("--extra-vars=etcd_restore=restic", "--extra-vars=etcd_restore_as=replacement")
     rollout.pipeline.run("quorum.etcd.restore", *options, pushes=True)
     rollout.check_cluster()

@@ -12,8 +12,8 @@
 # /opt/etcd/VERSION by default. On a new member, the module also creates the private keys, for which the first turn
 # installs the certificates. In a new cluster, the module first makes the tests of apply/verify_ports.yml.
 - name: >-
-    {{ 'Verify that the members reach each other, test the disk, and unpack' if __etcd_checks_host | default(false)
-    else 'Unpack' }} the release
+    {{ 'Verify that the members reach each other, test the disk, and unpack the release'
+    if __etcd_checks_host | default(false) else 'Unpack the release' }}
   quorum.etcd.release:
     version: "{{ __etcd_installed.version }}"
     dest: "{{ __etcd_installed.release }}"

@@ -64,24 +64,31 @@ def read_owner(directory: str) -> NamedCluster | None:
 
     :raises InvalidInput: ``cluster.json`` is damaged, for example by a merge conflict.
     """
+    return _read_record(directory)[0]
+
+
+def _read_record(directory: str) -> tuple[NamedCluster | None, str | None]:
+    """Return the result of ``read_owner``, and the recorded place of the directory in its git repository."""
     path = os.path.join(existing_path(directory), OWNER_FILE)
     text = read_text(path)
+    if not text:
+        return None, None
     try:
-        return decode(NamedCluster, json.loads(text)) if text else None
+        fields = json.loads(text)
+        return decode(NamedCluster, fields), fields.get(_PLACE)
     except (AttributeError, TypeError, ValueError) as error:
         raise InvalidInput(f"{path} cannot be read: {error}.", remedy="Correct it, or remove it.") from None
 
 
 def read_directory(path: str) -> Directory:
     """Read what the files in and around a directory say about its owner."""
-    owner = read_owner(path)
+    owner, recorded_place = _read_record(path)
     if owner is None:
         endpoints = _etcdctl_variables(path).get("ETCDCTL_ENDPOINTS", "").split(",")
         hosts = frozenset(url_host(url) for url in endpoints if url)
         return Directory(path, is_original=is_original(path), endpoint_hosts=hosts)
     inventory_dir = path.rpartition(f"/{HIDDEN}/")[0]
     inventory_exists = any(os.path.exists(os.path.join(inventory_dir, name)) for name in owner.inventories)
-    recorded_place = json.loads(read_text(os.path.join(existing_path(path), OWNER_FILE)) or "{}").get(_PLACE)
     places = {recorded_place, _find_place_in_repository(path)} - {None}
     return Directory(
         path,

@@ -19,6 +19,7 @@ from ....module_utils._core.model import Member, ObservedHost
 from ....module_utils._core.version import keeps_promotions
 from ..plan import PlanOptions, classify_host
 from .data_directory import describe_signs_of_data
+from .matching import find_named_members
 from .member_list import max_learners
 from .roster import Relation, Roster, RosterEntry
 
@@ -133,7 +134,7 @@ def _is_healthy(entry: RosterEntry) -> bool:
 
 
 def _is_named(member: Member, options: PlanOptions) -> bool:
-    return member.id in options.remove or member.label in options.remove
+    return bool(find_named_members([member], options.remove))
 
 
 def _stays(entry: RosterEntry, options: PlanOptions) -> bool:

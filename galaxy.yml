@@ -1,7 +1,7 @@
 ---
 namespace: quorum
 name: etcd
-version: 2.0.0
+version: 3.0.0
 readme: README.md
 authors:
   - the quorum.etcd authors

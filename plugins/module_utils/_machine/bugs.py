@@ -10,7 +10,7 @@ import traceback
 
 from .._core.errors import QuorumError
 
-COLLECTION_VERSION = "2.0.0"  # hosts have no galaxy.yml
+COLLECTION_VERSION = "3.0.0"  # hosts have no galaxy.yml
 
 _PACKAGE = "ansible_collections.quorum.etcd.plugins."
 

@@ -438,7 +438,8 @@ def claim_snapshot_directory(path: str, cluster: NamedCluster) -> None:
 
 
 def _write_owner(directory: str, owner: NamedCluster) -> None:
-    text = render_owner(owner, _find_place_in_repository(directory))
+    # A run in a container may see the project without its repository.
+    text = render_owner(owner, _find_place_in_repository(directory) or _read_record(directory)[1])
     write_atomically(os.path.join(directory, OWNER_FILE), text, 0o644)
 
 

@@ -580,6 +580,15 @@ def test_a_record_in_a_chosen_directory_is_never_changed(tmp_path: Path) -> None
     assert read_owner(str(tmp_path)) == formed(PRODUCTION, "c1")
 
 
+def test_a_run_outside_git_keeps_the_recorded_place_in_the_repository(tmp_path: Path, pki: str) -> None:
+    (tmp_path / ".git").mkdir()
+    claim(pki, formed(PRODUCTION, "c1"))
+    (tmp_path / ".git").rmdir()
+    record_ids(pki, formed(PRODUCTION, "c2", "c1"))
+    record = json.loads(Path(pki, OWNER_FILE).read_text())
+    assert (record["ids"], record["place_in_repository"]) == (["c2", "c1"], ".etcd/pki/etcd")
+
+
 @pytest.mark.parametrize("record", [claim, record_ids])
 def test_a_current_record_needs_no_lock(
     pki: str, monkeypatch: pytest.MonkeyPatch, record: t.Callable[[str, NamedCluster], None]

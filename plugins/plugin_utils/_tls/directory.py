@@ -34,7 +34,7 @@ from ansible.parsing.dataloader import DataLoader
 from ...module_utils._core.errors import InvalidInput, Refused
 from ...module_utils._core.formats.pem import has_skipped_certificate, is_pem
 from ...module_utils._instance.tls.lock_file import LOCK_FILE, locked_directory
-from ...module_utils._machine.files import list_directory_strict, sync, write_atomically
+from ...module_utils._machine.files import list_directory_strict, open_nofollow, sync, write_atomically
 from .._ansible.compat import Vault, ansible_setting, get_vault, is_extra_variable, is_vault_data
 from .._ansible.inventory_dir import existing_path, locked_against_move
 from .._ansible.team_access import access_error, make_secret_directory, secret_file_mode
@@ -399,6 +399,22 @@ class Directory:
             make_secret_directory(os.path.dirname(path))
             write_atomically(path, text, self._file_mode(name))
         return True
+
+    def create_empty_files(self, subdirectory: str, names: t.Iterable[str]) -> None:
+        """Create the files that a subdirectory lacks, with one lock and one sync, because there can be thousands.
+
+        :raises Refused: the directory cannot be written, or its files would not outlast the run.
+        """
+        missing = set(names).difference(self.list_names(subdirectory))
+        if not missing:
+            return
+        with self._locked():
+            parent = os.path.join(self.path, subdirectory)
+            make_secret_directory(parent)
+            for name in missing.difference(os.listdir(parent)):  # another user's run may have held the lock
+                with open(os.path.join(parent, name), "ab", opener=open_nofollow) as file:
+                    os.fchmod(file.fileno(), self._file_mode(name))
+            sync(parent)
 
     def remove(self, name: str) -> None:
         """Remove a file if it exists.

@@ -16,8 +16,9 @@ from .operator import ENVIRONMENT
 T = t.TypeVar("T")
 
 _FILES = (*CA_FILES, GITIGNORE, ENVIRONMENT)
+_ACCEPTED = "accepted"
 # The number of levels of subdirectories below each record.
-_DEPTHS = {"accepted": 0, REVOKED: 0, ISSUED: 1, PROXIES: 1}
+_DEPTHS = {_ACCEPTED: 0, REVOKED: 0, ISSUED: 1, PROXIES: 1}
 
 
 class DirectoryContent(Directory):
@@ -47,7 +48,7 @@ class DirectoryContent(Directory):
             path = f"{subdirectory}/{name}"
             if depth:
                 self._read_tree(directory, path, depth - 1)
-            else:
+            elif subdirectory == _ACCEPTED or name.endswith(".json"):  # the other files of the records are empty
                 self._files[path] = _attempt(directory.read_bytes, path)
 
     @property

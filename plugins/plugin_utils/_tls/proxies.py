@@ -108,8 +108,7 @@ def record_proxy(directory: Directory, proxy: Proxy, rejected: t.AbstractSet[str
     directory.write(f"{proxy.directory}/{_DESCRIPTION_FILE}", description)
     for serial_number in read_serial_numbers(directory, proxy.directory) - rejected:
         directory.remove(f"{proxy.directory}/{serial_number}")
-    for serial_number in rejected:
-        directory.write(f"{proxy.directory}/{serial_number}", "")
+    directory.create_empty_files(proxy.directory, rejected)
 
 
 def forget_proxy(directory: Directory, proxy: Proxy) -> None:

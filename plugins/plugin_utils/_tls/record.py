@@ -179,8 +179,8 @@ def record_removal(directory: Directory, application: Application) -> None:
 
     :raises QuorumError: the directory cannot be written, or its files would not outlast the run.
     """
-    for entry in application.certificates:
-        directory.write(f"{application.directory}/{entry.serial_number}.removed", "")
+    names = [f"{entry.serial_number}.removed" for entry in application.certificates]
+    directory.create_empty_files(application.directory, names)
 
 
 def read_revocations(directory: Directory) -> frozenset[str]:
@@ -208,5 +208,4 @@ def record_revocations(directory: Directory, serial_numbers: t.Iterable[str]) ->
 
     :raises QuorumError: the directory cannot be written, or its files would not outlast the run.
     """
-    for serial_number in serial_numbers:
-        directory.write(f"{REVOKED}/{serial_number}", "")
+    directory.create_empty_files(REVOKED, serial_numbers)

@@ -37,11 +37,13 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory import 
     Update,
     open_ca_directory,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.directory_content import DirectoryContent
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import (
     controller_client_urls,
     write_operator_files,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.prepare_tls import note_operator_files
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.record import read_revocations, record_revocations
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls import builders
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.builders import (
     CLIENT_CA,
@@ -561,3 +563,17 @@ def test_the_operators_certificate_is_renewed_without_being_announced_again(tmp_
 def test_client_urls_keep_their_names_without_a_bootstrap_by_dns() -> None:
     static = spec(address="etcd1.example.com", dns_hosts=("ns1",), dns_addresses=("192.0.2.1",))
     assert list(controller_client_urls([static], [desired_member(static)])) == ["http://etcd1.example.com:2379"]
+
+
+def test_many_revocations_need_one_sync_and_are_read_without_opening_their_files(tmp_path: Path) -> None:
+    directory, serial_numbers = created(tmp_path), {f"{number:04X}" for number in range(0x100, 0x200)}
+    with mock.patch.object(os, "fsync") as fsync:
+        record_revocations(directory, serial_numbers)
+        record_revocations(directory, serial_numbers)
+    assert fsync.call_count == 1
+    assert {stat.S_IMODE(path.stat().st_mode) for path in Path(directory.path, "revoked").iterdir()} == {0o644}
+
+    with mock.patch.object(directory, "read_bytes", wraps=directory.read_bytes) as read_bytes:
+        content = DirectoryContent(directory)
+    assert read_revocations(content) == serial_numbers
+    assert not [call for call in read_bytes.call_args_list if call.args[0].startswith("revoked/")]

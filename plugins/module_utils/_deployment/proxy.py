@@ -10,6 +10,7 @@ A proxy has no data and does not affect the quorum. It is restarted if its unit 
 
 from __future__ import annotations
 
+import dataclasses
 import hashlib
 import re
 import shlex
@@ -22,6 +23,11 @@ from .._core.settings.flags import parse_flags
 from .._core.settings.unit import DIGEST
 from .._machine.files import read_bytes
 from . import stateless as _stateless
+from .proxy_self_check import rejects_own_certificate
+
+# Overrides the advertised URL at the end of the command, so that the proxy does not connect to itself.
+_NO_ADVERTISED_URL = " --advertise-client-url=\n"
+_SELF_CHECK_TIMEOUT_SECONDS = 5.0
 
 
 def ensure_running(
@@ -42,6 +48,10 @@ def ensure_running(
     :raises Refused: the service belongs to another tool.
     """
     _check_addresses(unit, listen)
+    if _has_chosen_advertised_url(unit, listen):
+        world = dataclasses.replace(world, probation_seconds=_SELF_CHECK_TIMEOUT_SECONDS)
+    elif rejects_own_certificate(read_credential_paths(unit), listen[0]):
+        unit = re.sub(r"(?m)^(ExecStart=(?:.*\\\n)*.*)\n", rf"\1{_NO_ADVERTISED_URL}", unit)
     return _stateless.ensure_running(world, unit, _credential_digests(world, unit), listen, timeout=timeout)
 
 
@@ -57,7 +67,7 @@ def observe_proxy(world: _stateless.ServiceContext) -> ObservedProxy | None:
     except InvalidInput:
         return None
     return ObservedProxy(
-        unit_digest(unit),
+        unit_digest(unit.replace(_NO_ADVERTISED_URL, "\n")),
         settings,
         running=bool(outcome.pid),
         enabled="enable" not in outcome.actions,
@@ -106,6 +116,18 @@ def _check_addresses(unit: str, listen: tuple[str, int]) -> None:
         )
 
 
+def _has_chosen_advertised_url(unit: str, listen: tuple[str, int]) -> bool:
+    """Return whether a gRPC proxy advertises another address than ``listen``, or registers its address in etcd."""
+    flags = parse_flags(exec_start_words(unit))
+    address = flags.get("ETCD_ADVERTISE_CLIENT_URL", "").rpartition("://")[2]
+    return address not in ("", _stateless.format_address(listen)) or bool(flags.get("ETCD_RESOLVER_PREFIX"))
+
+
+def read_credential_paths(unit: str) -> dict[str, str]:
+    """Return the files that a unit loads with ``LoadCredential=``, by name. The role names them after the flags."""
+    return dict(value.replace("%%", "%").partition(":")[::2] for value in list_values(unit, "LoadCredential"))
+
+
 def exec_start_words(unit: str) -> list[str]:
     """Return the words of the unit's ``ExecStart`` command, which may span lines, or no words if it is missing."""
     commands = list_values(unit, "ExecStart")
@@ -123,8 +145,7 @@ def _credential_digests(world: _stateless.ServiceContext, unit: str) -> bytes:
     :raises InvalidInput: a file cannot be read. In check mode, such files are ignored instead.
     """
     digests = b""
-    paths = [value.partition(":")[2].replace("%%", "%") for value in list_values(unit, "LoadCredential")]
-    for path in filter(None, paths):
+    for path in filter(None, read_credential_paths(unit).values()):
         try:
             digests += hashlib.sha256(read_bytes(path)).digest()
         except OSError as error:

@@ -12,9 +12,8 @@ import typing as t
 from .._client.keys import open_clients
 from .._client.transport import Connection
 from .._core.errors import QuorumError, Refused, Unauthenticated
-from .._core.formats.unit_file import list_values
 from .._core.settings.flags import parse_flags
-from .proxy import exec_start_words
+from .proxy import exec_start_words, read_credential_paths
 from .stateless import ServiceContext
 
 _REQUEST_TIMEOUT_SECONDS = 3.0
@@ -46,7 +45,7 @@ def refuse_shared_cache(world: ServiceContext, unit: str, ask: t.Callable[[str, 
     flags = _read_grpc_proxy_flags(unit)
     if not flags:
         return
-    paths = dict(value.replace("%%", "%").partition(":")[::2] for value in list_values(unit, "LoadCredential"))
+    paths = read_credential_paths(unit)
     connection = Connection(paths.get("cacert"), paths.get("cert"), paths.get("key"))
     scheme = "https" if connection.ca_path or connection.client_cert else "http"
     endpoints = filter(None, flags.get("ETCD_ENDPOINTS", "").split(","))

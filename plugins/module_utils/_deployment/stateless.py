@@ -86,13 +86,17 @@ class Outcome:
 
 @dataclasses.dataclass(frozen=True)
 class ServiceContext:
-    """A service, with the observation functions and the clock, which tests can replace. ``dry`` is check mode."""
+    """A service, with the observation functions and the clock, which tests can replace. ``dry`` is check mode.
+
+    :ivar probation_seconds: how long the service may still exit after a start that seems to have succeeded.
+    """
 
     service: Service
     observe: t.Callable[[int], Running | None] = observe
     accepts: t.Callable[[str, int], bool] = accepts_connections
     clock: Clock = time
     dry: bool = False
+    probation_seconds: float = 0.0
 
     @property
     def unit_backup_path(self) -> str:
@@ -246,13 +250,13 @@ def _wait_until_serving(world: ServiceContext, digest: str, listen: tuple[str, i
     """
     since: dict[int, float] = {}
     ready = any(word in (world.service.unit() or "") for word in _TYPES_WITH_READINESS)
-    for _attempt in attempts(timeout, _POLL_SECONDS, clock=world.clock):
+    for _attempt in attempts(timeout + world.probation_seconds, _POLL_SECONDS, clock=world.clock):
         observed = world.service.observed()
         process = world.observe(observed.main_pid)
         now = world.clock.monotonic()
         if process is not None and process.digest == digest:
             first = since.setdefault(process.pid, now)
-            steady = ready or now - first >= _MIN_UPTIME_SECONDS
+            steady = ready or now - first >= _MIN_UPTIME_SECONDS + world.probation_seconds
             if observed.state == "active" and steady and world.accepts(*listen):
                 return process.pid
         if len(since) >= _MAX_STARTS:

@@ -64,6 +64,8 @@ argument_specs:
             member.
           - The default is built from O(proxy_listen_address) and O(proxy_port). The variable is required if the listen
             address is V(0.0.0.0) or V(::), which clients cannot connect to.
+          - The proxy connects to this URL itself. If the proxy would reject its own certificate at its listen address,
+            it advertises no URL, and lists the real members.
         type: str
         default: ""
       proxy_retry_delay:

@@ -13,7 +13,15 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Host, MakeCluster, Run, eventually, restarted
+from ansible_collections.quorum.etcd.tests.system.harness import (
+    Cluster,
+    Host,
+    MakeCluster,
+    Run,
+    eventually,
+    restarted,
+    role_play,
+)
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 pytestmark = pytest.mark.soak
@@ -210,3 +218,39 @@ def test_a_proxy_in_the_users_own_play_is_named_until_it_has_the_list(make_clust
     run_proxy(proxy_state="absent")
     assert not host.run("ls -d /etc/etcd-proxy*", check=False)
     assert "[proxy-lacks-revocations]" not in cluster.site(etcd_revoked_certificates=[stays.serial_number]).output
+
+
+def test_a_proxy_with_a_server_certificate_from_another_ca_keeps_running(make_cluster: MakeCluster) -> None:
+    cluster = make_cluster(members=1, etcd_tls=True)
+    host = cluster.hosts["etcd1"]
+    application = Application(cluster, "web", port=23791).issue()
+    host.run(
+        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=proxy -keyout /root/proxy.key -out /root/proxy.crt "
+        f"-addext subjectAltName=IP:{host.address} && cp /etc/web/ca.crt /root/cluster-ca.crt && "
+        "cat /root/proxy.crt >>/etc/web/ca.crt"
+    )
+    settings = {
+        "proxy_kind": "grpc-proxy",
+        "proxy_endpoints": [f"https://{host.address}:2379"],
+        "proxy_listen_address": host.address,
+        "proxy_port": application.port,
+        "proxy_install": "existing",
+        "proxy_release_path": "/etc/etcd/release",
+        "proxy_ca_path": "/root/cluster-ca.crt",
+        "proxy_client_cert": "/etc/web/client.crt",
+        "proxy_client_key": "/etc/web/client.key",
+        "proxy_server_cert": "/root/proxy.crt",
+        "proxy_server_key": "/root/proxy.key",
+        "proxy_server_ca_path": "/root/cluster-ca.crt",
+    }
+    play = role_play("proxy", "etcd1", **settings)
+    cluster.play([play])
+    with application.watching([host]):
+        # etcd only logs this message after the connection to itself.
+        eventually(lambda: "started gRPC proxy" in host.run("journalctl --unit=etcd-proxy"), "the proxy has started")
+    assert host.run("systemctl show --value --property=NRestarts etcd-proxy") == "0\n"
+
+    # The proxy would exit with this URL, so the run returns to the working unit.
+    cluster.play([play], fails=True, proxy_advertise_url=f"https://localhost:{application.port}")
+    assert application.can_write(host)
+    assert not cluster.play([play]).changes

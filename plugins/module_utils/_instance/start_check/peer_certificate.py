@@ -11,6 +11,7 @@ import dataclasses
 import struct
 import typing as t
 
+from ..._client.handshake import EXPIRED, NAME_MISMATCHES, verify_certificate
 from ..._core.address import url_host
 from ..._core.errors import DataError, Problem
 from ..._core.formats.certificate import has_wildcard_for
@@ -18,7 +19,6 @@ from ..._core.formats.pem import first_certificate
 from ..._data_directory.datadir import read_members
 from ..._machine.process import data_directories
 from ..tls.key_pair import load_server_context
-from .handshake import EXPIRED, NAME_MISMATCHES, verify_certificate
 from .input_files import InputFile, find_input_file
 from .launch import Launch
 from .paths import read_content

@@ -16,21 +16,29 @@ NAME_MISMATCHES = (62, 64)
 _PARTIAL_CHAIN_FLAG = 0x80000  # ssl.VERIFY_X509_PARTIAL_CHAIN, from Python 3.10
 
 
+def shake_hands(client_context: ssl.SSLContext, server_context: ssl.SSLContext, host: str) -> None:
+    """Connect a client that expects the name ``host`` to a server.
+
+    :raises ssl.SSLError: one side has rejected the other side.
+    """
+    to_client, to_server = ssl.MemoryBIO(), ssl.MemoryBIO()
+    client = client_context.wrap_bio(to_client, to_server, server_hostname=host)
+    server = server_context.wrap_bio(to_server, to_client, server_side=True)
+    for side in (client, server) * 3:  # the server may ask for a second ClientHello
+        with contextlib.suppress(ssl.SSLWantReadError):
+            side.do_handshake()
+
+
 def verify_certificate(server_context: ssl.SSLContext, certificate_der: bytes, host: str) -> int:
     """Connect to a server as a client that trusts the server's certificate itself, and expects the name ``host``.
 
     Return OpenSSL's code for the first fault of the certificate, or 0 if the handshake shows no such fault.
     """
-    to_client, to_server = ssl.MemoryBIO(), ssl.MemoryBIO()
     try:
         client_context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         client_context.verify_flags |= _PARTIAL_CHAIN_FLAG
         client_context.load_verify_locations(cadata=certificate_der)
-        client = client_context.wrap_bio(to_client, to_server, server_hostname=host)
-        server = server_context.wrap_bio(to_server, to_client, server_side=True)
-        for side in (client, server, client, server, client):  # the server may ask for a second ClientHello
-            with contextlib.suppress(ssl.SSLWantReadError):
-                side.do_handshake()
+        shake_hands(client_context, server_context, host)
     except ssl.SSLCertVerificationError as error:
         return error.verify_code
     except (ssl.SSLError, ValueError):

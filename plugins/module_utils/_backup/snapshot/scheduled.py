@@ -170,7 +170,11 @@ def take_snapshot_if_own_turn(config: BackupConfig, programs: Binaries) -> Snaps
             write_atomically(attempt_path, "", 0o600)
     elif not seen.is_own_turn(period):
         return None
-    snapshot = take_with_retention(config, programs, seen)
+    try:
+        snapshot = take_with_retention(config, programs, seen)
+    except KeyboardInterrupt:  # systemd has stopped the unit, as for a reboot, so the snapshot has not failed
+        remove_file(attempt_path)
+        raise
     remove_file(attempt_path)
     return snapshot
 

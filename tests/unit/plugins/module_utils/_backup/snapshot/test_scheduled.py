@@ -191,9 +191,18 @@ def test_a_base_snapshot_is_stored_in_the_repository_at_once(
     assert len(restic.entries) == 1
 
 
-@pytest.mark.parametrize("error", [SnapshotError("failed"), KeyboardInterrupt()], ids=["failed", "stopped"])
-def test_a_voter_whose_first_snapshot_has_failed_waits_for_its_turn(
-    config_path: str, etcd: FakeEtcd, clock: FakeClock, monkeypatch: pytest.MonkeyPatch, error: BaseException
+@pytest.mark.parametrize(
+    ("error", "expected"),
+    [(SnapshotError("failed"), [False, True, False]), (KeyboardInterrupt(), [True, True, False])],
+    ids=["failed", "stopped by a reboot"],
+)
+def test_a_voter_only_waits_for_its_turn_if_its_first_snapshot_has_failed(
+    config_path: str,
+    etcd: FakeEtcd,
+    clock: FakeClock,
+    monkeypatch: pytest.MonkeyPatch,
+    error: BaseException,
+    expected: list[bool],
 ) -> None:
     config = dataclasses.replace(scheduled.load_config(config_path), is_default=True)
     monkeypatch.setattr("time.sleep", lambda _seconds: None)
@@ -206,7 +215,7 @@ def test_a_voter_whose_first_snapshot_has_failed_waits_for_its_turn(
         patch.setattr(scheduled, "take_verified_snapshot", mock.Mock(side_effect=error))
         with pytest.raises(type(error)):
             takes_snapshot(100)
-    assert [takes_snapshot(now) for now in (200, 300, 400)] == [False, True, False]
+    assert [takes_snapshot(now) for now in (200, 300, 400)] == expected
 
     for path in Path(config.directory).glob("*.db*"):
         path.unlink()

@@ -107,6 +107,8 @@ def plan_upgrade_steps(
         members, present, allowed = (staying, (), later_options) if number else (desired_hosts, absent, options)
         try:
             step_plan = plan(members, now, present, allowed, rename)
+            if step_plan.kind == "cold-start" and _may_lack_members(now, present):
+                return step_plan  # only the next plan has a member list, which the forecasts need
             proxies = proxies or step_plan.proxies
             if number + 1 < len(steps):
                 step_plan = dataclasses.replace(step_plan, turns=tuple(filter(_changes_servers, step_plan.turns)))
@@ -125,6 +127,12 @@ def plan_upgrade_steps(
     title = f"in {_NUMBER_WORDS.get(len(steps), len(steps))} steps: {', '.join(versions)}"
     first = dataclasses.replace(_with_title(plans[0], title), later=tuple(plans[1:]))
     return _with_known_bugs(first, steps, observed)
+
+
+def _may_lack_members(observed: t.Mapping[str, ObservedHost], absent: t.Sequence[AbsentHost]) -> bool:
+    """Return whether a host is absent, or the hosts' data lists a member whose data no observed host has."""
+    stored_ids = {member_id for host in observed.values() for member_id in host.data.peer_urls}
+    return bool(absent or stored_ids - {host.data.member_id for host in observed.values()})
 
 
 def _with_known_bugs(

@@ -265,6 +265,18 @@ def test_a_member_that_is_down_is_started_in_the_first_step() -> None:
     assert {"etcd2": "start"} in actions(planned(Scene(version="3.5.35").down(2), *STEPS[1:]))
 
 
+@pytest.mark.parametrize("lose_host", [Scene.leave_out, Scene.drop], ids=["unreachable", "not in the inventory"])
+def test_a_cold_start_without_a_member_needs_no_consent_and_forecasts_no_upgrade(
+    lose_host: t.Callable[[Scene, int], Scene],
+) -> None:
+    plan = planned(lose_host(Scene(version=STEPS[0]).down(1, 2, 3), 3), *STEPS)
+    assert (actions(plan), plan.later) == ([{"etcd1": "start", "etcd2": "start"}], ())
+
+
+def test_a_cold_start_of_all_members_forecasts_the_upgrade() -> None:
+    assert len(planned(Scene(version=STEPS[0]).down(1, 2, 3), *STEPS).later) == 2
+
+
 def test_a_member_that_runs_again_after_it_was_drained_is_upgraded() -> None:
     assert planned(Scene(version="3.5.35").change(2, "service", away=2e9), *STEPS[1:]).later
 

@@ -375,10 +375,13 @@ def merge_record(cluster: NamedCluster, present: NamedCluster | None) -> NamedCl
 def choose_record(cluster: NamedCluster, present: NamedCluster | None, *, complete: bool) -> NamedCluster:
     """Return the record that a run writes.
 
-    :param complete: whether all hosts were observed. If not, the ``present`` record only gains members.
+    :param complete: whether all hosts were observed. If not, the ``present`` record loses no member, and only gets
+        another current ID from a cluster that has replaced the recorded cluster.
     """
     if complete or present is None:
         return merge_record(cluster, present)
+    if _overlap(present.ids[:1], cluster.ids[1:]):
+        return with_members(merge_record(cluster, present), present)
     return with_members(present, cluster) if cluster.shares_id(present) else present
 
 

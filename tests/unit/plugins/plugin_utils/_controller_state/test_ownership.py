@@ -580,6 +580,19 @@ def test_a_record_in_a_chosen_directory_is_never_changed(tmp_path: Path) -> None
     assert read_owner(str(tmp_path)) == formed(PRODUCTION, "c1")
 
 
+@pytest.mark.parametrize(
+    ("reported", "expected"),
+    [(("c3", "c2"), ("c3", "c2", "c1")), (("c1",), ("c2", "c1")), (("c4", "c1"), ("c2", "c1"))],
+    ids=["restored without a host", "left behind", "restored from a left-behind member"],
+)
+def test_some_hosts_only_change_the_current_id_to_its_successor(
+    pki: str, reported: tuple[str, ...], expected: tuple[str, ...]
+) -> None:
+    claim(pki, formed(PRODUCTION, "c2", "c1"))
+    claim(pki, formed(PRODUCTION, *reported, addresses=PRODUCTION.addresses[:1]), complete=False)
+    assert read_owner(pki) == formed(PRODUCTION, *expected)
+
+
 def test_a_run_outside_git_keeps_the_recorded_place_in_the_repository(tmp_path: Path, pki: str) -> None:
     (tmp_path / ".git").mkdir()
     claim(pki, formed(PRODUCTION, "c1"))

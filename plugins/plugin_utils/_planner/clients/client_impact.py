@@ -85,12 +85,14 @@ def warn_of_affected_clients(
 
 
 def note_new_endpoints(plan: Plan, desired: t.Sequence[Desired], observed: t.Mapping[str, ObservedHost]) -> list[str]:
-    """Return a note with all client URLs if the plan adds or removes members, even if no client is connected.
+    """Return a note with all client URLs if the plan adds, removes or moves members, even if no client is connected.
 
     The clients of a dead member have no connection that could show them.
     """
     steps = [step for turn in plan.turns for step in turn.steps]
-    if plan.kind != CONVERGE or not any(step.add or step.remove for step in steps):
+    changes_members = plan.kind == CONVERGE and any(step.add or step.remove for step in steps)
+    starting = {step.host for step in steps if step.action == "start"}
+    if not changes_members and not any(_has_moved(own, observed[own.host]) for own in desired if own.host in starting):
         return []
     leaving = {step.host for step in steps if _stops_server_permanently(step)} - {
         step.host for step in steps if step.add
@@ -105,6 +107,12 @@ def note_new_endpoints(plan: Plan, desired: t.Sequence[Desired], observed: t.Map
     if urls.keys() == {url for member in members for url in member.client_urls}:
         return []
     return [f"the members change, so applications and monitoring need the new endpoints: {', '.join(urls)}"]
+
+
+def _has_moved(desired: Desired, observed: ObservedHost) -> bool:
+    """Return whether a host has the data of a member that has published other client URLs."""
+    kept = observed.internal.unconfigured_data
+    return kept is not None and bool(kept.client_urls) and set(kept.client_urls) != set(desired.client_urls)
 
 
 def _stops_server_permanently(step: Step) -> bool:

@@ -11,6 +11,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.clients import ObservedClient, ObservedClients
+from ansible_collections.quorum.etcd.plugins.module_utils._core.unconfigured_data import UnconfiguredData
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.clients.client_impact import (
     Circumstances,
     note_new_endpoints,
@@ -41,6 +42,10 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options 
     SwitchoverOptions,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.clients import summarize_clients
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.hosts.kept_disks import (
+    all_reimaged,
+    one_reimaged,
+)
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, hosts_in
 from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import host_name
 
@@ -335,3 +340,12 @@ def test_the_new_endpoints_include_members_outside_the_run() -> None:
 
 def test_a_replacement_at_the_same_url_has_no_new_endpoints() -> None:
     assert not list_new_endpoints(Scene().down(3).wipe(3), replace=("etcd3",))
+
+
+@pytest.mark.parametrize("reimaged", [one_reimaged, all_reimaged])
+def test_a_kept_disk_at_a_new_address_names_the_new_endpoints(reimaged: t.Callable[[], Scene]) -> None:
+    scene = reimaged()
+    scene.change(3, "internal", unconfigured_data=UnconfiguredData("3.6.0", scene.desired[2].client_urls))
+    assert not list_new_endpoints(scene)
+    scene.set_desired(3, client_urls=("http://10.0.1.3:2379",))
+    assert list_new_endpoints(scene) == [["10.0.0.1", "10.0.0.2", "10.0.1.3"]]

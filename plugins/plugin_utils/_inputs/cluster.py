@@ -11,8 +11,7 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.errors import InvalidInput, Problem
 from ...module_utils._core.identity import Identity
-from ...module_utils._core.model import ObservedHost, ValidationError
-from ...module_utils._core.text import escape_unprintable
+from ...module_utils._core.model import Member, ObservedHost, ValidationError
 from .._controller_state.cluster_records import ClusterRecords
 from .._controller_state.ownership_evidence import NamedCluster
 from .._desired.variables import MemberSpec
@@ -108,14 +107,13 @@ def is_fully_observed(cluster: Cluster) -> bool:
     return not cluster.absent and listed <= observed_members
 
 
-def list_unreached_members(cluster: Cluster, plan: Plan) -> list[str]:
-    """Return the labels of the members that remain after the plan, and that are on no observed host."""
+def list_unreached_members(cluster: Cluster, plan: Plan) -> list[Member]:
+    """Return the members that remain after the plan, and that are on no observed host."""
     hosts = [host for host in cluster.observed.values() if host.data.cluster_id == plan.cluster_id]
     steps = [step for turn in plan.turns for step in turn.steps]
     reached_ids = {host.data.member_id for host in hosts}
     reached_ids.update(member_id for step in steps for member_id in (step.member_id, step.remove))
-    members = listed_members(hosts, with_quorum=True)
-    return sorted(escape_unprintable(member.label) for member in members if member.id not in reached_ids)
+    return [member for member in listed_members(hosts, with_quorum=True) if member.id not in reached_ids]
 
 
 def is_recovery(cluster: Cluster, cluster_plan: Plan) -> bool:

@@ -13,6 +13,7 @@ from ...module_utils._core.branches import COPY
 from ...module_utils._core.duration import time_text
 from ...module_utils._core.model import Desired, ObservedHost
 from ...module_utils._core.settings.server_settings import ServerSettings
+from ...module_utils._core.text import escape_unprintable
 from .._backups.schedule_tasks import check_schedules
 from .._desired.datacenters import check_switchover
 from .._desired.member import desired_member
@@ -296,7 +297,8 @@ def _format_remaining_members(cluster: Cluster, cluster_plan: Plan, desired: t.S
         return []
     without_member = {*cluster_plan.proxies, *(spec.host for spec in cluster.specs if spec.is_leaving)}
     staying = [own for own in desired if own.host not in without_member]
-    return format_members(staying, cluster_plan.proxies, list_unreached_members(cluster, cluster_plan))
+    unreached = sorted(escape_unprintable(member.label) for member in list_unreached_members(cluster, cluster_plan))
+    return format_members(staying, cluster_plan.proxies, unreached)
 
 
 def _make_decision(

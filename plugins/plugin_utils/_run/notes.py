@@ -16,7 +16,7 @@ from .._desired.finding_note import FindingNote
 from .._desired.spec_fields import cluster_values
 from .._desired.validation.validate_cluster import note_single_dns_host, warnings
 from .._dns.notes import note_kept_nameservers
-from .._inputs.cluster import Cluster, is_fully_observed
+from .._inputs.cluster import Cluster, is_fully_observed, list_unreached_members
 from .._inputs.planned_cluster import PlannedCluster
 from .._planner.clients.client_impact import (
     Circumstances,
@@ -43,7 +43,7 @@ def list_notes(given: ClusterInput, planned: PlannedCluster, secured: Secured) -
     common, voters = cluster_values(cluster.specs), count_voters_after_run(cluster, plan.proxies)
     notes: list[str | FindingNote] = [
         *given.notes,
-        *_warn_of_variables(cluster, voters, is_new=plan.kind == "bootstrap"),
+        *_warn_of_variables(cluster, plan, voters),
         *note_single_dns_host(common, voters, cluster.observed.values(), changes_resolvers=given.changes_resolvers),
         *_note_compaction(cluster, plan),
         *secured.notes,
@@ -88,11 +88,21 @@ def _note_postponed_changes(cluster: Cluster, secured: Secured, *, install_only:
         yield "with --tags install the run only installs releases and changes no server"
 
 
-def _warn_of_variables(cluster: Cluster, voters: int, *, is_new: bool) -> t.Iterator[str | FindingNote]:
-    """Yield the warnings about the cluster's variables, given what its hosts say about authentication."""
+def _warn_of_variables(cluster: Cluster, plan: Plan, inventory_voters: int) -> t.Iterator[str | FindingNote]:
+    """Yield the warnings about the cluster's variables, given what its hosts say about members and authentication."""
+    is_new = plan.kind == "bootstrap"
+    # Only the plan after a cold start has a member list.
+    voters = 0 if plan.kind == "cold-start" else inventory_voters + _count_voters_without_host(cluster, plan)
     without_auth = [host for host in cluster.observed.values() if host.auth_enabled is False and not host.unused]
     is_open = any(list_open_client_urls(host.running) for host in without_auth)
     return warnings(cluster.specs, voters, is_new=is_new, is_open=is_open, may_have_auth=not (is_new or without_auth))
+
+
+def _count_voters_without_host(cluster: Cluster, plan: Plan) -> int:
+    """Return how many voters stay although they have no host. Each absent host may have a voter."""
+    unreached = list_unreached_members(cluster, plan) if plan.kind != RESTORE else []
+    voters = [member for member in unreached if not member.is_learner and member.id not in plan.targets.member_ids]
+    return max(len(voters) - len(cluster.absent), 0)
 
 
 def count_voters_after_run(cluster: Cluster, proxies: t.Container[str] = ()) -> int:

@@ -18,7 +18,7 @@ from ...module_utils._core.identity import Identity, peer_addresses
 from ...module_utils._core.model import Desired
 from .._controller_state.ownership_evidence import NamedCluster, without_members
 from .._desired.variables import MemberSpec, cluster_identity, list_inventory_peer_urls
-from .._inputs.cluster import Cluster
+from .._inputs.cluster import Cluster, list_unreached_members
 from .._planner.plan import RESTORE, Plan, Step
 from .._tls.directory import Directory
 from .._tls.operator import controller_client_urls, read_operator_urls, uses_managed_dns
@@ -56,10 +56,11 @@ def find_unobserved_lost_members(cluster: Cluster, plan: Plan, desired: t.Iterab
 
 
 def list_operator_urls(cluster: Cluster, plan: Plan, desired: t.Sequence[Desired], directory: Directory) -> list[str]:
-    """Return the endpoints for ``etcdctl.env``: the members after the plan, including the members on absent hosts."""
+    """Return the endpoints for ``etcdctl.env``: the members after the plan, including the unobserved members."""
     leaving_hosts = plan.targets.hosts
     urls = list(controller_client_urls(cluster.specs, (own for own in desired if own.host not in leaving_hosts)))
-    if plan.kind == RESTORE or has_observed_all_hosts(cluster, leaving_hosts):  # a restore leaves absent hosts behind
+    has_all_members = has_observed_all_hosts(cluster, leaving_hosts) and not list_unreached_members(cluster, plan)
+    if plan.kind == RESTORE or has_all_members:  # a restore leaves the other members behind
         return urls
     listed = listed_members(cluster.observed.values(), with_quorum=True)
     removed_ids = {step.remove for turn in plan.turns for step in turn.steps}

@@ -126,6 +126,14 @@ def test_a_limit_shortens_neither_file(open_project: OpenProject, tmp_path: Path
     assert list_recorded_hosts(project) == list_endpoint_hosts(project) == [1, 2, 3]
 
 
+def test_a_running_member_without_a_host_stays_an_endpoint_and_a_voter(open_project: OpenProject) -> None:
+    project = open_project(default_cluster)
+    del project.inventory["etcd3"]
+    project.run()
+    assert list_endpoint_hosts(project) == [1, 2, 3]
+    assert "2 members tolerate" not in "\n".join(project.record)
+
+
 def test_a_limited_run_records_a_new_member(open_project: OpenProject) -> None:
     project = open_project(default_cluster)
     project.inventory["etcd4"] = {}

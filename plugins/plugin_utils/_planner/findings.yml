@@ -142,7 +142,7 @@ member-without-host:
   problem: a voter is down, and has no host in the inventory
   remedy: >-
     If the machine still exists, start it, and add its host to the inventory. If the machine is gone, add any new host
-    to the inventory, and run quorum.etcd.site with {option}.
+    to the inventory, and run quorum.etcd.site with {option}. A host with the member's kept data disk needs no option.
 
 host-unreachable:
   page: |
@@ -513,7 +513,9 @@ certificate-expiring:
     One of [the member's certificates](#certificate-expired) expires within 30 days.
     [Renew the certificate](../guides/tls.md#rotate-certificates) before then.
   problem: a certificate expires soon
-  remedy: Run quorum.etcd.site before then, or renew the certificate if it is your own.
+  remedy: >-
+    Run quorum.etcd.site before then, which renews the collection's certificates. Renew a certificate that
+    etcd_settings names yourself.
   cases:
     with-ca: >-
       Run quorum.etcd.site, which renews a self-signed CA in etcd_tls_dir. Replace any other CA certificate beforehand,

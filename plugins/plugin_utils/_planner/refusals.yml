@@ -727,7 +727,7 @@ Data:
       reason: "the cluster has no quorum: none of its {size} members is known to have its data"
       remedy: >-
         Restore the missing disks and run again. If they are permanently lost, run quorum.etcd.restore with -e
-        etcd_restore=latest.
+        etcd_restore=latest. If the backups are in a restic repository, use etcd_restore=restic instead.
     damaged:
       reason: the cluster cannot start, because no member is known to have intact data
       remedy: To recover what is left in the files, run quorum.etcd.restore -e etcd_restore=survivors.
@@ -745,6 +745,9 @@ Data:
     consent-void:
       reason: "etcd_start_empty does not apply to the cluster {subject}, because {obstacles}"
       remedy: Only if you want to give up any data that is left, run quorum.etcd.destroy {option} first.
+    consent-lacks-hosts:
+      reason: "etcd_start_empty does not apply to the cluster {subject}, because {obstacles}"
+      remedy: Only if a machine is permanently lost, delete its host from the inventory, and run again.
     member:
       reason: "{subject} ({name}) has its data and {state}"
       remedy: ""
@@ -1658,6 +1661,12 @@ TLS:
         Rotate the CA, which gives the peers their own CA: run quorum.etcd.site with all members and -e
         etcd_tls_new_authority=true. If the previous CA for peers must stay trusted, because a member is down or left
         behind, remove the new serial numbers from etcd_revoked_certificates until that member is back or removed.
+    adopted:
+      reason: the members trust the client CA {ca} for their peers too, so the peer port would still accept {subject}
+      remedy: >-
+        First run quorum.etcd.site without these serial numbers in etcd_revoked_certificates, which replaces the
+        certificates of the previous tool. Then add the serial numbers again, and run with -e
+        etcd_tls_new_authority=true.
 
   certificate-not-revocable:
     page: |

@@ -142,7 +142,8 @@ def check_peer_port(serial_numbers: t.Collection[str], secured: Secured) -> t.It
     peer_cas = [authority for authority in certificates.read_certificates(peers.text) if authority not in retired]
     names = name_shared_cas(certificates.read_certificates(secured.trusts[CLIENTS].text), peer_cas)
     if names:
-        yield make_refusal("revocation-ineffective/peers", name_certificates(serial_numbers), ca=names)
+        code = "revocation-ineffective/adopted" if secured.replaces_unmanaged else "revocation-ineffective/peers"
+        yield make_refusal(code, name_certificates(serial_numbers), ca=names)
 
 
 def check_serial_numbers(

@@ -43,6 +43,11 @@ from .own import EXPIRY_WARNING_PERIOD, matches_certificate_name
 from .retired import has_retired_previous_ca, is_from_before_rotation
 from .unmanaged import check_certificates_keep_their_keys, check_certificates_stay_accepted, unmanaged_certificates
 
+_UNMANAGED_FIRST_NOTE = (
+    "the CA is NOT rotated yet, because this run first replaces the certificates of another tool. Afterwards, run with "
+    "-e etcd_tls_new_authority=true again"
+)
+
 
 @dataclasses.dataclass(frozen=True)
 class Secured:
@@ -58,6 +63,7 @@ class Secured:
     :ivar writes_cas: the plan changes the CA directory, or would change it outside check mode.
     :ivar revoked: the serial numbers in the cluster's revocation list.
     :ivar may_drop_peer_ca: the run retires any previous peer CA, because no member that it misses needs that CA.
+    :ivar replaces_unmanaged: the members get their first certificates from the collection, so no CA can be rotated.
     """
 
     specs: tuple[MemberSpec, ...]
@@ -71,6 +77,7 @@ class Secured:
     writes_cas: bool = False
     revoked: frozenset[str] = frozenset()
     may_drop_peer_ca: bool = False
+    replaces_unmanaged: bool = False
 
 
 def plan_cluster_tls(
@@ -185,13 +192,16 @@ def _plan_tls(
     refuse(cluster, _check_certified_addresses(specs, observed, certificates_needed, directory.path))
     refuse(cluster, _check_signing(directory_after, certificates_needed, observed, now))
     is_postponed = new_authority and is_trusted and is_changing
-    notes = list(
-        _note_previous_cas(
+    replaces_unmanaged = bool(former) and not trusted
+    notes = (
+        *([_UNMANAGED_FIRST_NOTE] if new_authority and replaces_unmanaged else []),
+        *_note_previous_cas(
             trusts, directory.path, is_postponed=is_postponed, has_left_behind_members=has_left_behind_members
-        )
+        ),
+        *_note_kept_certificates(certificates_needed, trusts, directory.path),
+        *_note_expiring_cas(trusts, directory.path, now),
+        *_note_zero_serial_numbers(trusts, directory.path),
     )
-    notes += _note_kept_certificates(certificates_needed, trusts, directory.path)
-    notes += [*_note_expiring_cas(trusts, directory.path, now), *_note_zero_serial_numbers(trusts, directory.path)]
     needed_update = None if directory_after is directory else update
     update_notes = tuple(
         f"members keep trusting the CA {name}, which is copied to {directory.path}" for name in taken_over
@@ -201,12 +211,13 @@ def _plan_tls(
         with_connections(specs, change, trusts),
         certificates_needed,
         needed_update,
-        tuple(notes),
+        notes,
         change.unfinished,
         update_notes,
         client_ca,
         trusts,
         may_drop_peer_ca=may_drop_peer_ca,
+        replaces_unmanaged=replaces_unmanaged,
     )
 
 

@@ -106,5 +106,8 @@ def _describe_marker(cluster: Cluster, replaced_logins: t.Sequence[str], *, is_c
         purpose += f", because the password or login method of {', '.join(replaced_logins)} changes"
     if cluster.absent:
         absent = ", ".join(host.host for host in cluster.absent)
-        purpose += f"; open watches continue on {absent} until a run includes all members"
+        purpose += (
+            f"; open watches continue on {absent} until a run includes all members, and on each other member as long "
+            "as the quorum needs that member"
+        )
     return purpose

@@ -45,6 +45,8 @@ def refuse_empty_start(view: ClusterView) -> t.Iterator[Problem]:
     name, obstacles = view.options.cluster, ", and ".join(_list_obstacles(view))
     if not obstacles:
         yield make_refusal("quorum-lost/emptied", name, option=_format_consent(view))
+    elif _has_consent(view) and view.absent:  # a destruction needs all hosts too
+        yield make_refusal("quorum-lost/consent-lacks-hosts", name, obstacles=obstacles)
     elif _has_consent(view):
         option = format_extra_vars_option("etcd_destroy", [name])
         yield make_refusal("quorum-lost/consent-void", name, obstacles=obstacles, option=option)

@@ -1055,6 +1055,11 @@ CASES: dict[str, Case] = {
         {"run `quorum.etcd.destroy` `-e etcd_destroy=etcd`": again},
         {"start_empty": ("etcd",)},
     ),
+    "quorum-lost/consent-lacks-hosts": Case(
+        lambda: Scene().wipe(1, 2).change_all("data", missing_mounts=()).down(3).leave_out(3),
+        {"delete its host from the inventory, and run again": lambda scene: scene.drop(3).absent.clear()},
+        {"start_empty": ("etcd",)},
+    ),
     "data-of-another-member/listed": Case(
         lambda: Scene().down(2).change(2, "data", member_id="abc", cluster_id="f"),
         {"`-e etcd_replace_members=etcd2`": again},

@@ -341,3 +341,19 @@ def test_certificates_of_a_packages_unused_server_do_not_count(tmp_path: Path) -
     unused = dataclasses.replace(observed["etcd1"].data, unused=True)
     observed["etcd1"] = dataclasses.replace(observed["etcd1"], data=unused)
     assert {certificate.host for certificate in unmanaged_certificates(cluster.specs, observed)} == {"etcd2", "etcd3"}
+
+
+def test_a_rotation_and_a_revocation_wait_for_the_replacement_of_the_certificates(tmp_path: Path) -> None:
+    cluster = FormerCluster(tmp_path / "pki")
+    cluster.hand_over(cluster.authority, "ca")
+    assert any(mentions(note, "etcd_tls_new_authority") for note in cluster.plan(new_authority=True).notes)
+
+    cluster.set(revoked_certificates=("01",))
+    with pytest.raises(PlanRefused) as refused:
+        cluster.plan()
+    assert mentions(refused.value.remedy, "without", "etcd_revoked_certificates")
+    cluster.set(revoked_certificates=())
+    cluster.run()
+    cluster.set(revoked_certificates=("01",))
+    cluster.run(new_authority=True)
+    assert {listed.serial_numbers for listed in cluster.revocation_lists.values()} == {("01",)}

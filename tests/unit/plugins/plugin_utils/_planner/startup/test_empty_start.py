@@ -58,7 +58,8 @@ OBSTACLES: dict[str, t.Callable[[Scene], Scene]] = {
 @pytest.mark.parametrize("obstacle", OBSTACLES)
 def test_any_doubt_voids_the_consent(obstacle: str) -> None:
     scene = OBSTACLES[obstacle](emptied())
-    assert "quorum-lost/consent-void" in list_cases(scene, start_empty=CONSENT)
+    expected = "quorum-lost/consent-lacks-hosts" if scene.absent else "quorum-lost/consent-void"
+    assert expected in list_cases(scene, start_empty=CONSENT)
     assert {"quorum-lost/not-empty", "quorum-lost/emptied"} & list_cases(scene) == {"quorum-lost/not-empty"}
 
 

@@ -19,7 +19,11 @@ from ..harness import LAB, Host, LabNetwork, eventually, ssh_directory
 ANSIBLE_SETTINGS = {"ANSIBLE_SSH_CONTROL_PATH": "%(directory)s/ansible-%%h"}
 """Names Ansible's SSH control sockets by address, so that they can be closed when a machine loses power."""
 
-_KILL_SERVICES = "set -- 'etcd*' '*dnsmasq*' 'ssh*'; systemctl kill --signal=KILL \"$@\"; systemctl stop \"$@\""
+# The exit status is 5 if systemd has unloaded a matching unit in the meantime. The other units are still stopped.
+_KILL_SERVICES = """set -- 'etcd*' '*dnsmasq*' 'ssh*'
+systemctl kill --signal=KILL "$@"
+systemctl stop "$@" || [ $? = 5 ]
+"""
 # The machine still answers ARP requests, like a router in front of a dead machine, so that clients get no error.
 _DROP_REPLIES = """set -e
 sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth0.rp_filter=0

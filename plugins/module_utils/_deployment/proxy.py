@@ -48,10 +48,12 @@ def ensure_running(
     :raises Refused: the service belongs to another tool.
     """
     _check_addresses(unit, listen)
-    if _has_chosen_advertised_url(unit, listen):
-        world = dataclasses.replace(world, probation_seconds=_SELF_CHECK_TIMEOUT_SECONDS)
-    elif rejects_own_certificate(read_credential_paths(unit), listen[0]):
+    paths, has_chosen_url = read_credential_paths(unit), _has_chosen_advertised_url(unit, listen)
+    # The unit must not depend on the date, or the expiry of a certificate would restart the proxy.
+    if not has_chosen_url and rejects_own_certificate(paths, listen[0], ignore_dates=True):
         unit = re.sub(r"(?m)^(ExecStart=(?:.*\\\n)*.*)\n", rf"\1{_NO_ADVERTISED_URL}", unit)
+    elif has_chosen_url or rejects_own_certificate(paths, listen[0]):
+        world = dataclasses.replace(world, probation_seconds=_SELF_CHECK_TIMEOUT_SECONDS)
     return _stateless.ensure_running(world, unit, _credential_digests(world, unit), listen, timeout=timeout)
 
 

@@ -18,8 +18,10 @@ from .._client.handshake import shake_hands
 from .._client.transport import Connection
 from .._core.errors import InvalidInput
 
+_NO_CHECK_TIME_FLAG = 0x200000  # OpenSSL's X509_V_FLAG_NO_CHECK_TIME
 
-def rejects_own_certificate(paths: t.Mapping[str, str], host: str) -> bool:
+
+def rejects_own_certificate(paths: t.Mapping[str, str], host: str, *, ignore_dates: bool = False) -> bool:
     """Return whether a proxy would reject its own certificate at ``host``. Unreadable files prove nothing.
 
     :param paths: the proxy's files, by flag.
@@ -29,6 +31,8 @@ def rejects_own_certificate(paths: t.Mapping[str, str], host: str) -> bool:
         return False
     try:
         client = tls_context(Connection(ca_path, certificate, key))
+        if ignore_dates:
+            client.verify_flags |= _NO_CHECK_TIME_FLAG
         server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         server.load_cert_chain(certificate, key)
         if ca_path is not None:

@@ -28,11 +28,13 @@ def make_unit(
     name: str = LISTEN[0],
     usages: t.Sequence[x509.ObjectIdentifier] = pki.SERVER_AND_CLIENT,
     url: str = OWN_URL,
+    is_expired: bool = False,
 ) -> str:
     """Write the files of a proxy that admits the clients of ``CLIENT_CA``, and return its unit."""
     key, validity = pki.make_key(), pki.from_now(-pki.HOUR, pki.DAY)
     extensions = (pki.alternative_names(name), x509.ExtendedKeyUsage(usages))
-    certificate = issuer.sign(pki.make_subject("proxy"), key.public_key(), validity, *extensions)
+    own_validity = pki.from_now(-pki.DAY, -pki.HOUR) if is_expired else validity
+    certificate = issuer.sign(pki.make_subject("proxy"), key.public_key(), own_validity, *extensions)
     files = {
         "cert-file": pki.encode_certificate(certificate),
         "key-file": pki.encode_key(key),
@@ -52,8 +54,10 @@ def make_unit(
         ({"name": "proxy.example.com"}, ""),
         ({"usages": pki.SERVER_AND_CLIENT[:1]}, ""),
         ({"issuer": OTHER_CA, "url": "https://proxy.example.com:2379"}, "https://proxy.example.com:2379"),
+        ({"is_expired": True}, OWN_URL),
+        ({"is_expired": True, "usages": pki.SERVER_AND_CLIENT[:1]}, ""),
     ],
-    ids=["accepted", "other CA", "other name", "only for servers", "chosen URL"],
+    ids=["accepted", "other CA", "other name", "only for servers", "chosen URL", "expired", "expired, for servers"],
 )
 def test_a_proxy_does_not_advertise_a_listen_address_at_which_it_rejects_itself(
     tmp_path: Path, certificate: dict[str, t.Any], advertised: str
@@ -68,7 +72,10 @@ def test_a_proxy_does_not_advertise_a_listen_address_at_which_it_rejects_itself(
     assert (observed.unit_digest, observed.outdated) == (proxy.unit_digest(unit), False)
 
 
-def test_a_proxy_that_exits_because_of_its_chosen_url_fails_the_task(tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    "cause", [{"url": "https://192.0.2.9:2379"}, {"is_expired": True}], ids=["chosen URL", "expired certificate"]
+)
+def test_a_proxy_that_exits_after_its_self_check_fails_the_task(tmp_path: Path, cause: dict[str, t.Any]) -> None:
     class ExitingHost(Host):
         def observe(self, pid: int) -> t.Any:
             return super().observe(pid) if self.monotonic() < started + 5 else None
@@ -76,4 +83,4 @@ def test_a_proxy_that_exits_because_of_its_chosen_url_fails_the_task(tmp_path: P
     host = ExitingHost()
     started = host.monotonic()
     with pytest.raises(ServerFailed):
-        proxy.ensure_running(host.world(), make_unit(tmp_path, url="https://192.0.2.9:2379"), LISTEN, timeout=15)
+        proxy.ensure_running(host.world(), make_unit(tmp_path, **cause), LISTEN, timeout=15)

@@ -142,7 +142,8 @@ member-without-host:
   problem: a voter is down, and has no host in the inventory
   remedy: >-
     If the machine still exists, start it, and add its host to the inventory. If the machine is gone, add any new host
-    to the inventory, and run quorum.etcd.site with {option}. A host with the member's kept data disk needs no option.
+    to the inventory, and run quorum.etcd.site with {option}. If the new host has the member's data disk, leave out this
+    option.
 
 host-unreachable:
   page: |
@@ -514,8 +515,8 @@ certificate-expiring:
     [Renew the certificate](../guides/tls.md#rotate-certificates) before then.
   problem: a certificate expires soon
   remedy: >-
-    Run quorum.etcd.site before then, which renews the collection's certificates. Renew a certificate that
-    etcd_settings names yourself.
+    Run quorum.etcd.site before then, which renews the collection's certificates. If the certificate's path is in
+    etcd_settings, you must renew the certificate yourself.
   cases:
     with-ca: >-
       Run quorum.etcd.site, which renews a self-signed CA in etcd_tls_dir. Replace any other CA certificate beforehand,

@@ -73,8 +73,8 @@ class UnmatchedMembers:
         option = self.format_option([missing])
         remedy = (
             f"If the machine of {missing.member.label} still exists, start it, and add its host to the inventory. If "
-            f"the machine is gone, add any new host to the inventory, and run again with {option}. A host with the "
-            "member's kept data disk needs no option"
+            f"the machine is gone, add any new host to the inventory, and run again with {option}. If the new host "
+            "has the member's data disk, leave out this option"
         )
         return FinalFailure(escape_unprintable(reason), escape_unprintable(f"{remedy}."))
 

@@ -40,11 +40,13 @@ _NO_CHANGE = ClientCaChange()
 def list_notes(given: ClusterInput, planned: PlannedCluster, secured: Secured) -> list[str | FindingNote]:
     """Return the notes of a plan that applies the desired settings, without the findings that the user has accepted."""
     cluster, plan, desired = planned.cluster, planned.plan, list(planned.members.desired.values())
-    common, voters = cluster_values(cluster.specs), count_voters_after_run(cluster, plan.proxies)
+    common, voting_hosts = cluster_values(cluster.specs), count_voting_hosts(cluster, plan.proxies)
     notes: list[str | FindingNote] = [
         *given.notes,
-        *_warn_of_variables(cluster, plan, voters),
-        *note_single_dns_host(common, voters, cluster.observed.values(), changes_resolvers=given.changes_resolvers),
+        *_warn_of_variables(cluster, plan),
+        *note_single_dns_host(
+            common, voting_hosts, cluster.observed.values(), changes_resolvers=given.changes_resolvers
+        ),
         *_note_compaction(cluster, plan),
         *secured.notes,
         *filter(None, ["" if cluster.round else given.ca_directory.note]),
@@ -88,24 +90,26 @@ def _note_postponed_changes(cluster: Cluster, secured: Secured, *, install_only:
         yield "with --tags install the run only installs releases and changes no server"
 
 
-def _warn_of_variables(cluster: Cluster, plan: Plan, inventory_voters: int) -> t.Iterator[str | FindingNote]:
+def _warn_of_variables(cluster: Cluster, plan: Plan) -> t.Iterator[str | FindingNote]:
     """Yield the warnings about the cluster's variables, given what its hosts say about members and authentication."""
     is_new = plan.kind == "bootstrap"
-    # Only the plan after a cold start has a member list.
-    voters = 0 if plan.kind == "cold-start" else inventory_voters + _count_voters_without_host(cluster, plan)
+    voters = _count_voters_after_run(cluster, plan)
     without_auth = [host for host in cluster.observed.values() if host.auth_enabled is False and not host.unused]
     is_open = any(list_open_client_urls(host.running) for host in without_auth)
     return warnings(cluster.specs, voters, is_new=is_new, is_open=is_open, may_have_auth=not (is_new or without_auth))
 
 
-def _count_voters_without_host(cluster: Cluster, plan: Plan) -> int:
-    """Return how many voters stay although they have no host. Each absent host may have a voter."""
+def _count_voters_after_run(cluster: Cluster, plan: Plan) -> int | None:
+    """Return how many voters the cluster has after this run, or ``None`` until a cold start shows the member list."""
+    if plan.kind == "cold-start":
+        return None
     unreached = list_unreached_members(cluster, plan) if plan.kind != RESTORE else []
-    voters = [member for member in unreached if not member.is_learner and member.id not in plan.targets.member_ids]
-    return max(len(voters) - len(cluster.absent), 0)
+    staying = [member for member in unreached if not member.is_learner and member.id not in plan.targets.member_ids]
+    without_host = max(len(staying) - len(cluster.absent), 0)  # each absent host may have a voter
+    return count_voting_hosts(cluster, plan.proxies) + without_host
 
 
-def count_voters_after_run(cluster: Cluster, proxies: t.Container[str] = ()) -> int:
+def count_voting_hosts(cluster: Cluster, proxies: t.Container[str] = ()) -> int:
     """Return how many hosts are voters after this run, including absent hosts."""
     common = cluster_values(cluster.specs)
     absent = list(cluster.absent)

@@ -128,7 +128,7 @@ def check_proxies(
 
 def warnings(
     specs: t.Sequence[MemberSpec],
-    members: int,
+    members: int | None,
     *,
     is_new: bool = False,
     is_open: bool = False,
@@ -136,7 +136,7 @@ def warnings(
 ) -> t.Iterator[str | FindingNote]:
     """Yield warnings about a valid cluster.
 
-    :param members: the number of the cluster's hosts in the inventory.
+    :param members: the number of voters after the run, if known.
     :param is_new: whether the run creates the cluster, which therefore has no findings yet.
     :param is_open: whether the finding ``open-to-anyone`` already reports the missing TLS.
     :param may_have_auth: whether authentication may be on before the run. It stays on if ``etcd_auth`` is unset.

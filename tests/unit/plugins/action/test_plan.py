@@ -65,7 +65,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.collec
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run import plan_cluster, plan_run, read
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decide import decide
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decision import ClusterInput, Decision
-from ansible_collections.quorum.etcd.plugins.plugin_utils._run.notes import count_voters_after_run
+from ansible_collections.quorum.etcd.plugins.plugin_utils._run.notes import count_voting_hosts
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import is_install_only, runs_on_all_hosts_at_once
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.split_by_host import etcdctl_environment, make_host_step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.tasks import TASKS, is_idle, list_task_files
@@ -128,21 +128,21 @@ def test_an_unreachable_proxy_is_not_counted_as_a_voter() -> None:
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)))))
     specs = tuple(dataclasses.replace(spec, bootstrap="discovery", discovery_size=3) for spec in cluster.specs)
     proxy = AbsentHost("etcd4", "etcd4", "is unreachable")
-    assert count_voters_after_run(cluster._replace(specs=specs, absent=(proxy,))) == 3
+    assert count_voting_hosts(cluster._replace(specs=specs, absent=(proxy,))) == 3
 
 
 def test_a_member_that_is_removed_is_not_counted() -> None:
     """Two members are worth a note, and three that are about to be two."""
     specs = {host: {"remove": ["etcd3"]} for host in HOSTS}
     cluster = gather("etcd1", HOSTS, variables(hostvars(observe(world(formed=True)), **specs)))
-    assert count_voters_after_run(cluster) == 2
+    assert count_voting_hosts(cluster) == 2
     away = [
         AbsentHost("etcd4", "etcd4", "is unreachable", "ams"),
         AbsentHost("etcd5", "etcd5", "is unreachable", "fra"),
     ]
     sides = [dataclasses.replace(spec, datacenter="fra") for spec in cluster.specs]
     sides[2] = dataclasses.replace(sides[2], datacenter="ams", stands_by=True)
-    assert count_voters_after_run(cluster._replace(specs=tuple(sides), absent=tuple(away))) == 3, "it has no vote"
+    assert count_voting_hosts(cluster._replace(specs=tuple(sides), absent=tuple(away))) == 3, "it has no vote"
 
 
 def test_keys_in_clear_text_are_encrypted_with_a_note(tmp_path: Path) -> None:

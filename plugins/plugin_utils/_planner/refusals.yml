@@ -743,10 +743,10 @@ Data:
       reason: "etcd_start_empty cannot replace the cluster {subject} with an empty cluster, because {obstacles}"
       remedy: ""
     consent-void:
-      reason: "etcd_start_empty does not apply to the cluster {subject}, because {obstacles}"
+      reason: &void "etcd_start_empty does not apply to the cluster {subject}, because {obstacles}"
       remedy: Only if you want to give up any data that is left, run quorum.etcd.destroy {option} first.
     consent-lacks-hosts:
-      reason: "etcd_start_empty does not apply to the cluster {subject}, because {obstacles}"
+      reason: *void
       remedy: Only if a machine is permanently lost, delete its host from the inventory, and run again.
     member:
       reason: "{subject} ({name}) has its data and {state}"
@@ -1656,13 +1656,14 @@ TLS:
       reason: with listen-client-http-urls, the etcd release on {subject} accepts revoked certificates for gRPC
       remedy: Delete that setting, or upgrade to the newest release of etcd 3.5 or of a later minor version.
     peers:
-      reason: the members trust the client CA {ca} for their peers too, so the peer port would still accept {subject}
+      reason: &shared-ca >-
+        the members trust the client CA {ca} for their peers too, so the peer port would still accept {subject}
       remedy: >-
         Rotate the CA, which gives the peers their own CA: run quorum.etcd.site with all members and -e
         etcd_tls_new_authority=true. If the previous CA for peers must stay trusted, because a member is down or left
         behind, remove the new serial numbers from etcd_revoked_certificates until that member is back or removed.
     adopted:
-      reason: the members trust the client CA {ca} for their peers too, so the peer port would still accept {subject}
+      reason: *shared-ca
       remedy: >-
         First run quorum.etcd.site without these serial numbers in etcd_revoked_certificates, which replaces the
         certificates of the previous tool. Then add the serial numbers again, and run with -e

@@ -49,7 +49,7 @@ if t.TYPE_CHECKING:
 
 CLIENTS, PEERS = "ca", "peer-ca"
 KINDS = (CLIENTS, PEERS)
-ISSUED, REVOKED, PROXIES = "issued", "revoked", "proxies"
+ACCEPTED, ISSUED, REVOKED, PROXIES = "accepted", "issued", "revoked", "proxies"
 
 _STAGING_NAME = ".new"
 STAGING_PATTERN = f"{_STAGING_NAME}*"
@@ -707,9 +707,9 @@ class Directory:
                 self._parse_certificates("accepted", self._given["accepted"]) if self._given.get("accepted") else ()
             )
             return
-        for name in self.list_names("accepted"):
+        for name in self.list_names(ACCEPTED):
             if name.lower().endswith(_CERTIFICATE_SUFFIXES):
-                yield from self._parse_certificates(f"accepted/{name}", self.read(f"accepted/{name}") or "")
+                yield from self._parse_certificates(f"{ACCEPTED}/{name}", self.read(f"{ACCEPTED}/{name}") or "")
 
     def _parse_certificates(self, name: str, text: str) -> tuple[x509.Certificate, ...]:
         """Parse the PEM content of the file ``name``, and raise ``InvalidInput`` if that fails."""

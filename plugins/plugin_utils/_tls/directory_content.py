@@ -9,16 +9,15 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.errors import QuorumError
-from .directory import CA_FILES, ISSUED, PROXIES, REVOKED, Directory
+from .directory import ACCEPTED, CA_FILES, ISSUED, PROXIES, REVOKED, Directory
 from .gitignore import GITIGNORE
 from .operator import ENVIRONMENT
 
 T = t.TypeVar("T")
 
 _FILES = (*CA_FILES, GITIGNORE, ENVIRONMENT)
-_ACCEPTED = "accepted"
 # The number of levels of subdirectories below each record.
-_DEPTHS = {_ACCEPTED: 0, REVOKED: 0, ISSUED: 1, PROXIES: 1}
+_DEPTHS = {ACCEPTED: 0, REVOKED: 0, ISSUED: 1, PROXIES: 1}
 
 
 class DirectoryContent(Directory):
@@ -48,7 +47,7 @@ class DirectoryContent(Directory):
             path = f"{subdirectory}/{name}"
             if depth:
                 self._read_tree(directory, path, depth - 1)
-            elif subdirectory == _ACCEPTED or name.endswith(".json"):  # the other files of the records are empty
+            elif subdirectory == ACCEPTED or name.endswith(".json"):  # the other files of the records are empty
                 self._files[path] = _attempt(directory.read_bytes, path)
 
     @property

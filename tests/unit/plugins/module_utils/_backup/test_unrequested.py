@@ -61,7 +61,7 @@ class UpgradedHost(Host):
 
     def add_with_origin(self, origin: Origin, age_in_days: float, **description: t.Any) -> Snapshot:
         (snapshot,) = self.add(age_in_days, **description)
-        path = f"{snapshot.path.removesuffix('.db')}{origin.suffix}.db"
+        path = f"{Path(snapshot.path).with_suffix('')}{origin.suffix}.db"
         for suffix in ("", ".json"):
             os.rename(snapshot.path + suffix, path + suffix)
         return dataclasses.replace(snapshot, path=path)
@@ -288,7 +288,7 @@ def test_only_the_unrequested_snapshots_of_the_owners_are_deleted(host: Upgraded
     assert set(Path(host.directory).iterdir()) == before
 
     assert len(host.own.delete_all(check_mode=False)) == 3
-    assert {str(path).removesuffix(".json") for path in Path(host.directory).glob("*.db*")} == staying
+    assert {str(path).replace(".db.json", ".db") for path in Path(host.directory).glob("*.db*")} == staying
     assert host.own.delete_all(check_mode=False) == []
 
 

@@ -10,6 +10,9 @@ import typing as t
 from pathlib import Path
 
 import pytest
+
+pytest.importorskip("cryptography", reason="only the controller needs it, to make a certificate")
+
 from cryptography import x509
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import ServerFailed

@@ -230,7 +230,10 @@ def host_tool_options(module: str, options: t.Mapping[str, t.Any]) -> Result:
     if module == "server_info":
         return {"host_tool_checksum": tool_checksum()}
     starts_server = module == "server" and options.get("state", "started") == "started"
-    if (starts_server and options.get("phase") != "wait") or (module == "backup_schedule" and options.get("files")):
+    # After a slow first start, a call that only waits for the server installs the schedule.
+    if starts_server and (options.get("phase") != "wait" or (options.get("internal") or {}).get("schedule_files")):
+        return {"host_tool": build_archive()}
+    if module == "backup_schedule" and options.get("files"):
         return {"host_tool": build_archive()}
     return {}
 

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# In a new cluster, the module that starts a member has usually installed the schedule. This task remains for a start
-# that has taken longer than that module run, and reports what has prevented the installation.
+# In a new cluster, the module that starts a member has usually installed the schedule. Otherwise, this task
+# tests the repository and installs the schedule, or reports what has prevented the installation.
 - name: Schedule backups
   quorum.etcd.backup_schedule:
     service: "{{ __etcd_plan.tasks.schedule_backups.options.service }}"

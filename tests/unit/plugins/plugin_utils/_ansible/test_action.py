@@ -171,6 +171,7 @@ def test_a_module_without_the_role_gets_the_host_tool_and_can_run_in_the_backgro
     [
         ("server", {"state": "started"}, ["host_tool"]),
         ("server", {"phase": "wait"}, []),
+        ("server", {"phase": "wait", "internal": {"schedule_files": {"timer": "[Timer]"}}}, ["host_tool"]),
         ("server", {"state": "absent"}, []),
         ("server", {"deployment": "procfile"}, []),
         ("server_info", {}, ["host_tool_checksum"]),

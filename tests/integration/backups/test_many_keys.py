@@ -100,11 +100,12 @@ def test_deleted_keys_come_back(clusters: Clusters, tmp_path: Path, version: str
     assert (planned["changed"], planned["created"]["count"], planned["updated"]["names"]) == (True, 301, ["/app/001"])
     assert len(content(client)) == 3
     restored = run("restore_keys", *cluster.endpoints, **options)
-    for name in ("created", "updated", "surplus", "expired"):
+    for name in ("created", "updated", "surplus", "unleased", "expired"):
         assert restored[name] == planned[name]
     del before[b"/app/lock"]
     assert content(client) == {**before, b"/app/later": b"new", b"/other": b"new"}
-    assert (restored["surplus"]["names"], restored["expired"]["names"]) == (["/app/later"], ["/app/lock"])
+    assert (restored["surplus"]["names"], restored["unleased"]["names"]) == (["/app/later"], [])
+    assert restored["expired"]["names"] == ["/app/lock"]
     again = run("restore_keys", *cluster.endpoints, **options)
     assert (again["changed"], again["created"]["count"], again["updated"]["count"]) == (False, 0, 0)
 

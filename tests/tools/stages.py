@@ -39,9 +39,11 @@ _LONG_SYSTEM_TESTS = (
     "tests/system/controllers/test_ansible.py",
     "tests/system/rollouts/test_upgrade.py",
     "tests/system/adoption/test_adopt_manual_setup.py",
+    "tests/system/guides/test_default_cluster.py",
     "tests/system/rollouts/test_destroy.py",
     "tests/system/bootstrap/test_lost_cluster.py",
     "tests/system/compatibility/test_new_defaults.py",
+    "tests/system/security/test_open_watches.py",
 )
 _SHORT_SYSTEM_TESTS = sorted(
     {str(path.relative_to(ROOT)) for path in ROOT.glob("tests/system/*/test_*.py")} - set(_LONG_SYSTEM_TESTS)

@@ -1600,3 +1600,388 @@ releases:
           name: unit_word
           namespace: null
     release_date: '2027-01-09'
+  3.0.0:
+    changes:
+      breaking_changes:
+        - client_certificate - if several clusters of one name have CA directories
+          next to an inventory, an address alone no longer selects a cluster. If the
+          task fails with "can mean several clusters", run ``quorum.etcd.site`` with
+          the same inventory, which updates ``cluster.json``. If the inventory lacks
+          the members, add the cluster's inventory file with ``-i``.
+        - destroy playbook - with ``etcd_destroy_data``, the playbook also deletes
+          the cluster's snapshots of the default schedule (``*-default.db``) and of
+          version changes on the hosts, which have the same keys as the data. To keep
+          a backup, run ``quorum.etcd.backup`` before you destroy the cluster. Snapshots
+          that you have asked for stay, and so do the snapshots that release 2.0.0
+          has taken for version changes.
+        - etcd - a run that turns TLS off or makes it optional is refused with ``tls-would-go-off``
+          while ``etcd_tls`` is unset. To turn off TLS with your own certificates,
+          or to add an ``http`` URL on the network, pass ``-e etcd_tls=false`` to
+          that run.
+        - etcd role - ``etcd_revoked_certificates`` is refused with ``revocation-ineffective``
+          on etcd 3.4 with ``listen-client-http-urls``, where gRPC ignores the list.
+          Delete that setting, or upgrade to etcd 3.5.32 or newer.
+        - etcd role - ``quorum.etcd.site`` fails after its other work if a voter has
+          no host in the inventory, and the other members do not reach it. A run that
+          has observed all hosts also fails if it cannot tell whether such a voter
+          is up. Start the voter and add its host to the inventory, name the voter
+          in ``etcd_remove_members``, or set ``etcd_remove_missing_members``.
+        - etcd role - a member with a kept data disk takes the name in the inventory,
+          instead of being refused with ``adoption-differs``. To keep the previous
+          name, set ``etcd_name``. Another minor version than the cluster's is refused
+          with ``kept-data-differs`` instead of ``adoption-differs``.
+        - etcd role - an upgrade over several minor versions needs a verified snapshot,
+          and so stops if the host lacks the memory for the test restore. Give the
+          host more memory, or set ``etcd_version`` to each minor version in turn.
+        - etcd role - if fencing refuses the start of a left-behind member, the unit
+          is now ``failed`` instead of ``inactive``, and ``systemctl start`` fails.
+          Adapt scripts that expect the previous state. A drop-in that resets ``ExecStartPre``
+          now also removes the check before the start.
+        - etcd role - new serial numbers in ``etcd_revoked_certificates`` are refused
+          with ``revocation-ineffective`` while the members trust a client CA for
+          their peers, as after replacing the certificates of kubeadm or kubespray.
+          Run ``quorum.etcd.site`` once with ``-e etcd_tls_new_authority=true``, which
+          gives the peers their own CA.
+        - etcd role - the new finding ``ca-key-missing`` reports a CA directory without
+          its keys, and fails a check with ``etcd_status_fail``. On a controller that
+          only monitors the cluster, add it to ``etcd_accepted_findings``.
+        - etcd role - the snapshots of a change of etcd's minor version expire ``etcd_backup_keep``
+          after the change is complete, also with the default schedule or without
+          a schedule. Their names end in ``-before-VERSION.db`` or ``-after-VERSION.db``.
+          To keep the state before a change for longer, run ``quorum.etcd.backup``
+          first, whose copy on the controller never expires. The snapshots that release
+          2.0.0 has taken for version changes look like requested backups, so delete
+          them yourself.
+        - etcd role - the snapshots of a change of etcd's minor version leave the
+          free space that the member needs. If the snapshot before the change does
+          not fit, no member is changed. Free space, set ``etcd_backup_dir`` to another
+          file system, or set ``etcd_skip_version_snapshot``.
+        - etcd role, client_certificate - a path below ``pki`` or ``backups`` that
+          does not exist no longer stands for the same path below ``.etcd``. If ``authority``,
+          ``etcd_tls_dir``, ``etcd_backup_fetch_dir`` or ``etcd_restore`` has such
+          a path, insert ``.etcd/``, as in ``.etcd/pki/etcd``. Directories that still
+          are at their earlier place stay in use.
+        - history_info, snapshot - a history query, and a snapshot with ``moment``,
+          are refused with ``memory-short`` if their temporary etcd server would take
+          memory that a member on the host needs. Give the host more memory, or stop
+          other programs on it. Restores are never refused for this reason.
+        - proxy role - a gRPC proxy whose own ``client-crl-file`` in ``proxy_settings``
+          lacks a revoked certificate is refused with ``revocation-ineffective``.
+          Delete that setting, because the role now installs the list.
+        - restore - a restore on empty hosts is refused with ``tls-mode-unknown``
+          if ``etcd_tls`` is unset, nothing shows that the cluster had TLS, and either
+          ``etcd_settings`` has TLS settings without certificates or URLs, or members
+          with a loopback ``etcd_address`` listen on the network. Set ``etcd_tls``
+          to ``true`` or ``false``.
+        - restore - a restored cluster discards old revisions after one hour if neither
+          its members, the snapshot's description nor ``cluster.json`` show which
+          compaction it had, as with an earlier release's snapshot on empty hosts.
+          To keep all revisions, set ``auto-compaction-retention`` to ``0`` in ``etcd_settings``
+          before the restore.
+        - restore - empty hosts that listen only on loopback addresses get TLS if
+          the snapshot's cluster had TLS, or if there is a CA directory. To restore
+          without TLS, set ``etcd_tls=false``.
+        - restore_keys, restore playbook - a key that had a lease in the backup, and
+          is now missing or no longer attached to that lease, is listed in ``expired``
+          and left out, even if the lease still exists. Restoring such a key took
+          a released lock again. To restore these keys, such as deleted service registrations,
+          set ``expired`` or ``etcd_restore_keys_expired`` to ``true``, with prefixes
+          that contain no locks.
+        - site - ``etcd_start_empty`` no longer creates an empty cluster while a recorded
+          member of the previous cluster answers outside the inventory. Stop the previous
+          machines first, or give the new cluster another name.
+        - site - a run is refused with ``variables-unread`` if ``group_vars`` or ``host_vars``
+          that Ansible does not read, next to an importing playbook or in the working
+          directory, would change a variable of the role. Such a run only printed
+          a note. Move the files next to the inventory and review the plan with ``--check``,
+          or delete these variables from the files.
+        - site - a run that removes or replaces a DNS host is refused with ``member-cannot-be-spared``
+          if a container asks that host, and its restart would end the quorum. For
+          a cluster with two voters, add ``-e etcd_allow_downtime=true`` to that run.
+          You no longer have to restart the containers yourself afterwards.
+      bugfixes:
+        - backup - a dry run no longer creates ``.etcd/backups`` on the controller.
+        - client_certificate - the first dry run of a project no longer fails because
+          an earlier play has not created the CA.
+        - etcd - a changed ``etcd_service`` is refused in the plan with ``service-renamed``.
+          The run planned a second unit for the member, and reported an outage of
+          a running member.
+        - etcd - a member that starts without a configuration, or that joins in a
+          run with ``--limit``, gets the compaction of the observed members if they
+          agree, and include the leader or a majority of the voters. If no host has
+          a configuration, the member gets the compaction that ``cluster.json`` now
+          records.
+        - etcd - the plan lists the settings in which a replaced member differs from
+          its predecessor, also without ``--diff``.
+        - etcd role - ``etcdctl.env`` and the note about tolerated failures include
+          the members that have no host in the inventory.
+        - etcd role - a CA with the serial number 0, as from older versions of kubeadm,
+          no longer causes a Python warning. The plan advises a CA rotation instead.
+        - etcd role - a call of the host tool no longer fails if a run replaces the
+          tool at the same time. That can still happen once, when the tool of an earlier
+          release is replaced.
+        - etcd role - a client with a rejected certificate no longer causes a remedy
+          about the certificates of peers.
+        - etcd role - a host that ``etcd_remove_members`` names gets no new certificates
+          after an earlier run has removed its member.
+        - etcd role - a run whose cold start fails on one member now leaves the users
+          to the next run. It could reduce access without marking the members, so
+          that no later run ended the open watches of the clients that had lost access.
+        - etcd role - a run whose first plan is refused no longer changes the controller's
+          directories. It could create or rotate the CAs although it said that nothing
+          was changed.
+        - etcd role - a schedule with ``etcd_backup_every`` no longer expires the
+          snapshot before a change of etcd's minor version on the host while that
+          change is unfinished.
+        - etcd role - an upgrade or a downgrade that is attempted repeatedly no longer
+          keeps a snapshot of each attempt. A verified snapshot replaces the snapshots
+          of the earlier attempts.
+        - etcd role - fencing no longer ends when the Python interpreter of the last
+          run is removed, because the host tool then uses the system's Python. A check
+          before the start that fails is repeated, and a check that hangs has a time
+          limit.
+        - etcd role - find the data on a host without a configuration if the member
+          has a separate ``wal-dir``.
+        - etcd role - if the leader had received a raft snapshot since its last start,
+          as a new member often does, a dead member could count as connected, and
+          a running member as disconnected. A plan could then promise a join that
+          etcd rejected. ``silent_peers`` in the result of ``server_info`` had the
+          same fault.
+        - etcd role - read the users through another member if the first host has
+          data, but no configuration and therefore no certificates.
+        - etcd role - refuse to start a cloned data disk on a host without a configuration
+          (``data-copied``) if its member answers on another machine, or if its cluster
+          answers outside the inventory and no quorum is observed.
+        - etcd role - the members no longer restart only because the plan could not
+          read the users.
+        - etcd role - the plan no longer promises a join that depends on a voter without
+          a host whose state is unknown. The refusal ``members-down`` prints the option
+          that removes a voter without a host.
+        - etcd role - the plan says that ``etcd_tls_new_authority`` has no effect
+          in the run that replaces the certificates of another tool.
+        - etcd role - the summary no longer lists work as done that the run has skipped
+          because another host had failed, such as the backup schedules after a failed
+          change of the password.
+        - etcd role - the watcher of fencing did not start with systemd before version
+          243, as on RHEL 8, and later runs failed with "Failed to create bus message".
+        - etcd role - voters whose first snapshot of the default schedule has failed
+          take turns, instead of all repeating the attempt at the same time every
+          day.
+        - etcd role - with an unfinished upgrade over several minor versions, a cold
+          start without one of the members no longer asks for ``etcd_allow_downtime``,
+          and no longer announces steps that the run cannot take.
+        - etcd role - with fencing, which is the default, a member stayed down if
+          systemd could not run the check before the start, as when the data disk
+          was mounted late or the lookup of its user failed. systemd now repeats the
+          start. ``quorum.etcd.site`` corrects the unit without a restart of etcd.
+        - etcd role, snapshot - the test restore of a snapshot no longer exhausts
+          the memory of a small host, which stalled the member and left no backup.
+          If the test does not fit, also within a cgroup's limit, or is killed, the
+          snapshot is kept as not verified, after its checksum was checked. The finding
+          ``backup-unverified`` then names the lack of memory. The next run updates
+          the backup units without a restart of etcd.
+        - playbooks - the summary no longer says that a DNS host was changed several
+          times if several of its records changed.
+        - proxy role - a gRPC proxy whose server certificate is not from a CA in ``proxy_server_ca_path``,
+          as in the role's README, exited every six seconds while the run succeeded.
+          Such a proxy now advertises no URL, and so lists the real members. If a
+          proxy exits because it cannot connect to its ``proxy_advertise_url``, the
+          run fails.
+        - release, discovery_token, discovery_token_info, alert remedies - with Python
+          3.13 or newer and ansible-core 2.17 or newer, accept a mirror, registry,
+          discovery service or Alertmanager whose CA lacks the key usage extension,
+          as etcd does.
+        - restore - a cluster that is restored on empty hosts keeps its compaction,
+          which the description of each new snapshot records. Such a cluster never
+          compacted, so its database grew until it was full.
+        - restore - a fresh clone finds the backups of the recorded cluster on machines
+          with new names and addresses.
+        - restore - a restore without one of the hosts records the new cluster ID
+          in the CA directory's ``cluster.json``.
+        - restore - if the kernel kills a temporary etcd server, the error names the
+          signal. The restore no longer takes that for damaged data, and no longer
+          falls back to an older state.
+        - restore, failover - the plan lists each setting that the run changes on
+          a member, as the plan of ``site`` does.
+        - restore, restore_keys - report a damaged Zstandard entry of a zip file as
+          a damaged backup, instead of as a bug.
+        - server - when the data directory gets a new owner, leave ``lost+found``
+          and hard links to the files of other users unchanged.
+        - site - ``etcdctl.env`` no longer keeps a removed member, and no longer loses
+          the members outside ``--limit``.
+        - site - a cluster that was created again on other machines keeps its CAs
+          if ``cluster.json`` still has the previous ID. The run used to rotate the
+          CAs in a new directory.
+        - site - a fresh clone of a project no longer creates new CAs for a cluster
+          whose machines all have new names and addresses. It uses the recorded CAs
+          with ``etcd_start_empty``, and otherwise asks.
+        - site - a new cluster in another group of the same inventory file no longer
+          gets the CAs of the first cluster.
+        - site - a run that removes, replaces or moves members updates ``cluster.json``,
+          even if the run fails later.
+        - site - a run with ``--tags install`` no longer changes the CAs of an existing
+          cluster.
+        - site - end the warning ``Type 'frozenset' is unsupported in variable storage``
+          of runs with DNS hosts.
+        - site - restart members in containers, one at a time, before a DNS host that
+          they ask is removed, and after such a host has left the inventory or changed
+          its address. The containers kept the previous nameserver, so the cluster
+          lost its quorum when the members next had to reconnect. The first run also
+          restarts the containers that an earlier version has left in that state.
+        - status - the finding ``memory-high`` also considers the memory limit of
+          a host that is a container.
+        - status playbook - the finding ``fencing-stopped``, which fails ``etcd_status_fail``,
+          now also reports a host tool that cannot run.
+        - usage, backup, defragment and destroy playbooks, and restores of keys -
+          with ``etcd_firewall``, these operations no longer open ports that the firewall
+          blocks.
+      minor_changes:
+        - The manual explains each subject in its guide, beside the commands. The
+          pages of ``docs/explanations``, and the reference pages on timeouts, size
+          limits, security audits and the outcome file, are now sections of the guides
+          or of the reference. The guides keep their names and anchors.
+        - auth - return ``access_reduced``.
+        - auth, user - also warn of open watches if a password or a login method changes.
+        - destroy playbook - the plan names the backups that remain.
+        - dnsmasq - add the return value ``resolver``.
+        - documentation - add the guide "Cloud machines and image rollouts", and the
+          project ``examples/cloud``, whose inventory builds the group ``etcd`` from
+          tags.
+        - etcd role - a change of etcd's minor version ends with a turn that begins
+          the retention of its snapshot. Its changes have the code ``snapshot-retention``.
+        - etcd role - a first rollout needs two module runs fewer on each host. The
+          task that unpacks the release first tests the ports and the disk, and the
+          task that starts a new cluster also installs a backup schedule that has
+          neither a login nor a repository. The errors of these tests, and the diff
+          of the schedule, appear under these tasks.
+        - etcd role - a new machine with a member's kept data disk starts like a stopped
+          member, with or without a quorum, and also with another host name, address
+          or user ID. If all machines are new, the controller's record must have the
+          data's cluster ID as its current ID.
+        - etcd role - add ``etcd_remove_missing_members``. With this lasting consent,
+          ``quorum.etcd.site`` removes a voter that is down and has no host in the
+          inventory, so that a pipeline can replace machines without naming their
+          members.
+        - etcd role - the default schedule takes its first snapshot a minute after
+          its installation, instead of during the run. If the host reboots before
+          that snapshot, the new unit ``SERVICE-backup-first.timer`` takes the snapshot
+          a minute after the boot. To take the snapshot at once, run ``systemctl start
+          SERVICE-backup``.
+        - etcd role - the finding ``release-has-bugs`` knows two further bugs of etcd's
+          authorization, which 3.5.36, and 3.5.37, 3.6.18 and 3.7.5 have fixed.
+        - etcd role, proxy role, status playbook - plans, findings and refusals count
+          revoked certificates if there are more than three, instead of listing their
+          serial numbers.
+        - member - add the option ``unreachable_for``, which only removes a member
+          that the other voters do not reach.
+        - playbooks - if the group ``etcd`` has no hosts, the error shows ``-e etcd_inventory_group``,
+          and how an inventory plugin builds that group.
+        - playbooks - the summary has one action on each line of ``done``, ``not done``
+          and its other lists of work.
+        - resolv_conf - add the return value ``resolver``.
+        - roles - the task that gathers facts, and the turns of hosts without a step,
+          report ``ok`` instead of ``skipping``, because ansible-core deprecates the
+          return value ``skipped``.
+        - roles, modules - a long task prints one line of progress for each host at
+          a time. The lines come after 30 seconds, after 1, 2, 4 and 8 minutes, and
+          then every 5 minutes.
+        - server, backup_schedule - reload systemd only if it would otherwise use
+          an outdated unit, and after enabling a unit.
+        - server_info - return ``silent_peers_unknown``.
+        - site - ``etcd_start_empty`` also replaces a cluster whose data directories
+          were emptied, if the run observes all hosts, and no host runs etcd or shows
+          a sign of data. The refusal ``quorum-lost`` names this consent, or says
+          why it does not apply.
+        - site - the plan has a note if members do not compact, and ``etcd_settings``
+          has no ``auto-compaction-retention``. To silence the note, set the retention,
+          or add ``history-kept`` to ``etcd_accepted_findings``.
+        - snapshot, snapshot_info - a snapshot has the new field ``compaction``.
+        - status playbook - add the finding ``member-without-host`` for a voter that
+          is down and has no host in the inventory. ``quorum.etcd.site`` reports the
+          finding too.
+      release_summary: 'To upgrade, update all controllers together, and run ``quorum.etcd.site``
+        for each cluster, first with ``--check``.
+
+        That run corrects fencing and the scheduled backups on the hosts without a
+        restart of etcd. If you revoke
+
+        certificates, also run the plays of your gRPC proxies. Before the upgrade,
+        read the section "From 2.0.0 to 3.0.0" of
+
+        ``docs/reference/porting.md``, which lists the changed behavior, the new refusals,
+        and the findings that can fail a
+
+        scheduled check.
+
+
+        With this release, a cluster outlives its machines. A pipeline can replace
+        the machines one at a time without naming
+
+        their members, a kept data disk starts on a new machine, and a fresh clone
+        of the project keeps the cluster''s CAs.
+
+        Backups yield to a member that needs the memory or the disk space, and a failure
+        of the fencing check no longer keeps
+
+        a member down.
+
+        '
+      security_fixes:
+        - client_certificate - an application got a certificate from another cluster's
+          CA if a host in its inventory had an address that this cluster's record
+          still listed. If only the recorded addresses are outdated, the inventory
+          file now decides.
+        - etcd - a run whose ``etcd_settings`` has lost your own certificates no longer
+          turns TLS off, and no longer adds a member without TLS to a cluster with
+          TLS.
+        - etcd role - a changed password or login method of ``root``, or of a user
+          with read access, now restarts the members one at a time. Watches that were
+          opened with the previous credentials kept receiving new values. If a restart
+          would interrupt writes, the finding ``watches-open`` remains until you run
+          ``site`` with ``etcd_allow_downtime``. If you have changed a leaked password
+          with an earlier release, restart the members that have run since then.
+        - etcd role - a reused address no longer leads to another cluster's CAs or
+          snapshot copies, gives a copy the CAs of its original, or lets ``-e etcd_tls_dir``
+          delete another cluster's ``cluster.json``.
+        - etcd role - a revoked certificate still passed the peer port if one CA signed
+          the certificates of clients and peers. The new finding ``revocation-incomplete``
+          reports earlier revocations that a port does not check.
+        - proxy role - a gRPC proxy in your own play accepted revoked certificates.
+          The role now installs the revocation list, and records the proxy, so that
+          the new finding ``proxy-lacks-revocations`` names it after a revocation.
+          Run the play of each gRPC proxy once. If that play has neither the cluster's
+          inventory nor a task ``client_certificate``, set ``etcd_tls_dir`` for the
+          proxy's host.
+        - restore - a restore on empty hosts no longer turns TLS off because ``etcd_settings``
+          has ``client-cert-auth`` or a similar setting. It uses TLS if the snapshot's
+          description has ``https`` peer URLs, or if the cluster has a CA directory.
+          If you have restored such a cluster with an earlier release, check its URLs
+          with ``quorum.etcd.status``.
+    fragments:
+      - access.yml
+      - backup-memory.yml
+      - cloud-guide.yml
+      - compaction.yml
+      - container-nameservers.yml
+      - fencing.yml
+      - first-rollout.yml
+      - fresh-clones.yml
+      - interrupted-rounds.yml
+      - keep-protection.yml
+      - kept-data-disks.yml
+      - manual-corrections.yml
+      - manual-pages.yml
+      - manual-recovery.yml
+      - missing-members.yml
+      - planning.yml
+      - release-summary.yml
+      - release-trials.yml
+      - revocation.yml
+      - shorter-output.yml
+      - snapshot-expiry.yml
+    modules:
+      - description: (internal) Delete snapshots that nobody has asked for, or begin
+          their retention
+        name: snapshot_retention
+        namespace: ''
+    release_date: '2027-01-10'

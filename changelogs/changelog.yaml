@@ -1614,10 +1614,6 @@ releases:
           a backup, run ``quorum.etcd.backup`` before you destroy the cluster. Snapshots
           that you have asked for stay, and so do the snapshots that release 2.0.0
           has taken for version changes.
-        - etcd - a run that turns TLS off or makes it optional is refused with ``tls-would-go-off``
-          while ``etcd_tls`` is unset. To turn off TLS with your own certificates,
-          or to add an ``http`` URL on the network, pass ``-e etcd_tls=false`` to
-          that run.
         - etcd role - ``etcd_revoked_certificates`` is refused with ``revocation-ineffective``
           on etcd 3.4 with ``listen-client-http-urls``, where gRPC ignores the list.
           Delete that setting, or upgrade to etcd 3.5.32 or newer.
@@ -1630,6 +1626,10 @@ releases:
           instead of being refused with ``adoption-differs``. To keep the previous
           name, set ``etcd_name``. Another minor version than the cluster's is refused
           with ``kept-data-differs`` instead of ``adoption-differs``.
+        - etcd role - a run that turns TLS off or makes it optional is refused with
+          ``tls-would-go-off`` while ``etcd_tls`` is unset. To turn off TLS with your
+          own certificates, or to add an ``http`` URL on the network, pass ``-e etcd_tls=false``
+          to that run.
         - etcd role - an upgrade over several minor versions needs a verified snapshot,
           and so stops if the host lacks the memory for the test restore. Give the
           host more memory, or set ``etcd_version`` to each minor version in turn.
@@ -1703,16 +1703,6 @@ releases:
         - backup - a dry run no longer creates ``.etcd/backups`` on the controller.
         - client_certificate - the first dry run of a project no longer fails because
           an earlier play has not created the CA.
-        - etcd - a changed ``etcd_service`` is refused in the plan with ``service-renamed``.
-          The run planned a second unit for the member, and reported an outage of
-          a running member.
-        - etcd - a member that starts without a configuration, or that joins in a
-          run with ``--limit``, gets the compaction of the observed members if they
-          agree, and include the leader or a majority of the voters. If no host has
-          a configuration, the member gets the compaction that ``cluster.json`` now
-          records.
-        - etcd - the plan lists the settings in which a replaced member differs from
-          its predecessor, also without ``--diff``.
         - etcd role - ``etcdctl.env`` and the note about tolerated failures include
           the members that have no host in the inventory.
         - etcd role - a CA with the serial number 0, as from older versions of kubeadm,
@@ -1720,10 +1710,18 @@ releases:
         - etcd role - a call of the host tool no longer fails if a run replaces the
           tool at the same time. That can still happen once, when the tool of an earlier
           release is replaced.
-        - etcd role - a client with a rejected certificate no longer causes a remedy
-          about the certificates of peers.
+        - etcd role - a changed ``etcd_service`` is refused in the plan with ``service-renamed``.
+          The run planned a second unit for the member, and reported an outage of
+          a running member.
         - etcd role - a host that ``etcd_remove_members`` names gets no new certificates
           after an earlier run has removed its member.
+        - etcd role - a member that starts without a configuration, or that joins
+          in a run with ``--limit``, gets the compaction of the observed members if
+          they agree, and include the leader or a majority of the voters. If no host
+          has a configuration, the member gets the compaction that ``cluster.json``
+          now records.
+        - etcd role - a run no longer advises checking the peer certificates because
+          etcd has rejected a client's certificate.
         - etcd role - a run whose cold start fails on one member now leaves the users
           to the next run. It could reduce access without marking the members, so
           that no later run ended the open watches of the clients that had lost access.
@@ -1754,6 +1752,8 @@ releases:
           answers outside the inventory and no quorum is observed.
         - etcd role - the members no longer restart only because the plan could not
           read the users.
+        - etcd role - the plan lists the settings in which a replaced member differs
+          from its predecessor, also without ``--diff``.
         - etcd role - the plan no longer promises a join that depends on a voter without
           a host whose state is unknown. The refusal ``members-down`` prints the option
           that removes a voter without a host.
@@ -1828,10 +1828,10 @@ releases:
           its address. The containers kept the previous nameserver, so the cluster
           lost its quorum when the members next had to reconnect. The first run also
           restarts the containers that an earlier version has left in that state.
-        - status - the finding ``memory-high`` also considers the memory limit of
-          a host that is a container.
         - status playbook - the finding ``fencing-stopped``, which fails ``etcd_status_fail``,
           now also reports a host tool that cannot run.
+        - status playbook - the finding ``memory-high`` also considers the memory
+          limit of a host that is a container.
         - usage, backup, defragment and destroy playbooks, and restores of keys -
           with ``etcd_firewall``, these operations no longer open ports that the firewall
           blocks.
@@ -1867,8 +1867,10 @@ releases:
           that snapshot, the new unit ``SERVICE-backup-first.timer`` takes the snapshot
           a minute after the boot. To take the snapshot at once, run ``systemctl start
           SERVICE-backup``.
-        - etcd role - the finding ``release-has-bugs`` knows two further bugs of etcd's
-          authorization, which 3.5.36, and 3.5.37, 3.6.18 and 3.7.5 have fixed.
+        - etcd role - the finding ``release-has-bugs`` reports two further bugs in
+          etcd's authorization. The bypass during an alarm is fixed in etcd 3.5.36.
+          The read access beyond a permitted key is fixed in etcd 3.5.37, 3.6.18 and
+          3.7.5.
         - etcd role, proxy role, status playbook - plans, findings and refusals count
           revoked certificates if there are more than three, instead of listing their
           serial numbers.
@@ -1931,9 +1933,6 @@ releases:
           CA if a host in its inventory had an address that this cluster's record
           still listed. If only the recorded addresses are outdated, the inventory
           file now decides.
-        - etcd - a run whose ``etcd_settings`` has lost your own certificates no longer
-          turns TLS off, and no longer adds a member without TLS to a cluster with
-          TLS.
         - etcd role - a changed password or login method of ``root``, or of a user
           with read access, now restarts the members one at a time. Watches that were
           opened with the previous credentials kept receiving new values. If a restart
@@ -1946,6 +1945,9 @@ releases:
         - etcd role - a revoked certificate still passed the peer port if one CA signed
           the certificates of clients and peers. The new finding ``revocation-incomplete``
           reports earlier revocations that a port does not check.
+        - etcd role - if the paths of your own certificates are missing from ``etcd_settings``,
+          a run no longer turns TLS off, and no longer adds a member without TLS to
+          a cluster with TLS.
         - proxy role - a gRPC proxy in your own play accepted revoked certificates.
           The role now installs the revocation list, and records the proxy, so that
           the new finding ``proxy-lacks-revocations`` names it after a revocation.

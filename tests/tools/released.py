@@ -38,6 +38,7 @@ RELEASES = (
     "3e607b62",
     "43ad94d8",
     "ad76feef",
+    "f12ee97c",
 )
 """The commits that users have received, the newest last. What these commits have stored must still open."""
 

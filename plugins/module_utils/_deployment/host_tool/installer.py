@@ -27,7 +27,7 @@ from ..._machine.locks import directory_lock
 from ..._machine.service_user import make_public_directory
 from ..._machine.trust import find_untrusted, reclaim_directory
 
-VERSION = 12
+VERSION = 13
 """Increases with each release of the collection. A tool must work with the files that all earlier releases write."""
 
 FILE_NAME = "quorum-etcd.pyz"

@@ -10,8 +10,10 @@ short_description: (internal) List the hosts on which the playbooks serve DNS re
 version_added: 1.2.0
 description:
   - Returns the hosts of the group that the variable C(etcd_dns_group) names, or else of the group C(etcd_dnsmasq).
-  - Without either, returns the hosts of the group C(dns), but only if the inventory asks for DNS service, for example
-    with C(etcd_bootstrap) set to V(dns). Otherwise, returns only the hosts that still have records of this inventory.
+  - Without either, returns the hosts of the group C(dns), but only if the inventory asks for DNS service, because a
+    member or a host of that group has C(etcd_bootstrap=dns), C(dnsmasq_etcd_domains),
+    C(dnsmasq_manage_resolv_conf=true) or C(dnsmasq_state=absent). Otherwise, returns only the hosts that still have
+    records of this inventory.
   - Ansible provides no host variables before the first play has started. Until then, the lookup returns the whole group
     C(dns), so a task must check the result again.
 author:

@@ -14,6 +14,11 @@ restore-pending:
     A restore or a failover has failed after hosts had received the restored data, and the restored cluster has never
     had a quorum. The finding also names the previous cluster if its members serve again. Repeat the command, or
     [abandon the restore](../guides/disaster.md#abandon-a-failed-restore).
+
+    With fencing, the restored members stop within seconds of the failure, or about two minutes after a run was killed.
+    A pending restore decides nothing about a later restore: `etcd_restore=latest` chooses among the previous cluster's
+    backups, and `survivors` prefers the previous cluster's data unless the pending restore was made from the same
+    state.
   problem: a restore has not taken effect
   remedy: To complete the restore, repeat the command that has failed.
   cases:
@@ -33,6 +38,18 @@ previous-cluster-running:
     quorum, they accept writes that this cluster never sees. Stop them, and
     [let them join again](../guides/disaster.md#if-a-machine-comes-back). If the restore was only a drill on a former
     member's machine, leave them running, and name them in `etcd_remove_members` for the drill's inventory.
+
+    The status only knows the [recorded members](../guides/fencing.md#the-record-of-left-behind-members), and has these
+    limits:
+
+    * A left-behind member that does not share a peer CA with the cluster, as after a CA rotation without strict
+      fencing, is only reported as a server that cannot be identified.
+    * Without surviving data, the recorded members are as old as the backup. A backup that is recovered from a copy of a
+      data directory may list no members.
+    * A snapshot without its description has no cluster ID. The status then recognizes the previous cluster only if that
+      cluster still had its first members.
+    * Without fencing, the status cannot tell another restore of the same cluster from an unrelated cluster. It only
+      notes the unknown cluster ID.
   problem: members that a restore has left behind are running
   remedy: Keep clients away from these machines. {rejoin}
 
@@ -54,6 +71,9 @@ member-data-differs:
     A backup has compared the members, and their keys differ at the same revision. If a majority of the voters agrees,
     the finding names the other member. [Replace that member](../guides/disaster.md#a-member-has-corrupt-data). Without
     a majority, it is unknown which member is wrong, so replace none yet.
+
+    A backup above 32 MiB examines only two members, unless they differ. Scheduled backups reach every voter, because
+    the voters take turns.
 
     The finding ends when the member is replaced, or when the same host's next backup finds no difference.
   problem: a backup has found different data
@@ -226,6 +246,10 @@ start-blocked:
     The server is running, but [would not start again](../guides/plan.md#checks-before-a-member-stops), for example
     because a key has become unreadable. Repair the cause that the finding names before the member stops or its host
     reboots.
+
+    A fault does not block the operation that may repair it. `quorum.etcd.site` corrects the owner of the data, and
+    rewrites a masked unit. A reboot may bring back a listen address, a file system that is read-only or not mounted,
+    and files in `/run` or `/tmp`.
   problem: the server would not start again
   remedy: "{advice} Without a repair, the member stays down after its next stop."
   cases:
@@ -238,6 +262,10 @@ fencing-stopped:
     The [host tool](files.md#the-host-tool) cannot run, or the unit `etcd-fence.service` is not running, so nothing
     would [stop the member](../guides/fencing.md) after a restore. systemd restarts the unit after a crash or a
     signal, but not after `systemctl stop`. No metric shows this state, so there is no alert for it.
+
+    If systemd cannot begin the check before a start, for example because the data disk is not mounted yet, it repeats
+    the whole start. If the Python interpreter of the last run is gone, the check and the watcher use a Python 3.8 or
+    newer in `/usr/bin`.
   problem: fencing does not work
   remedy: Run quorum.etcd.site, which does not restart the member for that.
   cases:
@@ -443,6 +471,8 @@ backup-unverified:
     | The members have discarded the history | Compact less often than a backup takes. |
     | A member has other data | See [member-data-differs](#member-data-differs). |
 
+    A member's hash replaces a second snapshot only if the hash blocks writes for at most half a second.
+
     The next verified snapshot ends the finding. To take it now, run `quorum.etcd.backup`.
   # yamllint enable rule:line-length
   problem: the snapshots stay unverified
@@ -476,6 +506,19 @@ backup-disk-too-small:
     * The WAL archive. An archive that is younger than its retention is extrapolated with its median growth in its last
       3 to 24 whole hours.
     * The space for the next verified snapshot.
+
+    Scheduled backups leave the free space of all members that the collection manages on the file system, and the
+    datasets of a ZFS pool count as one file system. The daily snapshot also leaves a fifth of the file system free, at
+    most 5 GiB, for other programs. With too little space, the backup gives way:
+
+    * A snapshot needs one copy of the voters' largest database, or it fails.
+    * Its test restore needs a second copy, and 160 MiB for a WAL, or the snapshot is not verified.
+    * The comparison of a snapshot above 32 MiB needs a third copy, or it may be skipped.
+    * The next piece of the WAL archive needs 16 MiB. The piece waits for up to two minutes, unless the disk is
+      completely full. Then archiving pauses, which can leave a gap.
+    * An upload to a repository on the member's file system needs the size of the snapshot or piece, or it fails.
+
+    A verification, an upload and the snapshots of a version change may use the space for a restore.
   problem: the scheduled backups will not fit
   remedy: >-
     Enlarge that file system, or set etcd_backup_dir to a larger file system and run
@@ -677,9 +720,9 @@ history-kept:
   page: |
     Nothing compacts the cluster's history: there are more than 100,000 old revisions, `auto-compaction-retention` is
     not set, and no client has requested a compaction for more than a day. etcd keeps all old values of keys until a
-    compaction, so the database grows until it is [full](../guides/disaster.md#the-database-is-full-nospace). Only a new
-    cluster [compacts by default](../reference/settings.md#compaction). A plan has a note with this code as soon as a
-    member runs without compaction, unless `etcd_settings` has `auto-compaction-retention`.
+    compaction, so the database grows until it is [full](../guides/disaster.md#the-database-is-full-nospace).
+    An existing cluster does not get [the default compaction](../reference/settings.md#compaction). A plan has a note
+    with this code as soon as a member runs without compaction, unless `etcd_settings` has `auto-compaction-retention`.
   problem: the history is not compacted
   remedy: Set auto-compaction-retention, for example to 1h.
 

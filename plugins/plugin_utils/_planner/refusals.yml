@@ -12,6 +12,11 @@ Backups and restores:
       [keys of the v2 API](../guides/backup.md#keys-of-the-v2-api-are-not-included), or the last writes in
       [damaged data](../guides/damaged-data.md), so it needs
       [your confirmation](../guides/restore.md#restore-a-cluster-from-a-backup).
+
+      Left-behind members count as serving if they answer the hosts and have a quorum, or if a majority of the hosts is
+      unreachable or excluded.
+
+      Deleted v2 keys count until etcd's next raft snapshot. Hidden v2 keys, whose path begins with `/_`, do not count.
     damaged:
       reason: "{source} can be restored, but later writes may be lost: {loss}{note}"
       remedy: To restore that state, add -e etcd_allow_data_loss=true.
@@ -87,7 +92,9 @@ Backups and restores:
         cluster's backups lead by 12 hours.
       * **You have recently started an empty cluster in place of a lost cluster.** The hosts belong to the empty
         cluster, but your data is in the
-        [backups of the lost cluster](../guides/restore.md#an-empty-cluster-was-started-on-the-new-machines).
+        [backups of the lost cluster](../guides/restore.md#an-empty-cluster-was-started-on-the-new-machines). The
+        restore stops asking once the empty cluster's backups cover at least 12 hours, and at least half as long a
+        period as the lost cluster's backups.
     none:
       reason: "no snapshot of the cluster was found on the hosts of this run or on the controller{limit}"
       remedy: >-
@@ -174,6 +181,11 @@ Backups and restores:
     page: |
       A history query, or a snapshot of an earlier point in time, needs a temporary etcd server, which would take
       [memory that a member on the host needs](../guides/backup.md#memory).
+
+      The server must fit into the machine's available memory without swap, and below the limit of each cgroup that
+      contains the backup. The limit of the member's own unit or container does not matter. If the host reports no
+      memory statistics, the server starts. Other programs can grow meanwhile, so the host stops the server as soon as
+      the kernel evicts that server's code.
 
   no-healthy-member:
     page: |
@@ -650,6 +662,9 @@ Data:
     page: |
       A member's [data was deleted](../guides/membership.md#replace-a-member-that-lost-its-disk), or its disk is not
       mounted. Without its data, the member could vote twice in the same election, so it is not started.
+
+      The member cannot bootstrap a second cluster by itself either. After its first start, `initial-cluster` lists only
+      the member, and `initial-cluster-state` is `existing`, which makes etcd exit if it finds no data.
     member:
       reason: >-
         {loss}. The cluster lists it as member {member}, which may have voted or stored writes, and therefore must not
@@ -694,7 +709,11 @@ Data:
       [remove the member](../guides/membership.md#remove-a-member-scale-down). If no host has data, `etcd_start_empty`
       can [replace the cluster](ca-directory.md#the-record-of-a-lost-cluster) with an empty cluster.
 
-      In a [cold start](../guides/plan.md#cold-start), a new voter counts towards the majority in two cases:
+      In a [cold start](../guides/plan.md#cold-start), a member that has lost its data stays down. If etcd1 and etcd2
+      have stored a write, and etcd2 then loses its disk, a quorum of etcd2 and etcd3 would lose that write. Such a
+      member counts among the voters even if it was a learner, because the run cannot tell whether it was promoted.
+
+      A new voter has no data either, and counts towards the majority in two cases:
 
       * **A voter that has started, but has received no data since**, counts if the run can observe all members.
         Otherwise, an unobserved member might have the only copy of a write.
@@ -1240,6 +1259,18 @@ Members that join, move or leave:
       as it must after a restart. Or a host cannot resolve or reach the peer URL of a new member. A member that reaches
       a voter's current client URL also tests the voter's new client URL.
 
+      The tests resolve names as the member's server does, which may be inside a container:
+
+      * **Before a join, a promotion or a change of a URL**, each healthy member resolves the peer URL, and connects to
+        it. After a failure, no member is changed.
+      * **Before a healthy member stops**, the member and the other voters connect to each other, with the certificates
+        that the member will start with. The other voters must not depend on the member to reach each other.
+      * **After a restart**, the member reaches each running voter, and each of these voters has connected to the new
+        process. A voter also still listens at its client URL. After a failure, the run restores the previous files and
+        the member's peer URL.
+      * **After a join, a reboot, or a move from an address that the machine no longer has**, the test is the same.
+        After a failure, the server keeps running, and a learner stays a learner.
+
       A temporary listener stands in for a server that does not listen at its new URL yet, or that exits before it is
       replaced. A dry run starts no listener, so it takes a refused connection for an open port.
 
@@ -1384,6 +1415,14 @@ Versions:
     page: |
       This [upgrade](../guides/upgrades.md#between-minor-versions) needs a raft snapshot first, which a member can take
       only while the cluster has a quorum.
+
+      A member needs the raft snapshot in these cases:
+
+      * Before 3.6, if the member joined as a learner under 3.5.1 to 3.5.19. It could fail with
+        `too many learner members in cluster`.
+      * Before 3.6, if the WAL has v2 requests for discovery tokens, or the v2 read requests that the health checks of
+        3.4 leave behind.
+      * Before 3.7, if etcd would replay entries that 3.5 or an older version has written.
     reason: >-
       {subject}: {new} cannot read the older WAL entries in {path} (up to index {index}), and {old} can only take the
       raft snapshot that replaces them while the cluster has quorum
@@ -1488,7 +1527,13 @@ TLS:
   tls-mode-unknown:
     page: |
       A restore on hosts without a configuration [cannot tell](../guides/restore.md#tls-of-the-restored-cluster) whether
-      the cluster must have TLS. A wrong choice would either expose the keys or cut the clients off.
+      the cluster must have TLS. A wrong choice would either expose the keys or cut the clients off. Either
+      `etcd_settings` has a TLS setting such as `client-cert-auth` without certificates, or members with a loopback
+      `etcd_address` listen on the network.
+
+      The restore is not refused if the cluster has a CA directory, or if the snapshot's `.json` file or the data on the
+      hosts has `https` peer URLs. The plan is made before the restic repository is read, so the `.json` files in the
+      repository do not count.
     settings:
       reason: >-
         etcd_settings has {settings}, but neither the backup nor a CA directory shows that the cluster had TLS
@@ -1760,7 +1805,8 @@ Start checks on a host:
         With authentication, that needs the login of the [scheduled backups](../guides/backup.md#the-daily-snapshot).
 
       A waiting voter starts when its own cluster has a quorum, when the other server rejoins that cluster, or when the
-      stranger has been silent for a minute.
+      stranger has been silent for a minute. It keeps waiting if a restored cluster falls silent, because that cluster
+      may have accepted writes. `quorum.etcd.site` begins a new start, which does not remember the earlier answers.
 
   token-key-unusable:
     page: |
@@ -1815,7 +1861,8 @@ DNS:
       A changed record would point a member's name at an address at which the member does not answer. The inventory may
       be [outdated](../guides/dns.md#an-outdated-inventory), and have a machine that was replaced.
 
-      Other differences between the inventory and the member list are not refused:
+      The playbook sets up DNS before it plans the cluster, so it compares the inventory with the member list first.
+      Other differences are not refused:
 
       * A host that is not a member gets its address record, but no SRV records until it has joined.
       * A member that is not in the inventory keeps its address record. It keeps its SRV records too, unless it is down
@@ -1855,6 +1902,9 @@ DNS:
       If the role `dnsmasq` does not know the members' URLs, it assumes that the members need the names, unless all
       their peer ports refuse connections, and the host itself has no member with these names. On a member's host, the
       role also refuses to set or restore nameservers that lack a name in the cluster's URLs.
+
+      `dnsmasq_port` must stay 53, and `dnsmasq_listen_addresses` must keep each address that members use as a
+      nameserver. While a member's host is absent, no listen address can be removed.
 
   nameserver-unusable:
     page: |

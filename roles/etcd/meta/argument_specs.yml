@@ -161,6 +161,8 @@ argument_specs:
             hosts first, with the result of the filter P(quorum.etcd.dns_domains#filter).
           - The playbooks use the result of the lookup P(quorum.etcd.dns_hosts#lookup). Leave the list empty if DNS is
             managed elsewhere.
+          - With O(etcd_tls=optional), clients get the SRV records for C(http). If C(--limit) excludes all members, the
+            run cannot see their scheme, and follows the inventory.
         type: list
         elements: str
         default: []
@@ -632,12 +634,19 @@ argument_specs:
         description:
           - Whether O(etcd_version) may downgrade the cluster to the previous minor version.
           - Reverting an unfinished upgrade does not require this variable.
+          - From 3.6 on, the run first asks etcd to lower the cluster version. If that takes longer than
+            O(etcd_gate_timeout), the run cancels the downgrade, and all members keep running.
         type: bool
         default: false
       etcd_skip_version_snapshot:
         description:
           - Whether a change of etcd's minor version begins without a snapshot. Otherwise, the run first writes a
             snapshot to O(etcd_backup_dir), which expires O(etcd_backup_keep) after the change is complete.
+          - A run that resumes or reverts an unfinished change takes no snapshot. If you repeat a failed change, the new
+            snapshot replaces the earlier snapshot once it is verified, or in the next run if another host had to take
+            it.
+          - With O(etcd_backup_every), the change also ends with a snapshot. With the default schedule, only a downgrade
+            does, because etcd cannot restore the snapshots of a later minor version.
         type: bool
         default: false
         version_added: 2.0.0
@@ -688,7 +697,8 @@ argument_specs:
             take the snapshots in rotation, and each member stores them on its own disk.
           - By default, the cluster takes one snapshot a day, without a WAL archive. This default schedule never uploads
             to O(etcd_backup_restic), and expires only its own snapshots and those of version changes. It does not apply
-            to a Procfile, or to a host with another tool's backups.
+            to a Procfile, or to a host with another tool's backups. It also needs C(etcdctl), and an absolute
+            O(etcd_backup_dir) outside C(/tmp) to which no other user can write.
           - The interval must be minutes that divide an hour, hours that divide a day, or V(1d).
           - V(off) or an empty string schedules no snapshots.
         type: str
@@ -698,6 +708,9 @@ argument_specs:
             archive, which point-in-time recovery needs, is stored next to the snapshots. With a restic repository, this
             interval is also the recovery point objective (RPO) for the loss of all disks.
           - V(0) or V(false) disables WAL archiving.
+          - Each member takes an extra snapshot when it starts archiving or resumes after a gap, and its archive can be
+            restored from that snapshot on. In a new or restored cluster, the archives on the hosts can be restored at
+            once. The members take turns in uploading their archives.
         type: str
         default: 1m
       etcd_backup_keep:
@@ -708,6 +721,8 @@ argument_specs:
             age. While it has room, it also keeps as many snapshots as it takes in this period, with their WAL archive.
           - If its disk is full, a member deletes the oldest snapshots that have expired or that the repository holds,
             and uploads other snapshots to delete them.
+          - The WAL archive stays for one more O(etcd_backup_every). After a long downtime of a host, its backups stay
+            longer.
         type: str
         default: 7d
       etcd_backup_dir:
@@ -720,6 +735,7 @@ argument_specs:
           - Environment variables for restic, to also store each snapshot in a restic repository. Examples are
             C(RESTIC_REPOSITORY) and C(RESTIC_PASSWORD). The repository is created if it does not exist.
           - Except for a Procfile, C(quorum.etcd.site) then requires O(etcd_backup_every) to be an interval or V(off).
+          - The package C(restic) is installed unless the binary is in C(/usr/bin) or C(/usr/local/bin).
         type: dict
         default: {}
       etcd_backup_metrics_dir:
@@ -748,6 +764,10 @@ argument_specs:
             members.
           - V(PATH) restores a snapshot, a database file or a data directory on the controller, which may be packed with
             gzip, xz, zip or tar.
+          - A backup taken after a restore is newer than every backup before that restore. Between two restores, the
+            higher revision decides, then the raft term, the raft index, and only then the timestamp. C(restic snapshots
+            --json) shows these numbers in the field C(excludes).
+          - If a backup needs an etcd release that is no longer on the host, the restore installs that release.
         type: str
         default: ""
       etcd_restore_as:
@@ -758,6 +778,8 @@ argument_specs:
             The status then reports if its members return.
           - If the variable is empty, the restored cluster counts as a copy if the original makes another backup, and
             otherwise as its replacement.
+          - If it is not certain that the original is gone, the replacement expires the original's backups only after
+            the original has made no backup for 30 days.
         type: str
         default: ""
       etcd_restore_skip_entries:
@@ -868,10 +890,15 @@ argument_specs:
         description:
           - How long to wait before stopping a member until the cluster keeps its quorum without that member, in
             seconds.
+          - The wait also applies to an unhealthy voter, which may still be voting. If no voter is healthy, a restart
+            cannot make the outage worse, so the run waits only for three election timeouts, and at least 3 seconds.
         type: int
         default: 60
       etcd_start_timeout:
-        description: How long to wait for a started member that is not healthy and makes no progress, in seconds.
+        description:
+          - How long to wait for a started member that is not healthy and makes no progress, in seconds.
+          - Receiving a snapshot always counts as progress. A server in an endless loop is busy too, so its use of the
+            CPU and the disk counts only up to a limit that grows with the data.
         type: int
         default: 120
       etcd_shutdown_wait:

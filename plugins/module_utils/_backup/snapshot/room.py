@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""List, measure and delete a host's backups for the rules in ``retention``."""
+"""List, measure and delete a host's backups for the rules in ``retention``.
+
+A member checks its space before each snapshot, and in each interval of its WAL archive, or else of its schedule.
+"""
 
 from __future__ import annotations
 

@@ -2,7 +2,11 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Point a cluster's SRV records at its members after a restore or a failover. This module does no I/O."""
+"""Point a cluster's SRV records at its members after a restore or a failover. This module does no I/O.
+
+Unless the user has declared a replacement, the records must already list a host of the inventory. A repeated drill,
+which replaces only the previous drill, therefore leaves the original's records alone.
+"""
 
 from __future__ import annotations
 

@@ -77,7 +77,11 @@ def _forecast_with_hostless_removals(
 def _forecast_turns(
     view: ClusterView, listed: t.Mapping[str, Member], changes: PendingChanges, check: JoinCheck
 ) -> Forecast:
-    """Return the forecast with all turns in their order. Hostless removals must be among the early or late removals."""
+    """Return the forecast with all turns in their order. Hostless removals must be among the early or late removals.
+
+    A dead member is removed early, because it counts for the quorum without voting. A healthy voter is removed last,
+    because its vote keeps the cluster available while the other members restart.
+    """
     leaving_ids = [step.member_id for step in changes.late_removals]
     urgent_restarts = [pair for pair in changes.restarts if _must_restart_before_joins(view, *pair, changes.joins)]
     other_restarts = [pair for pair in changes.restarts if pair not in urgent_restarts]

@@ -249,7 +249,13 @@ def select_gate_parts() -> list[Part]:
     """Return the parts of the release gate."""
     return [
         *map(_part_of_test_all, ("test", "remaining")),
-        *select_parts(["extended", "platforms", "guides", "compatibility"]),
+        *select_parts(["extended", "platforms", "guides"]),
+        _part(
+            "formats",
+            "each format that earlier releases have stored",
+            _pytest("-n2", "--dist=load", "-mnot rotation", "tests/system/compatibility"),
+            needs=TEST_HOSTS,
+        ),
     ]
 
 

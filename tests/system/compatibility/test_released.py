@@ -19,7 +19,16 @@ from ansible_collections.quorum.etcd.tests.system.harness import ROOT, Cluster, 
 from ansible_collections.quorum.etcd.tests.system.steps import mark_point_in_time
 from ansible_collections.quorum.etcd.tests.tools.released import RELEASES, checkout
 
-FIRST, WITH_TLS, WITH_FENCING, LAST = RELEASES[0], RELEASES[1], RELEASES[4], RELEASES[-1]
+FIRST, LAST = RELEASES[0], RELEASES[-1]
+WITH_TLS = "e87c250"
+WITH_WAL_ARCHIVES = "36571ff"
+WITH_OWNERSHIP = "84f0d71"
+WITH_FENCING = "3b8250f9"
+WITH_ORDERED_IDS = "31ba77ca"
+WITH_LINEAGE = "8ff112c4"
+WITH_PROOFS_OF_STORAGE = "928bb7e6"
+WITH_HOST_TOOL_6 = "03d880a8"
+WITH_LEFT_BEHIND_MEMBERS = "3e607b62"
 DOMAIN = "one.test"
 RUNNER = """#!/bin/sh
 exec /bin/sh -c "$(sed -n "s/^$2: *//p" Procfile)"
@@ -55,7 +64,17 @@ for content in [copy.getvalue(), original] * 50:
 """
 
 pytestmark = pytest.mark.independent
-each_release = pytest.mark.parametrize("release", RELEASES)
+
+
+def each_release(since: str = FIRST, *, formats: t.Collection[str] = ()) -> pytest.MarkDecorator:
+    """Run a test with each release, and leave most releases between the oldest and the newest to the rotation.
+
+    :param formats: the releases that have introduced a stored format which the test reads. They stay in the gate.
+    """
+    in_gate = {since, *formats, LAST}
+    releases = RELEASES[RELEASES.index(since) :]
+    cases = [pytest.param(release, marks=() if release in in_gate else pytest.mark.rotation) for release in releases]
+    return pytest.mark.parametrize("release", cases)
 
 
 @pytest.fixture(scope="module")
@@ -78,7 +97,9 @@ def archived_spans(cluster: Cluster) -> list[dict[str, t.Any]]:
     return t.cast("list[dict[str, t.Any]]", run.results[-1].result["moments"])
 
 
-@pytest.mark.parametrize("release", [FIRST, pytest.param(WITH_TLS, marks=pytest.mark.soak), LAST])
+@pytest.mark.parametrize(
+    "release", [FIRST, pytest.param(WITH_TLS, marks=[pytest.mark.soak, pytest.mark.rotation]), LAST]
+)
 def test_a_static_cluster_is_taken_over_without_a_restart(cluster: Cluster, release: str) -> None:
     create(cluster, release)
     cluster.etcdctl("put color green")
@@ -87,7 +108,7 @@ def test_a_static_cluster_is_taken_over_without_a_restart(cluster: Cluster, rele
 
 
 @pytest.mark.soak
-@each_release
+@each_release()
 def test_a_discovered_cluster_is_taken_over_without_a_restart(cluster: Cluster, release: str) -> None:
     registry = {"ansible_host": cluster.hosts["etcd4"].address}
     variables = {**cluster.variables, "etcd_cluster_name": "registry"}
@@ -97,7 +118,7 @@ def test_a_discovered_cluster_is_taken_over_without_a_restart(cluster: Cluster, 
 
 
 @pytest.mark.soak
-@each_release
+@each_release()
 def test_a_dns_cluster_is_taken_over_and_dnsmasq_is_removed_cleanly(cluster: Cluster, release: str) -> None:
     resolv_conf = {name: host.run("cat /etc/resolv.conf") for name, host in cluster.hosts.items()}
     cluster.inventory["dns"] = {"hosts": dict.fromkeys(cluster.members)}
@@ -111,7 +132,7 @@ def test_a_dns_cluster_is_taken_over_and_dnsmasq_is_removed_cleanly(cluster: Clu
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("release", RELEASES[RELEASES.index(WITH_TLS) :])
+@each_release(WITH_TLS, formats=[WITH_OWNERSHIP, WITH_PROOFS_OF_STORAGE])
 def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster, release: str) -> None:
     users = {"app": {"password": "the app's password", "readwrite": ["/app/*"]}, "audit": {"certificate": True}}
     cluster.variables.update(etcd_auth=True, etcd_auth_password="the root password", etcd_users=users)
@@ -129,7 +150,7 @@ def test_a_backup_of_a_release_with_tls_and_users_is_restored(cluster: Cluster, 
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("release", RELEASES[2:])
+@each_release(WITH_WAL_ARCHIVES, formats=[WITH_HOST_TOOL_6])
 def test_the_wal_archive_continues_without_a_gap_and_is_restored(cluster: Cluster, release: str) -> None:
     """The old service saves what it has read when it stops. The new service, another program, continues from there."""
     spans = functools.partial(archived_spans, cluster)
@@ -177,7 +198,7 @@ def test_two_data_centers_get_the_host_tool_without_a_gap(cluster: Cluster) -> N
 
 
 @pytest.mark.soak
-@pytest.mark.parametrize("release", RELEASES[RELEASES.index(WITH_FENCING) :])
+@each_release(WITH_FENCING, formats=[WITH_ORDERED_IDS, WITH_LINEAGE, WITH_LEFT_BEHIND_MEMBERS])
 def test_a_cluster_that_has_failed_over_stays_fenced(cluster: Cluster, release: str) -> None:
     """The release has written the fence record, and its watcher is running when this version arrives."""
     del cluster.members["etcd3"]
@@ -218,7 +239,7 @@ def test_a_cluster_that_has_failed_over_stays_fenced(cluster: Cluster, release: 
 
 
 @pytest.mark.soak
-@each_release
+@each_release()
 def test_a_procfile_cluster_is_taken_over_without_a_restart(cluster: Cluster, release: str) -> None:
     """Three members on one host."""
     host = cluster.hosts["etcd4"]

@@ -86,7 +86,7 @@ def test_the_gate_includes_test_all_and_records_no_preparation() -> None:
     gate = [stage for part in soak.select_gate_parts() for stage in part.stages]
     names, preparations = {stage.name for stage in gate}, {name for stage in gate for name in stage.needs}
     assert names | preparations >= {*stages.GROUPS["test"], *stages.GROUPS["remaining"]} - {"system-sample"}
-    assert names >= {*stages.GROUPS["extended"], "soak-compatibility", "soak-guides"}
+    assert names >= {*stages.GROUPS["extended"], "soak-formats", "soak-guides"}
     assert names.isdisjoint(preparations)
 
 

@@ -328,7 +328,7 @@ def _require_member_down(desired: DesiredMember, member: MemberHealth, contact: 
         remedy = (
             "If the member is to stay, add its host to the inventory. Otherwise, stop its server."
             if desired.unreachable_for
-            else "Stop that server if it is no longer needed, or name the member in etcd_replace_members."
+            else "Stop that server if it is no longer needed, or name the member with -e etcd_replace_members=NAME."
         )
         raise Refused(f"{member.description} was not removed, since {sign}.", remedy=remedy)
     if contact.unknown:

@@ -204,7 +204,7 @@ class Gate:
     def _require_consent(self, verdict: GateDecision) -> None:
         """Raise ``Refused`` if the only voter would stop despite a skipped obstacle, unless downtime is allowed."""
         if verdict.downtime and self._has_skipped_obstacle and not self.request.allow_downtime:
-            how = "run quorum.etcd.reboot with etcd_skip_start_checks and" if self.everyone else "also add"
+            how = "run quorum.etcd.reboot with -e etcd_skip_start_checks=CODES and" if self.everyone else "also add"
             raise Refused(
                 f"{self.request.name} was not stopped: {verdict.reason}, and a skipped start check has failed.",
                 code="member-cannot-be-spared",
@@ -255,14 +255,14 @@ class Gate:
                 remedy=obstacle.remedy,
                 temporary=True,
             )
-        how = "run quorum.etcd.reboot with" if self.everyone else "set"
+        how = "run quorum.etcd.reboot with" if self.everyone else "add"
         if view.self_healthy and not view.members:
             remedy = "Repair the other members, or fix what prevents this host from querying them."
         elif view.members and not tolerates_restart(view.members, view.member_id):
-            remedy = f"To accept that writes stop until the member is back, {how} etcd_allow_downtime=true."
+            remedy = f"To accept that writes stop until the member is back, {how} -e etcd_allow_downtime=true."
         else:
             remedy = (
-                f"Repair the other members, or {how} etcd_allow_downtime=true: writes stop until the member is back."
+                f"Repair the other members, or {how} -e etcd_allow_downtime=true: writes stop until the member is back."
             )
         return Refused(
             f"{self.request.name} cannot be stopped safely now: {reason} {waited}.",

@@ -146,8 +146,8 @@ etcd_cluster_name:
   several:
     problem: "{listed} are one cluster."
     remedy: >-
-      Use one name for all of its members. To move a host to another cluster, first remove its member with
-      etcd_remove_members, while the host still has its current etcd_cluster_name.
+      Use one name for all of its members. To move a host to another cluster, first remove its member with -e
+      etcd_remove_members=NAME, while the host still has its current etcd_cluster_name.
   unknown:
     problem: >-
       the etcd_cluster_name of {host} is unknown: the host was not observed, and the variable cannot be

@@ -171,7 +171,12 @@ host-unreachable:
     finding says whether the other members still reach it, and how many voters are left. If the machine is lost,
     [replace it](../guides/membership.md#replace-a-dead-machine). Only `quorum.etcd.status` reports this finding.
   problem: Ansible cannot reach the host
-  remedy: Start or repair the machine, or replace it.
+  remedy: Start or repair the machine.
+  cases:
+    member: >-
+      Start or repair the machine. If the machine is lost, replace its host in the inventory, and run quorum.etcd.site
+      with {remove}. If the new host has the same name, use {replace} instead.
+    no-member: Start or repair the machine. Or replace its host in the inventory, and run quorum.etcd.site.
 
 dns-host-down:
   page: |
@@ -280,7 +285,8 @@ fencing-incomplete:
   problem: fencing is incomplete
   remedy: >-
     Repair that member's host. If the cluster has a quorum without that member, you can instead stop the member
-    permanently, and name it in etcd_remove_members (by its address, if a current member has taken its name).
+    permanently, and run quorum.etcd.site with -e etcd_remove_members=NAME. If a current member has taken its name, give
+    its address instead.
 
 member-crashing:
   page: |
@@ -645,7 +651,9 @@ package-scripts:
     [can stop the member](adoption.md#what-other-tools-do-to-members), and delete its data or binary. Run
     `quorum.etcd.site`, which protects the member from most packages.
   problem: a package could stop the server, or delete its data or binary
-  remedy: Run quorum.etcd.site, which prevents that. If the package is still reported, read the guide on adoption.
+  remedy: >-
+    Run quorum.etcd.site, which prevents that. If the package is still reported, see
+    docs/reference/adoption.md, under "What other tools do to members".
   member_changes: [server-files, server-start, server-restart]
 
 disk-slow:
@@ -732,7 +740,7 @@ versions-differ:
     The members run different versions of etcd, usually because an upgrade was not finished.
     [Finish it](../guides/upgrades.md#without-etcd_version) with `etcd_version` set.
   problem: members have different versions
-  remedy: Run quorum.etcd.site for all members.
+  remedy: Set etcd_version to the version that all members should have, and run quorum.etcd.site for all members.
 
 settings-differ:
   about: performance

@@ -168,7 +168,7 @@ Backups and restores:
       reason: "the cluster has a quorum and needs no recovery, but these members are not in the inventory: {members}"
       remedy: >-
         If their machines have returned, put them back into the inventory in place of any replacements. Then run
-        quorum.etcd.site. Name members that are gone for good in etcd_remove_members.
+        quorum.etcd.site. If members are gone for good, add -e etcd_remove_members=NAMES.
 
   backup-directory-unresponsive:
     page: |
@@ -208,7 +208,7 @@ Backups and restores:
       remedy: Run quorum.etcd.site to start the members.
     reboot:
       reason: the cluster has no quorum, and a reboot could delay its recovery
-      remedy: Run quorum.etcd.site to start the members. To reboot anyway, set etcd_allow_downtime to true.
+      remedy: Run quorum.etcd.site to start the members. To reboot anyway, add -e etcd_allow_downtime=true.
 
   keys-differ:
     page: |
@@ -400,7 +400,7 @@ Variables:
       reason: >-
         member {subject} ({member_id}) is in etcd_remove_members, but it belongs to {host}, which stays in the cluster
         as {name}{heirs}
-      remedy: To remove the member, name {name} in etcd_remove_members.
+      remedy: To remove the member, use {option}.
     renamed:
       reason: >-
         member {subject} ({member_id}) is in etcd_remove_members, but it belongs to {host}, which stays in the cluster
@@ -446,7 +446,8 @@ Hosts:
       reason: "{absent}, and its member would be left behind"
       remedy: >-
         To destroy the whole cluster, make all hosts available and run again without --limit. If a host no longer
-        exists, remove it from the inventory. To remove only some members, use etcd_remove_members.
+        exists, remove it from the inventory. To remove only some members, run quorum.etcd.site with -e
+        etcd_remove_members=NAMES.
     start:
       reason: "{subject} {why}, but {need}"
       remedy: >-
@@ -564,7 +565,7 @@ Hosts:
       server's cluster was not checked
     remedy: >-
       Run without --limit, and add that member to the inventory. If it is in another inventory, run etcd-away --reboot
-      on the machine, which checks every cluster there. If that server may stop, set etcd_allow_downtime to true.
+      on the machine, which checks every cluster there. If that server may stop, add -e etcd_allow_downtime=true.
 
   machine-runs-ansible:
     page: |
@@ -899,8 +900,8 @@ Data:
     reason: "no host has the data of the cluster {subject}, but the cluster has existed: {record}"
     remedy: >-
       If a disk is not mounted or an address is wrong, correct that. If the data is lost, restore a backup with
-      quorum.etcd.restore -e etcd_restore=latest, or with -e etcd_restore=restic from the restic repository. To create
-      an empty cluster instead, add {option} to this one run.
+      quorum.etcd.restore -e etcd_restore=latest -e etcd_restore_as=replacement. If the backups are in a restic
+      repository, use etcd_restore=restic instead. To create an empty cluster, add {option} to this one run.
 
   first-start-differs:
     page: |
@@ -1012,12 +1013,14 @@ Adopting a cluster:
       remedy: Start it. If it is permanently gone, remove the member.
     denied:
       reason: "the server of {subject} cannot be read: {problem}"
-      remedy: Add -e etcd_auth_password=PASSWORD, with the password of the etcd user root.
+      remedy: >-
+        Set etcd_auth_password to the password of the etcd user root, in a YAML file that only you can read, and add
+        -e @FILE.
     stored-login:
       reason: "the server of {subject} cannot be read: {problem}"
       remedy: >-
-        Add -e etcd_auth_password=PASSWORD, with ETCDCTL_PASSWORD from {config_dir}/backup.env on the host. If
-        ETCDCTL_USER there is not root, also pass that name as etcd_auth_user.
+        Set etcd_auth_password to ETCDCTL_PASSWORD from {config_dir}/backup.env on the host, in a YAML file that only
+        you can read, and add -e @FILE. If ETCDCTL_USER there is not root, also set etcd_auth_user to that name.
     unhealthy:
       reason: "the server of {subject} cannot be read: {problem}"
       remedy: A cluster can only be adopted while all of its members are healthy. Repair it first.
@@ -1119,8 +1122,8 @@ Members that join, move or leave:
       reason: >-
         {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}
       remedy: >-
-        Start these voters, and run again. If their machines are permanently lost, add the voters to
-        etcd_remove_members. If only their data is lost, add the voters to etcd_replace_members.
+        Start these voters, and run again. If their machines are permanently lost, name the voters with -e
+        etcd_remove_members=NAMES. If only their data is lost, name the voters with -e etcd_replace_members=NAMES.
     without-host:
       reason: >-
         {subject} cannot join: etcd does not add a member to {count} voters while these voters are unhealthy: {down}.
@@ -1204,8 +1207,8 @@ Members that join, move or leave:
     join:
       reason: "{subject} cannot join at {urls}: {holder} still has this peer URL at that point"
       remedy: >-
-        If that member is moving, run without the new host first. If it is permanently gone, remove it with
-        etcd_remove_members. Otherwise give the new host a different address.
+        If that member is moving, run without the new host first. If it is permanently gone, remove it with -e
+        etcd_remove_members=NAME. Otherwise give the new host a different address.
 
   join-version-differs:
     page: |
@@ -1304,20 +1307,20 @@ Members that join, move or leave:
       requires that all other voters are healthy, because it takes long, and another member could fail meanwhile.
     others-down:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
-      remedy: "Repair the other members first, or set etcd_allow_downtime to true: writes then stop during the restart."
+      remedy: "Repair the other members first, or add -e etcd_allow_downtime=true: writes then stop during the restart."
     revocation:
       reason: the first revocation needs a restart of {subject}, the only voter, so the cluster would stop meanwhile
       remedy: To restart it, add -e etcd_allow_downtime=true.
     too-few:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
-      remedy: "Set etcd_allow_downtime to true: writes then stop during the restart."
+      remedy: "Add -e etcd_allow_downtime=true: writes then stop during the restart."
     absent-host:
       reason: >-
         {subject} must restart, but the cluster would lose its quorum: {reason}. These hosts of the inventory have no
         member, and were not observed: {hosts}
       remedy: >-
-        Run again with these hosts reachable and included, so that they can join first. Or set etcd_allow_downtime to
-        true: writes then stop during the restart.
+        Run again with these hosts reachable and included, so that they can join first. Or add -e
+        etcd_allow_downtime=true: writes then stop during the restart.
     second-voter:
       reason: >-
         {subject} must join as a voter, because etcd is older than {version}, so the only voter would lose its quorum
@@ -1333,7 +1336,7 @@ Members that join, move or leave:
     reboot:
       reason: "{subject} cannot reboot without putting the quorum at risk: {reason}"
       remedy: >-
-        Run quorum.etcd.site to repair the other members. To reboot anyway, set etcd_allow_downtime to true: writes may
+        Run quorum.etcd.site to repair the other members. To reboot anyway, add -e etcd_allow_downtime=true: writes may
         then stop until the machine is back.
 
 Versions:
@@ -1374,7 +1377,7 @@ Versions:
     reason: "{subject}: {after} is older than the running {old}, and downgrades are not allowed"
     remedy: >-
       If you did not intend a downgrade, your inventory is out of date: update it, or set etcd_version to a release of
-      {old}. To downgrade, back up the cluster and set etcd_allow_downgrade to true.
+      {old}. To downgrade, back up the cluster and add -e etcd_allow_downgrade=true.
 
   downgrade-not-supported:
     page: |
@@ -1494,7 +1497,7 @@ TLS:
       reason: the clients of {subject} connect {served} TLS, and would be cut off
       remedy: >-
         First set etcd_tls to optional and run: members then serve both kinds of clients. Reconfigure the clients, and
-        run with the final value. To cut them off anyway, set etcd_allow_downtime to true.
+        run with the final value. To cut them off anyway, add -e etcd_allow_downtime=true.
     listener:
       reason: clients that connect to {subject} without TLS, at {urls}, would be cut off
       remedy: >-
@@ -1502,7 +1505,7 @@ TLS:
         clients to https. Then repeat this change with -e etcd_allow_downtime=true.
     certificate:
       reason: the clients of {subject} currently need no certificate, and would be cut off if they have none
-      remedy: Give each application a certificate first. Then set etcd_allow_downtime to true for one run.
+      remedy: Give each application a certificate first. Then run again with -e etcd_allow_downtime=true.
     containers:
       reason: >-
         {containers} on {subject} would be cut off, because they reach etcd through the network of its container, which
@@ -1598,8 +1601,8 @@ TLS:
       reason: >-
         {subject} cannot join yet: the members do not accept the new CA, because the previous CA has not signed it
       remedy: >-
-        Take {subject} out of the inventory and run, then add the hosts again. If a member's host was lost, name the
-        member in etcd_remove_members in the first of these runs.
+        Take {subject} out of the inventory and run, then add the hosts again. If a member's host was lost, add -e
+        etcd_remove_members=NAME to the first of these runs.
     chain:
       reason: >-
         {rejecting} trust the CAs in {path} for members, but {subject} has no certificate chain from the current CA to

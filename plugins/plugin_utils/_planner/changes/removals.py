@@ -166,6 +166,7 @@ def _check_kept_members(
             "member-kept-and-removed/renamed" if is_renamed else "member-kept-and-removed/same-name",
             member.label,
             member_id=member.id,
+            option=format_remove_option(view.options.remove, [name]),
             host=desired.host,
             name=name,
             former=member.name,

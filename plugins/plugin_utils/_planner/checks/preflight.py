@@ -33,7 +33,7 @@ def check_named_members(view: ClusterView) -> t.Iterator[Message]:
         if missing.name in view.options.replace:
             yield PlanWarning(
                 f"{missing.name} (etcd_replace_members) is not replaced, since its host is not available; "
-                "etcd_remove_members removes a member without its host"
+                "-e etcd_remove_members=NAME removes a member without its host"
             )
     for name in view.options.replace:
         if name in view.options.remove:

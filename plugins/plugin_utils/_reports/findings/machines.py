@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import typing as t
 
 from ....module_utils._cluster.quorum import quorum
@@ -15,6 +16,7 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.links import CLOSED, TLS, UNREACHABLE, UNRESOLVED, WRONG_SCHEME
 from ....module_utils._core.model import ObservedHost
 from ..._planner.finding_kinds import finding
+from ..._planner.member_options import format_remove_option, format_replace_option
 from ..status.rows import Row, why_unobservable
 from .diagnosis import NotChecked, Results
 from .links import Peer
@@ -54,26 +56,33 @@ def diagnose_machines(
     """Yield the findings about unreachable hosts, proxies, nameservers and the discovery service."""
     for row in rows:
         if row.host in machines.unreachable:
-            yield finding("host-unreachable", row.host, _describe_lost_host(row, peers, observed))
+            yield _diagnose_lost_host(row, peers, observed)
         elif row.role == "proxy":
             yield from _diagnose_proxy(row, observed[row.host])
     yield from _diagnose_nameservers(cluster, peers, machines)
     yield from _diagnose_discovery_service(machines)
 
 
-def _describe_lost_host(row: Row, peers: t.Sequence[Peer], observed: t.Mapping[str, ObservedHost]) -> str:
-    """Return what the loss of a host means. A host without SSH may still run its member."""
+def _diagnose_lost_host(row: Row, peers: t.Sequence[Peer], observed: t.Mapping[str, ObservedHost]) -> Problem:
+    """Return the finding with what the loss of a host means. A host without SSH may still run its member."""
+    report = functools.partial(finding, "host-unreachable", row.host)
     if not any(host.local is not None and host.local.members for host in observed.values()):
-        return "no other host confirms that the cluster has a quorum, without which no member can be replaced"
+        return report("no other host confirms that the cluster has a quorum, without which no member can be replaced")
     lost = next((peer for peer in peers if peer.host == row.host), None)
     if lost is None and all(peer.host for peer in peers):
-        return "it has no member, so the quorum is not affected, but clients may have lost a proxy there"
+        evidence = "it has no member, so the quorum is not affected, but clients may have lost a proxy there"
+        return report(evidence, case="no-member")
     if lost is None:
-        return f"it is unknown whether it has a member; {_describe_quorum(peers)}"
+        return report(f"it is unknown whether it has a member; {_describe_quorum(peers)}")
     if _is_running(lost, peers):
-        return "its member is still running, but no run can manage it"
+        return report("its member is still running, but no run can manage it")
     state = "its member is down" if _is_down(lost, peers) else "its member may be down"
-    return f"{state}, but has no vote" if lost.is_learner else f"{state}; {_describe_quorum(peers)}"
+    return report(
+        f"{state}, but has no vote" if lost.is_learner else f"{state}; {_describe_quorum(peers)}",
+        case="member",
+        remove=format_remove_option((), [row.name]),
+        replace=format_replace_option((), [row.name]),
+    )
 
 
 def _describe_quorum(peers: t.Sequence[Peer]) -> str:

@@ -160,7 +160,7 @@ def _describe_state(summary: Summary, *, has_changed: bool) -> str:
         is_removed = REMOVED in state.members.values() or summary.operation == DESTROY
         if state.hosts_with_other_etcd and not is_removed:
             return f"this cluster has no member yet, but another etcd runs on {name_hosts(state.hosts_with_other_etcd)}"
-        return "no server is left" if is_removed else "no server exists yet"
+        return "no server is left" if is_removed else "no server was found"
     if set(state.members.values()) == {UNKNOWN} and not _hosts(summary.progress):
         return "unknown, because the run has not observed any member"
     # A run that disarms an alarm does not observe the cluster again.

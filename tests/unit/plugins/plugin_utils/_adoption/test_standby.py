@@ -129,7 +129,7 @@ def test_voters_that_need_a_login_are_not_called_missing() -> None:
     servers = two_sides(with_users=True)
     denied = {"members": None, "status": None, "denied": True, "problem": "user name is empty"}
     error = refused([*(change(voter, "local", **denied) for voter in servers[:3]), *servers[3:]])
-    assert "-e etcd_auth_password=PASSWORD" in error.remedy
+    assert mentions(error.remedy, "etcd_auth_password", "-e @FILE")
     assert "member-without-host" not in refusals_by_code(error)
 
 

@@ -663,7 +663,7 @@ CASES: dict[str, Case] = {
         lambda: rebooting(down={"etcd2", "etcd3"}),
         {
             "run `quorum.etcd.site` to start the members": sets(down=set()),
-            "set `etcd_allow_downtime` to true": again,
+            "add `-e etcd_allow_downtime=true`": again,
         },
     ),
     "destroy-unconfirmed": Case(Scene, {"`-e etcd_destroy=etcd`": again}, {"operation": DESTROY}),
@@ -932,7 +932,7 @@ CASES: dict[str, Case] = {
     ),
     "machine-shared": Case(
         lambda: rebooting(strangers={"9": "etcd-green.service"}),
-        {"add that member to the inventory": sets(strangers={}), "set `etcd_allow_downtime` to true": again},
+        {"add that member to the inventory": sets(strangers={}), "add `-e etcd_allow_downtime=true`": again},
     ),
     "machine-runs-ansible": Case(
         lambda: rebooting(by_hand="etcd-away --reboot", selected="etcd1"),
@@ -1159,7 +1159,7 @@ CASES: dict[str, Case] = {
     "cluster-lost": Case(
         lambda: Scene(formed=False),
         {
-            "`quorum.etcd.restore` `-e etcd_restore=latest`": again,
+            "`quorum.etcd.restore` `-e etcd_restore=latest -e etcd_restore_as=replacement`": again,
             "`-e etcd_start_empty=etcd`": lambda _scene: {"start_empty": ("etcd",)},
         },
         {"lost_cluster": "cluster.json records it"},
@@ -1367,15 +1367,15 @@ CASES: dict[str, Case] = {
         lambda: Scene().set_desired(1, settings=CHANGED).down(3).change(3, "service", away=2e9),
         {
             "repair the other members first": shows(3, "service", away=0.0),
-            "set `etcd_allow_downtime` to true": again,
+            "add `-e etcd_allow_downtime=true`": again,
         },
     ),
     "member-cannot-be-spared/too-few": Case(
-        lambda: Scene(2).set_desired(0, settings=CHANGED), {"set `etcd_allow_downtime` to true": again}
+        lambda: Scene(2).set_desired(0, settings=CHANGED), {"add `-e etcd_allow_downtime=true`": again}
     ),
     "member-cannot-be-spared/absent-host": Case(
         lambda: Scene(2).more(3).set_desired(0, settings=CHANGED).leave_out(3),
-        {"reach these hosts": lambda scene: scene.absent.clear(), "set `etcd_allow_downtime` to true": again},
+        {"reach these hosts": lambda scene: scene.absent.clear(), "add `-e etcd_allow_downtime=true`": again},
     ),
     "member-cannot-be-spared/second-voter": Case(
         lambda: Scene(1, version="3.5.19").more(2),
@@ -1396,7 +1396,7 @@ CASES: dict[str, Case] = {
         lambda: rebooting(down={"etcd3"}, need={}, selected="etcd1"),
         {
             "run `quorum.etcd.site` to repair the other members": sets(down=set()),
-            "set `etcd_allow_downtime` to true": again,
+            "add `-e etcd_allow_downtime=true`": again,
         },
     ),
     # --- versions
@@ -1438,7 +1438,7 @@ CASES: dict[str, Case] = {
     "downgrade-not-allowed": Case(
         lambda: mixed("3.7.3", "3.7.3", "3.7.3", desired="3.6.16", cluster="3.7.0"),
         {
-            "set `etcd_allow_downgrade` to true": again,
+            "add `-e etcd_allow_downgrade=true`": again,
             "set `etcd_version` to a release of `3.7`": desired(0, version="3.7.3"),
         },
     ),

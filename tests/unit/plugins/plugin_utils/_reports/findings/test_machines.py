@@ -135,3 +135,19 @@ def test_a_further_failure_is_only_a_risk_while_a_quorum_runs(second: ObservedHo
     status = status_with("static", {"etcd1": member(1, fault=UNREACHABLE), "etcd2": second, "etcd3": None})
     (reason,) = (found.reason for found in status.findings if found.code == "host-unreachable")
     assert ("one more failure" in reason) is has_quorum
+
+
+@pytest.mark.parametrize(
+    ("changes", "may_be_replaced"),
+    [
+        ({"etcd1": member(1, fault=UNREACHABLE), "etcd2": member(2, fault=UNREACHABLE)}, True),
+        ({}, False),
+        ({"etcd1": stopped(1), "etcd2": stopped(2)}, False),
+    ],
+    ids=["down", "still running", "no quorum"],
+)
+def test_the_options_to_replace_a_host_are_named_if_they_can_work(changes: Hosts, may_be_replaced: bool) -> None:
+    status = status_with("static", {**changes, "etcd3": None})
+    (remedy,) = (found.remedy for found in status.findings if found.code == "host-unreachable")
+    assert ("-e etcd_remove_members=etcd3" in remedy) is may_be_replaced
+    assert ("-e etcd_replace_members=etcd3" in remedy) is may_be_replaced

@@ -177,6 +177,13 @@ options:
       - With this option, O(state=prepared) records the members that the restore leaves behind in the new data.
     type: dict
     version_added: 1.5.0
+  peer_cas:
+    description:
+      - The certificates of the peer CAs that only this cluster uses, in PEM format.
+      - With O(state=lost), a server with a certificate from these CAs counts as a member, whatever its cluster ID.
+    type: str
+    default: ""
+    version_added: 4.0.0
   name:
     description: The name of the member.
     type: str
@@ -315,6 +322,7 @@ from ..module_utils._core.lineage import Restore, WantedCluster
 from ..module_utils._core.model import dataclass_from_mapping, decode
 from ..module_utils._deployment.files import Files
 from ..module_utils._instance.fencing.left_behind_addresses import ask_previous_members
+from ..module_utils._instance.fencing.recorded_members import find_recorded_members
 from ..module_utils._instance.instance import build_service, instance_from_params, owner_from_params, stop
 from ..module_utils._machine.config_file_exchange import with_controller_parser
 from ..module_utils._module_support.argspec import (
@@ -355,6 +363,7 @@ def argument_spec() -> ArgumentSpec:
         "branches": {"type": "list", "elements": "str", "default": []},
         "restore": {"type": "dict", "default": {}},
         "succession": {"type": "dict"},
+        "peer_cas": {"type": "str", "default": ""},
         "former_ids_file": {"type": "path"},
         "restic": {"type": "dict", "default": {}, "no_log": True},
         "release": {"type": "str"},
@@ -401,9 +410,8 @@ def act(module: AnsibleModule) -> Result:
     if params["state"] == "listed":
         return check_for_previous_backups(request)
     if params["state"] == "lost":
-        lost = request.succession or Succession()
-        servers = ask_previous_members(lost.record, lost.peer_settings)
-        verify_cluster_is_lost(request.cluster, lost.record.former_ids, servers)
+        member_addresses = find_recorded_members(request.succession or Succession(), params["peer_cas"])
+        verify_cluster_is_lost(request.cluster, member_addresses)
         return {"changed": False, "actions": []}
     with lock_instance(module):
         if params["state"] == "provided":

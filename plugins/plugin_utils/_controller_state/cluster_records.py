@@ -18,7 +18,14 @@ import typing as t
 
 from .._ansible.inventory_dir import HIDDEN
 from .._ansible.team_access import make_secret_directory
-from .ownership import change_owner, is_default_directory, list_siblings, read_directory, unused_sibling_directory
+from .ownership import (
+    change_owner,
+    is_default_directory,
+    list_siblings,
+    read_directory,
+    read_owner,
+    unused_sibling_directory,
+)
 from .ownership_evidence import Directory, NamedCluster, belongs_to_other_inventory, choose_record, is_record_of
 
 _RECORDS = "cluster-records"
@@ -63,6 +70,16 @@ class ClusterRecords:
         former_ids = {cluster_id for ids in histories for cluster_id in ids[1:]}
         current_ids = {ids[0] for ids in histories} - former_ids
         return (*current_ids, *sorted(former_ids)) if len(current_ids) == 1 else ()
+
+    def shares_tls_dir(self) -> bool:
+        """Return whether the CA directory has a record of another cluster that has data.
+
+        :raises InvalidInput: a record is damaged.
+        """
+        own_paths = {directory.path for directory in self._list_own()}
+        paths = [self.tls_dir, *list_siblings(os.path.join(self.tls_dir, HIDDEN, _RECORDS, self.cluster.cluster))]
+        owners = (read_owner(path) for path in paths if path not in own_paths)
+        return any(owner is not None and owner.has_data for owner in owners)
 
     def mark_destroyed(self) -> None:
         """Record that the cluster has no data any more. Its IDs stay, because a restore finds its backups by them.

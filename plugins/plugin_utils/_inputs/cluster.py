@@ -48,6 +48,7 @@ class Cluster(t.NamedTuple):
     :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
     :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
     :ivar lost_identity: the IDs and the members in that record.
+    :ivar own_peer_cas: the PEM bundle of the peer CAs that no other cluster uses, if hosts may look for members.
     :ivar recorded_ids: the IDs in the cluster's record, if a host has data without a configuration.
     """
 
@@ -73,6 +74,7 @@ class Cluster(t.NamedTuple):
     records: ClusterRecords | None = None
     lost_cluster: str = ""
     lost_identity: Identity = Identity()
+    own_peer_cas: str = ""
     recorded_ids: tuple[str, ...] = ()
 
 

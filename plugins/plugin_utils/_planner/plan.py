@@ -539,6 +539,20 @@ class TaskCall:
 
 
 @dataclasses.dataclass(frozen=True)
+class RecordedMembers:
+    """Where the controller's record has members outside the inventory, and how a host recognizes these members.
+
+    :ivar taken: the ``IP:PORT`` of the run's own members, to which a recorded host name may lead by now.
+    :ivar peer_cas: the PEM bundle of the peer CAs that only this cluster uses, or an empty string.
+    """
+
+    addresses: tuple[str, ...] = ()
+    ids: tuple[str, ...] = ()
+    taken: tuple[str, ...] = ()
+    peer_cas: str = ""
+
+
+@dataclasses.dataclass(frozen=True)
 class HostPlan:
     """One host's part of its cluster's plan. The role reads it as ``__etcd_plan``, and each turn decodes it.
 
@@ -592,7 +606,7 @@ class HostPlan:
     certificate_names: tuple[str, ...] = ()
     revoked: tuple[str, ...] | None = None
     outdated_entries: tuple[Identity, ...] = ()
-    lost_members: Identity = dataclasses.field(default_factory=Identity)
+    lost_members: RecordedMembers = RecordedMembers()
     spec: dict[str, t.Any] = dataclasses.field(default_factory=dict)
 
     @property

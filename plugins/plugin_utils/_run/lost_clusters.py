@@ -27,6 +27,8 @@ from .._desired.variables import MemberSpec, Specs
 from .._inputs.cluster import Cluster
 from .._inputs.gather_clusters import read_spec, with_shared_directories
 from .._planner.plan import CONVERGE
+from .._tls.certificates import is_generated, to_pem
+from .._tls.directory import PEERS, Directory
 from .._tls.own_directory import OpenDirectory
 from .recorded_members import has_observed_all_hosts, without_removed_hosts
 
@@ -54,6 +56,8 @@ def with_record(
         cluster = cluster._replace(recorded_ids=records.list_recorded_ids())
 
     uses_tls_dir = next_change(cluster.specs, cluster.observed).files and ca_directory.is_kept
+    if uses_tls_dir and (cluster.lost_cluster or cluster.recorded_ids):
+        cluster = cluster._replace(own_peer_cas=_read_own_peer_cas(records, ca_directory))
     record_dir = ""
     if not (uses_tls_dir and is_default_directory(tls_dir, cluster.owner)):
         with contextlib.suppress(QuorumError):  # a running cluster does not depend on its record
@@ -86,6 +90,18 @@ def record_destruction(
     records = _open_records(name, specs, hosts, variables)
     dataclasses.replace(records, is_tls_dir_chosen=is_tls_dir_chosen).mark_destroyed()
     return True
+
+
+def _read_own_peer_cas(records: ClusterRecords, directory: Directory) -> str:
+    """Return the PEM bundle of the peer CAs, or an empty string if other clusters may use these CAs.
+
+    A CA that the user has provided may also be in other directories, and a read-only directory records no cluster.
+    """
+    with contextlib.suppress(QuorumError):  # the plan reports unusable CAs
+        trust = (directory.trusts() or {}).get(PEERS)
+        if trust is not None and directory.is_writable and not records.shares_tls_dir():
+            return "".join(map(to_pem, filter(is_generated, (trust.authority, *trust.previous))))
+    return ""
 
 
 def _needs_recorded_ids(cluster: Cluster) -> bool:

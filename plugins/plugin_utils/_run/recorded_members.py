@@ -14,12 +14,13 @@ import dataclasses
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
+from ...module_utils._core.address import bracketed, is_host
 from ...module_utils._core.identity import Identity, peer_addresses
 from ...module_utils._core.model import Desired
 from .._controller_state.ownership_evidence import NamedCluster, without_members
 from .._desired.variables import MemberSpec, cluster_identity, list_inventory_peer_urls
 from .._inputs.cluster import Cluster, list_unreached_members
-from .._planner.plan import RESTORE, Plan, Step
+from .._planner.plan import RESTORE, Plan, RecordedMembers, Step
 from .._tls.directory import Directory
 from .._tls.operator import controller_client_urls, read_operator_urls, uses_managed_dns
 
@@ -48,11 +49,19 @@ def find_outdated_entries(step: Step | None, cluster: Cluster, desired: t.Iterab
     return without_members(previous, _identify_staying_hosts(cluster, desired))
 
 
-def find_unobserved_lost_members(cluster: Cluster, plan: Plan, desired: t.Iterable[Desired]) -> Identity:
+def find_unobserved_lost_members(cluster: Cluster, plan: Plan, desired: t.Iterable[Desired]) -> RecordedMembers:
     """Return the lost cluster that a bootstrap replaces, without the members on the new cluster's hosts."""
     if plan.kind != "bootstrap":
-        return Identity()
-    return without_members(cluster.lost_identity, _identify_staying_hosts(cluster, desired))
+        return RecordedMembers()
+    lost = without_members(cluster.lost_identity, _identify_staying_hosts(cluster, desired))
+    if not lost.addresses:
+        return RecordedMembers()
+    taken = peer_addresses(
+        f"http://{bracketed(ip_address)}:{spec.peer_port}"
+        for spec in _list_staying_specs(cluster, cluster.targets.hosts)
+        for ip_address in filter(is_host, cluster.observed[spec.host].system.addresses)
+    )
+    return RecordedMembers(lost.addresses, lost.ids, taken, cluster.own_peer_cas)
 
 
 def list_operator_urls(cluster: Cluster, plan: Plan, desired: t.Sequence[Desired], directory: Directory) -> list[str]:

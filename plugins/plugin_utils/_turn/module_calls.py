@@ -126,6 +126,8 @@ def generate_step_calls(
     :raises Refused: the backup during an upgrade over several minor versions could not be verified.
     """
     if step.action == CERTIFY:
+        if plan.lost_members.peer_cas:  # the new certificates would give access to a cluster that still runs
+            yield _make_lost_members_call(plan)
         public_keys = public_keys or (yield Call("certificate_files", plan.certificate_files))["public_keys"]
         if sign is not None and not check_mode:
             yield Call("certificate_files", {**plan.certificate_files, "files": sign(public_keys)})
@@ -325,8 +327,9 @@ def _make_lost_members_call(plan: HostPlan) -> Call:
     """Return the call that refuses to replace a lost cluster whose recorded members still answer."""
     lost, scheme = plan.lost_members, parse_url(plan.desired.peer_urls[0]).scheme
     record = FenceRecord({address: f"{scheme}://{address}" for address in lost.addresses}, former_ids=lost.ids)
-    succession = with_peer_settings(Succession(record, asks_members=True), plan.desired)
-    return Call("restore", {"state": "lost", "cluster": plan.cluster, "succession": encode(succession)})
+    succession = with_peer_settings(Succession(record, taken=lost.taken, asks_members=True), plan.desired)
+    options = {"cluster": plan.cluster, "succession": encode(succession), "peer_cas": lost.peer_cas}
+    return Call("restore", {"state": "lost", **options})
 
 
 def _make_reconnect_call(plan: HostPlan, options: StartAfterReconnecting) -> Call:

@@ -11,7 +11,6 @@ import typing as t
 
 from ..._core.errors import Refused
 from ..._core.lineage import Trace
-from ..._core.model import ServerAtLeftBehindAddress
 from ..._core.text import format_extra_vars_option
 from ..snapshot.files import RepositoryMissing, SnapshotError
 from ..wal_archive.candidates import describe_cluster
@@ -37,12 +36,12 @@ def check_for_previous_backups(request: RestoreRequest) -> Result:
     return {"changed": False, "actions": [], "progress": format_bootstrap_notice(request.cluster, found, problem)}
 
 
-def verify_cluster_is_lost(cluster: str, ids: t.Container[str], servers: t.Iterable[ServerAtLeftBehindAddress]) -> None:
-    """Raise ``Refused`` if a server has one of the cluster's IDs. Other clusters may have reused its addresses."""
-    addresses = ", ".join(server.address for server in servers if server.cluster_id in ids)
-    if addresses:
+def verify_cluster_is_lost(cluster: str, member_addresses: t.Sequence[str]) -> None:
+    """Raise ``Refused`` if members of the cluster have answered."""
+    if member_addresses:
         raise Refused(
-            f"etcd_start_empty does not apply to the cluster {cluster}, because its members answer at {addresses}.",
+            f"etcd_start_empty does not apply to the cluster {cluster}, because its members answer at "
+            f"{', '.join(member_addresses)}.",
             code="cluster-lost",
             remedy="To keep that cluster, put its machines into the inventory. To replace it with an empty cluster, "
             "stop these machines, and run again.",

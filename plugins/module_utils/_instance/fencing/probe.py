@@ -29,7 +29,7 @@ _MEMBERS_PATH = "/members"
 _QUORUM_PATH = "/downgrade/enabled"
 _CLUSTER_ID_HEADER = "X-Etcd-Cluster-ID"
 _MAX_BODY_BYTES = 1 << 20
-_X509_V_FLAG_NO_CHECK_TIME = 0x200000  # from OpenSSL; Python has no name for it
+X509_V_FLAG_NO_CHECK_TIME = 0x200000  # from OpenSSL; Python has no name for it
 
 
 class _Response(t.NamedTuple):
@@ -52,7 +52,7 @@ def build_context(connection: Connection) -> ssl.SSLContext:
     :raises InvalidInput: a file cannot be read.
     """
     context = tls_context(connection)
-    context.verify_flags |= _X509_V_FLAG_NO_CHECK_TIME
+    context.verify_flags |= X509_V_FLAG_NO_CHECK_TIME
     return context
 
 

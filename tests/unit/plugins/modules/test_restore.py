@@ -40,6 +40,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import R
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ServerAtLeftBehindAddress, Space, encode
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.data_directories import DataDirectories
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
+from ansible_collections.quorum.etcd.plugins.module_utils._instance.fencing import recorded_members
 from ansible_collections.quorum.etcd.plugins.module_utils._machine import executables
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.locks import directory_lock
 from ansible_collections.quorum.etcd.plugins.modules import restore
@@ -354,9 +355,10 @@ def test_an_empty_cluster_only_replaces_members_that_do_not_answer(monkeypatch: 
         ServerAtLeftBehindAddress("10.0.0.2:2380", rejection="its certificate is not trusted"),
         ServerAtLeftBehindAddress("10.0.0.3:2380", "c1"),
     ]
-    monkeypatch.setattr(restore, "ask_previous_members", lambda _record, _settings: servers)
+    monkeypatch.setattr(recorded_members, "ask_previous_members", lambda _record, _settings: servers)
     defaults = {name: option.get("default") for name, option in restore.argument_spec()["argument_spec"].items()}
-    params = {**defaults, "state": "lost", "cluster": "etcd", "succession": {"record": {"former_ids": ["c1"]}}}
+    record = {"members": {server.address: f"http://{server.address}" for server in servers}, "former_ids": ["c1"]}
+    params = {**defaults, "state": "lost", "cluster": "etcd", "succession": {"record": record}}
     module = mock.Mock(check_mode=False, params=params)
     with pytest.raises(Refused, match=r"at 10\.0\.0\.3:2380\.") as caught:
         restore.act(module)

@@ -144,6 +144,29 @@ def test_each_attempt_to_start_empty_asks_the_recorded_members(project: Project)
         assert "10.0.1.1:2380" not in asked["addresses"]
 
 
+@pytest.mark.parametrize(
+    ("layout", "has_neighbour", "expected"),
+    [
+        ("default", False, True),
+        ("default", True, True),
+        ("custom CA directory", False, True),
+        ("custom CA directory", True, False),
+        ("without TLS", False, False),
+    ],
+)
+def test_only_a_ca_that_no_other_cluster_uses_shows_a_member(
+    tmp_path: Path, layout: str, has_neighbour: bool, expected: bool
+) -> None:
+    project = Project(tmp_path, LAYOUTS[layout])
+    project.create()
+    if has_neighbour:
+        dataclasses.replace(project, inventory="prod/other.yml", network=2, prefix="other").create("c2")
+    successor = dataclasses.replace(project, network=1, prefix="new").with_fields(start_empty=["etcd"])
+    part = successor.plan().parts["new1"]
+    peer_cas = part["lost_members"].get("peer_cas")
+    assert peer_cas == (Path(part["spec"]["tls_dir"], "peer-ca.crt").read_text() if expected else "")
+
+
 @pytest.mark.parametrize("network", [0, 1])
 def test_a_destroyed_cluster_can_be_created_again_and_is_then_protected(project: Project, network: int) -> None:
     project.create()

@@ -50,14 +50,11 @@ TRANSPORTS: dict[str, TransportFactory] = {
 _OK = 200
 _SERVER_ID = re.compile(r'^etcd_server_id\{server_id="0*([0-9a-f]+)"\} 1$', re.MULTILINE)
 _PEER_ACTIVITY = re.compile(r'^etcd_network_active_peers\{.*Remote="0*([0-9a-f]+)"\} (\S+)$', re.MULTILINE)
-_PEER_DISCONNECTIONS = re.compile(
-    r'^etcd_network_disconnected_peers_total\{.*Remote="0*([0-9a-f]+)"\} (\S+)$', re.MULTILINE
-)
 _PEER_RECEIVED_BYTES = re.compile(
     r'^etcd_network_peer_received_bytes_total\{From="0*([0-9a-f]+)"\} (\S+)$', re.MULTILINE
 )
 _HEARTBEAT_TIMEOUT_SECONDS = 3.0
-_HEARTBEAT_PAUSE_SECONDS = 0.2
+_HEARTBEAT_PAUSE_SECONDS = 0.05
 _DB_SIZE = re.compile(r"^etcd_mvcc_db_total_size_in_bytes (\S+)$", re.MULTILINE)
 _QUOTA = re.compile(r"^etcd_server_quota_backend_bytes (\S+)$", re.MULTILINE)
 _COMPACTED = "has been compacted"
@@ -226,21 +223,22 @@ class Client:
         """Return the IDs of the other members that this server, which must be the leader, does not reach.
 
         The metrics only name members that have been connected since the server started, so the member list is read too.
-        A member that has ever disconnected must also answer a heartbeat, see ``peer_activity``.
+        A connected member must also answer a heartbeat, because ``peer_activity`` may count a dead member.
 
         :raises ClientError: a request failed, or the metrics have no etcd server ID.
         """
         metrics = self._read_server_metrics(timeout)
         members = self.members(timeout=timeout)  # a linearizable read sends a heartbeat to all members
-        reached = {*_SERVER_ID.findall(metrics), *_select_positive(_PEER_ACTIVITY, metrics)}
-        doubtful = reached & _select_positive(_PEER_DISCONNECTIONS, metrics) & {member.id for member in members}
+        connection_counts = _parse_by_peer(_PEER_ACTIVITY, metrics)
+        connected = {member.id for member in members if connection_counts.get(member.id, 0) > 0}
+        reached = {*_SERVER_ID.findall(metrics), *connected}
         earlier_bytes = _parse_by_peer(_PEER_RECEIVED_BYTES, metrics)
 
         def find_quiet_peers() -> set[str]:
             received_bytes = self.peer_traffic(timeout=timeout)
-            return {peer for peer in doubtful if received_bytes.get(peer) == earlier_bytes.get(peer)}
+            return {peer for peer in connected if received_bytes.get(peer) == earlier_bytes.get(peer)}
 
-        if doubtful:
+        if connected:
             reached -= poll_until(
                 find_quiet_peers, lambda quiet: not quiet, _HEARTBEAT_TIMEOUT_SECONDS, _HEARTBEAT_PAUSE_SECONDS
             )
@@ -251,7 +249,8 @@ class Client:
 
         Needs no credentials. A server whose own attempts to connect fail reports false, even if the peer is connected.
         A server that has received a raft snapshot since its start, as a new member often does, may report true for a
-        dead peer, because etcd goes on counting the connections from before that snapshot.
+        dead peer, because etcd goes on counting the connections from before that snapshot. Before 3.5.37, 3.6.18 and
+        3.7.5, etcd also counts a machine that has vanished without closing its connections, for several minutes.
 
         :raises ClientError: the request failed, or the metrics have no etcd server ID.
         """
@@ -650,7 +649,3 @@ def _too_many_keys_error(prefix: bytes, count: int) -> InvalidInput:
 
 def _parse_by_peer(series: re.Pattern[str], metrics: str) -> dict[str, float]:
     return {peer: float(value) for peer, value in series.findall(metrics)}
-
-
-def _select_positive(series: re.Pattern[str], metrics: str) -> set[str]:
-    return {peer for peer, value in _parse_by_peer(series, metrics).items() if value > 0}

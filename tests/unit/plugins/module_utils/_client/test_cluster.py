@@ -317,18 +317,16 @@ def test_the_silent_peers_are_unknown_if_the_metrics_of_the_leader_cannot_be_rea
 
 
 @pytest.mark.parametrize(
-    ("connections", "disconnections", "is_sending", "is_silent"),
-    [(1, 0, False, False), (2, 0, True, False), (1, 1, True, False), (1, 1, False, True), (0, 1, False, True)],
+    ("connections", "is_sending", "is_silent"),
+    [(1, True, False), (2, True, False), (1, False, True), (0, False, True)],
+    ids=["running", "counted twice", "vanished", "disconnected"],
 )
-def test_a_leader_that_has_joined_counts_further_connections(
-    connections: int, disconnections: int, *, is_sending: bool, is_silent: bool
-) -> None:
+def test_a_connected_peer_must_answer_a_heartbeat(connections: int, *, is_sending: bool, is_silent: bool) -> None:
     cluster = FakeCluster(2)
     own, peer = (f"{member.id:x}" for member in cluster.members.values())
     pages = (
         f'etcd_server_id{{server_id="{own}"}} 1\n'
         f'etcd_network_active_peers{{Local="{own}",Remote="{peer}"}} {connections}\n'
-        f'etcd_network_disconnected_peers_total{{Local="{own}",Remote="{peer}"}} {disconnections}\n'
         f'etcd_network_peer_received_bytes_total{{From="{peer}"}} {count}\n'
         for count in itertools.count(100, int(is_sending))
     )

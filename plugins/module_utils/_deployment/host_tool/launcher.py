@@ -37,6 +37,7 @@ EXIT_FENCED = 69
 """The only exit status that keeps a member from starting. A check that cannot run must not take a cluster down."""
 
 _START_CHECK_SECONDS = 60
+_LAST_ATTEMPT_SECONDS = 15
 _RETRY_PAUSE_SECONDS = 2
 _TRIAL_TIMEOUT_SECONDS = 30
 _EXIT_TIMED_OUT = 124
@@ -65,22 +66,26 @@ read_uptime() {{
   now=${{now%.*}}
 }}
 
+exit_on_verdict() {{
+  # The tool ignores the signal once it has a reason to delay or refuse the start.
+  timeout --foreground --preserve-status --signal=ALRM "$1" "$0" --fence --once
+  status=$?
+  case $status in 0 | {fenced}) exit $status ;; esac
+  sleep {pause_seconds}
+  read_uptime
+  # The time for which a voter has waited on purpose does not count.
+  if grep -qsxF "${{INVOCATION_ID:-none}}" {wait_note} && rm {wait_note}; then
+    deadline=$((now + {limit_seconds}))
+  fi
+}}
+
 check_start() {{
   read_uptime
   deadline=$((now + {limit_seconds}))
   while [ "$now" -lt "$deadline" ]; do
-    # The tool ignores the signal once it has a reason to delay or refuse the start.
-    timeout --foreground --preserve-status --signal=ALRM $((deadline - now)) "$0" --fence --once
-    status=$?
-    case $status in 0 | {fenced}) exit $status ;; esac
-    read_uptime
-    # The time for which a voter has waited on purpose does not count.
-    if grep -qsxF "${{INVOCATION_ID:-none}}" {wait_note} && rm {wait_note}; then
-      deadline=$((now + {limit_seconds}))
-    fi
-    [ $((now + {pause_seconds})) -lt "$deadline" ] || break
-    sleep {pause_seconds}
-    read_uptime
+    exit_on_verdict $((deadline - now))
+    # A stalled disk or a paused machine may have used up the time, and have recovered since.
+    [ "$now" -lt "$deadline" ] || exit_on_verdict {last_attempt_seconds}
   done
   echo "The member starts unchecked, because the host tool gave no verdict. Run quorum.etcd.site." >&2
   exit 1
@@ -135,6 +140,7 @@ class DrainCommand:
             system_pythons=_SYSTEM_PYTHONS,
             fenced=EXIT_FENCED,
             limit_seconds=_START_CHECK_SECONDS,
+            last_attempt_seconds=_LAST_ATTEMPT_SECONDS,
             pause_seconds=_RETRY_PAUSE_SECONDS,
         )
 

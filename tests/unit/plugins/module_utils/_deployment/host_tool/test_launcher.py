@@ -84,6 +84,7 @@ def test_only_a_first_start_skips_the_fencing_check(
 @pytest.fixture
 def _short_time_limit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(launcher, "_START_CHECK_SECONDS", SHORT_LIMIT_SECONDS)
+    monkeypatch.setattr(launcher, "_LAST_ATTEMPT_SECONDS", SHORT_LIMIT_SECONDS // 2)
     monkeypatch.setattr(launcher, "_RETRY_PAUSE_SECONDS", 0)
     monkeypatch.setattr(launcher, "note_path", lambda _service: str(tmp_path / "waiting"))
 
@@ -122,6 +123,22 @@ def test_a_check_without_a_verdict_ends_at_its_time_limit(
     (tmp_path / "waiting").write_text("an earlier start\na doubt")
     assert check_start(tmp_path, monkeypatch, attempt)[0] not in (0, EXIT_FENCED)
     assert (tmp_path / "waiting").exists()
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("_short_time_limit")
+@pytest.mark.parametrize(
+    ("last_attempt", "expected"),
+    [
+        pytest.param(f"exit {EXIT_FENCED}", (EXIT_FENCED, 2), id="has a verdict"),
+        pytest.param("exit 1", (1, 2), id="fails"),
+        pytest.param('echo "$INVOCATION_ID" >waiting; kill -KILL $$', (0, 3), id="is killed while it waits"),
+    ],
+)
+def test_a_check_that_has_run_out_of_time_gets_one_fresh_attempt(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, last_attempt: str, expected: tuple[int, int]
+) -> None:
+    assert check_start(tmp_path, monkeypatch, "exec sleep 1000", last_attempt, "exit 0") == expected
 
 
 @pytest.mark.long

@@ -27,6 +27,7 @@ from .._deployment.containers import engine_in_command
 from .._deployment.releases.archive import reports_full_disk
 from .._machine.service_user import Owner, ensure_private_directory
 from .context import CHECK_TIMEOUT_SECONDS, Context, Servers, UpdateRequest, UpdateResult
+from .missing_quorum import describe_missing_quorum
 from .relocate import Relocation
 from .wait import ExpectedProcess, NotConnected, NotHealthy, RejectsLeader, StartQueued, Wait, read_log_since
 
@@ -255,11 +256,28 @@ class Rollback:
                 "Keep a copy of that directory before the server starts again. Then open its peer port, or replace the "
                 f"member with {format_extra_vars_option('etcd_replace_members', [name])}."
             )
-        if failure.alive and not rolled_back and not log:
-            return "If it does not answer at all, restart its service. Then run again."
         if is_damaged and name:
             return self._remedy_for_damage(name)
+        if failure.alive and not rolled_back:
+            missing_quorum = describe_missing_quorum(self.context, self.servers, self.request.environment)
+            if missing_quorum:
+                return self._remedy_for_missing_quorum(missing_quorum)
+            if not log:
+                return "If it does not answer at all, restart its service. Then run again."
         return self._remedy_from_log(log, log_command, rolled_back=rolled_back)
+
+    def _remedy_for_missing_quorum(self, missing_quorum: str) -> str:
+        """Return the remedy for a server that lacks other voters. A first start has no data to restore from."""
+        remedy = (
+            f"The member cannot become healthy, because {missing_quorum}. Start etcd on the machines of these voters, "
+            "or repair the network, and run again."
+        )
+        if self.request.action == "bootstrap":
+            return remedy
+        return (
+            f"{remedy} Only if these voters are permanently lost, run quorum.etcd.restore with "
+            "-e etcd_restore=survivors, which keeps the remaining data."
+        )
 
     def _remedy_from_log(self, log: t.Sequence[str], log_command: str, *, rolled_back: bool) -> str:
         """Choose the remedy for a server with intact data that has not started or has not become healthy."""

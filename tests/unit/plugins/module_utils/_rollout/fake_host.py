@@ -37,6 +37,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings import environment as _environment
 from ansible_collections.quorum.etcd.plugins.module_utils._core.settings.envfile import parse
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers import ReleaseBinaries
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
 from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
@@ -481,6 +482,20 @@ def expect_rollback(match: str | None = None) -> t.Iterator[None]:
 def running(host: Host) -> Etcd:
     assert host.process is not None
     return host.process
+
+
+def store_members(monkeypatch: pytest.MonkeyPatch, members: t.Iterable[Member]) -> None:
+    """Make the database of the local member list these members."""
+    entries = {
+        member.id: {
+            "name": member.name,
+            "peerURLs": member.peer_urls,
+            "clientURLs": member.client_urls,
+            "isLearner": member.is_learner,
+        }
+        for member in members
+    }
+    monkeypatch.setattr(datadir, "read_members", lambda _path: entries)
 
 
 def check(host: Host, request: UpdateRequest) -> UpdateResult:

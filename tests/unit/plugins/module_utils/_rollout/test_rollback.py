@@ -25,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._rollout.update import
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ENVIRONMENT,
     ME,
+    PEERS,
     URLS,
     B,
     C,
@@ -34,6 +35,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     first_start,
     request_for,
     running,
+    store_members,
     update,
 )
 from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import database
@@ -257,6 +259,55 @@ def test_remedy_for_a_server_that_logs_nothing(formed: Host) -> None:
         lambda: update(formed, request_for(formed, settings={"ETCD_BEHAVE": "sick"})),
         restart,
     )
+
+
+def lose_peers(host: Host, monkeypatch: pytest.MonkeyPatch, *peers: str) -> None:
+    """Switch off the machines of these peers. Only the local database still lists the members."""
+    host.healthy_peers, host.closed = set(), {PEERS[peer] for peer in peers}
+    store_members(monkeypatch, host.members())
+
+
+@pytest.mark.parametrize("is_running", [True, False])
+def test_the_survivor_of_a_lost_majority_names_the_restore(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, *, is_running: bool
+) -> None:
+    lose_peers(formed, monkeypatch, B, C)
+    monkeypatch.setattr(Client, "healthy", lambda _client, **_options: (bool(formed.healthy_peers), "no leader"))
+    if not is_running:
+        formed.stop()
+    request = request_for(formed, action="start", wait_for_quorum=False)
+
+    def start_peers() -> None:
+        formed.healthy_peers, formed.closed = {B, C}, set()
+        update(formed, request)
+
+    tried(lambda: update(formed, request), start_peers, mentions=["infra2, infra3", "-e etcd_restore=survivors"])
+
+
+@pytest.mark.parametrize(
+    ("lost", "behaviour"), [((B,), "sick"), ((B, C), "exit")], ids=["a quorum is possible", "the server exits"]
+)
+def test_another_fault_is_not_blamed_on_a_lost_majority(
+    formed: Host, monkeypatch: pytest.MonkeyPatch, lost: tuple[str, ...], behaviour: str
+) -> None:
+    lose_peers(formed, monkeypatch, *lost)
+    formed.stop()
+    formed.files.write_environment({**ENVIRONMENT, "ETCD_BEHAVE": behaviour})
+    with pytest.raises(ServerFailed) as caught:
+        update(formed, request_for(formed, action="start", wait_for_quorum=False, settings={"ETCD_BEHAVE": behaviour}))
+    assert formed.log_command in caught.value.remedy
+    assert "etcd_restore" not in caught.value.remedy
+
+
+def test_a_first_start_without_a_quorum_names_the_voters_but_no_restore(
+    host: Host, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    lose_peers(host, monkeypatch, B, C)
+    host.data_state = "absent"
+    with pytest.raises(ServerFailed) as caught:
+        update(host, first_start(host, settings={"ETCD_BEHAVE": "sick"}))
+    assert "infra2, infra3" in caught.value.remedy
+    assert "etcd_restore" not in caught.value.remedy
 
 
 def test_remedy_names_the_log_or_the_failed_peer(formed: Host) -> None:

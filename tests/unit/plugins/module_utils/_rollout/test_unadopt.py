@@ -16,7 +16,6 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import Refused, ServerFailed, ServiceError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import Member, ObservedEndpoint, Supervisor
-from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.unadopt import Unadoption, unadopt_server
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
@@ -33,6 +32,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fa
     Killed,
     request_for,
     running,
+    store_members,
     update,
 )
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
@@ -366,20 +366,6 @@ def test_certificates_are_not_tried_if_the_previous_settings_are_unknown(formed:
     update(formed, request_for(formed, action="start"))
     Unadoption(dataclasses.replace(formed.context(), untrusted=lambda *_arguments: {"infra2": "no certificate"})).run()
     assert running(formed).environment == THEIRS
-
-
-def store_members(monkeypatch: pytest.MonkeyPatch, members: t.Iterable[Member]) -> None:
-    """Make the database of the local member list these members."""
-    entries = {
-        member.id: {
-            "name": member.name,
-            "peerURLs": member.peer_urls,
-            "clientURLs": member.client_urls,
-            "isLearner": member.is_learner,
-        }
-        for member in members
-    }
-    monkeypatch.setattr(datadir, "read_members", lambda _path: entries)
 
 
 @pytest.fixture

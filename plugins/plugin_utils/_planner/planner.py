@@ -35,6 +35,7 @@ from .checks.preflight import (
     check_servers_are_observable,
     check_service_names,
 )
+from .checks.voter_count import check_final_voter_count
 from .draft import Draft
 from .finish import finish_plan
 from .hosts.cluster_identity import (
@@ -171,6 +172,8 @@ def _plan_convergence(view: ClusterView, earlier_messages: t.Sequence[Message]) 
     from .startup.cold_start import draft_cold_start
 
     draft = draft_bootstrap(view) or draft_cold_start(view)
+    if draft.kind in ("bootstrap", "resume"):  # a cold start is planned again
+        messages += check_final_voter_count(view, len(draft.view.desired))
     return finish_plan(draft, [*messages, *check_completion(draft.view)])
 
 

@@ -598,6 +598,7 @@ argument_specs:
             remain. A learner is only removed if it also keeps such a host from joining.
           - A run removes at most one member in this way, and no member if a host has O(etcd_datacenter). A new host
             with the name or the peer URL of a member needs O(etcd_replace_lost) instead.
+          - With this option, a run that ends with exactly two voters fails after its other work.
         type: bool
         default: false
       etcd_allow_downtime:

@@ -151,6 +151,7 @@ class Cloud:
     def _check_success(self) -> None:
         healthy_ids = {host.data.member for host in self.world.hosts if host.data and self.world.healthy(host)}
         assert {member.id for member in self.members if not member.is_learner} <= healthy_ids, "a dead voter is green"
+        assert sum(not member.is_learner for member in self.members) != 2, "two voters are green"
         assert self.world.write()
 
 

@@ -13,6 +13,7 @@ from ....module_utils._core.address import unreachable_reason, url_host
 from ....module_utils._core.model import Desired, Member
 from ....module_utils._core.settings.environment import HOSTS_ENTRIES
 from ....module_utils._core.settings.server_settings import ServerSettings
+from ..checks.voter_count import check_final_voter_count
 from ..hosts.member_list import max_learners
 from ..messages import Message, PlanWarning
 from ..plan import RECORD_CHANGE_KEY, Step, Turn
@@ -47,6 +48,7 @@ def order_changes(
     forecast = _forecast_with_hostless_removals(view, listed, changes, check).with_turn(waits, "until all are healthy")
     if forecast.is_refused:
         forecast = _forecast_with_hostless_removals(view, listed, changes + PendingChanges(starts=waits), check)
+    forecast = forecast.with_messages(check_final_voter_count(view, len(forecast.voters)))
     return list(forecast.turns), list(dict.fromkeys(forecast.messages))
 
 

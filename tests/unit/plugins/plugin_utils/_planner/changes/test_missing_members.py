@@ -19,7 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.links import (
     ObservedLink,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import DataMove
-from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.roster import IS_EXCLUDED
+from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.roster import IS_EXCLUDED, IS_IN_OTHER_BATCH
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import AbsentHost, Plan, with_name
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.upgrade_steps import plan_upgrade_steps
 from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.status.status import ClusterStatus, cluster_status
@@ -269,3 +269,44 @@ def test_an_upgrade_in_steps_does_not_wait_for_the_member_that_it_removes() -> N
     scene = Scene(4, version="3.5.35").terminate(4)
     steps = [[make_desired(number, version=version) for number in (1, 2, 3)] for version in ("3.6.16", "3.7.3")]
     assert removed_ids(plan_upgrade_steps(steps, scene.observed, (), CONSENT, with_name)) == [scene.ids[4]]
+
+
+# --- Two voters ---
+
+
+@pytest.mark.parametrize(
+    ("prepare", "options"),
+    [
+        pytest.param(lambda: Scene(2), {}, id="the successor has never joined"),
+        pytest.param(
+            lambda: Scene(3).down(3).relist(3, is_learner=True).drop(3), {}, id="the successor died as a learner"
+        ),
+        pytest.param(lambda: Scene(1).more(2), {}, id="a second voter joins"),
+        pytest.param(lambda: Scene(3), {"remove": ("etcd3",)}, id="a voter leaves"),
+        pytest.param(lambda: Scene(2, formed=False), {}, id="a new cluster"),
+        pytest.param(lambda: Scene(2).more(3), {"size": 2}, id="the new host runs a proxy"),
+        pytest.param(lambda: Scene(2).more(3).leave_out(3, IS_EXCLUDED), {}, id="the new host is excluded"),
+        pytest.param(lambda: Scene(2).leave_out(2, IS_IN_OTHER_BATCH), {}, id="no batch has a new host"),
+    ],
+)
+def test_only_the_consent_fails_a_run_that_ends_with_two_voters(
+    prepare: t.Callable[[], Scene], options: dict[str, t.Any]
+) -> None:
+    plain, consenting = prepare().plan(**options), prepare().plan(**options, remove_missing_members=True)
+    assert (len(plain.final_failures), len(consenting.final_failures)) == (0, 1)
+    assert consenting.turns == plain.turns
+
+
+@pytest.mark.parametrize(
+    "prepare",
+    [
+        pytest.param(lambda: Scene(1), id="a single voter"),
+        pytest.param(lambda: Scene(3, formed=False), id="a new cluster"),
+        pytest.param(lambda: Scene(2).more(3), id="a third voter joins"),
+        pytest.param(lambda: Scene(3).relist(3, is_learner=True), id="a learner is promoted"),
+        pytest.param(lambda: Scene(3).leave_out(3, IS_EXCLUDED), id="the third voter is excluded"),
+        pytest.param(lambda: Scene(2).more(3).leave_out(3, IS_IN_OTHER_BATCH), id="a later batch has a new host"),
+    ],
+)
+def test_another_number_of_voters_fails_no_run(prepare: t.Callable[[], Scene]) -> None:
+    assert not prepare().plan(remove_missing_members=True).final_failures

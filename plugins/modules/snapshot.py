@@ -263,8 +263,8 @@ def run(module: AnsibleModule) -> dict[str, t.Any]:
         keep_seconds = parse_duration(params["keep"]) if params["keep"] else 0
     except ValueError as error:
         raise InvalidInput(f"keep: {error}.") from error
-    origin = decode(Origin, params["internal"].get("origin", {}))
-    request = dataclass_from_mapping(BackupRequest, params, keep_seconds=keep_seconds, origin=origin)
+    internal = {**params["internal"], "origin": decode(Origin, params["internal"].get("origin", {}))}
+    request = dataclass_from_mapping(BackupRequest, {**internal, **params}, keep_seconds=keep_seconds)
     programs = connected_binaries(params)
     if params["cluster_id"]:
         programs.expected_cluster_id = parse_id(params["cluster_id"], "cluster")

@@ -17,7 +17,7 @@ from .._core.backup_space import SnapshotNeeds
 from .._core.unrequested_snapshots import Origin
 from .fetch import copy_for_fetch
 from .point_in_time import plan_replay, write_snapshot_from_archive
-from .retention import select_earlier_attempts, select_replaced_attempts
+from .retention import count_share, select_earlier_attempts, select_replaced_attempts
 from .schedule import write_snapshot_metrics
 from .snapshot.binaries import Binaries
 from .snapshot.completion import read_completions, remove_completion
@@ -47,6 +47,8 @@ class BackupRequest:
     """The options of the module ``snapshot``, which documents them. With a ``keep_seconds`` of 0, nothing is pruned.
 
     :ivar origin: the step of a version change for which the role takes the snapshot.
+    :ivar schedule_every_seconds: the interval of the inventory's schedule, whose share of snapshots stays at any age.
+    :ivar has_default_schedule: whether the default schedule is installed, which expires its snapshots by itself.
     """
 
     path: str
@@ -59,11 +61,19 @@ class BackupRequest:
     new_repository: bool = False
     fetch: str = ""
     origin: Origin = dataclasses.field(default_factory=Origin)
+    schedule_every_seconds: int = 0
+    has_default_schedule: bool = False
 
     @property
     def config(self) -> BackupConfig:
-        """The request as a schedule without an interval, for the rules of retention."""
-        return BackupConfig(self.cluster, "", self.config_dir, self.path, keep_seconds=self.keep_seconds)
+        """The request as a schedule, for the rules of retention."""
+        return BackupConfig(
+            self.cluster,
+            config_dir=self.config_dir,
+            directory=self.path,
+            every_seconds=self.schedule_every_seconds,
+            keep_seconds=self.keep_seconds,
+        )
 
 
 def build_point_in_time_snapshot(programs: Binaries, directory: str, cluster: str, moment: float) -> Snapshot:
@@ -160,7 +170,9 @@ def take_for_version_change(request: BackupRequest, programs: Binaries) -> tuple
 
 
 def _expire(request: BackupRequest, newest: Snapshot) -> list[str]:
-    return expire_snapshots(request.config, newest) if request.keep_seconds else []
+    if not request.keep_seconds:
+        return []
+    return expire_snapshots(request.config, newest, spares_default=request.has_default_schedule)
 
 
 def _store_in_repository(
@@ -171,9 +183,8 @@ def _store_in_repository(
     try:
         note = note_path(request.path, request.cluster, request.config_dir)
         with verify_and_record_store(repository, programs, note, new=request.new_repository):
-            unpruned = repository.store(
-                snapshot, request.keep_seconds and count_stored_seconds(request.config, snapshot)
-            )
+            keep_seconds = request.keep_seconds and count_stored_seconds(request.config, snapshot)
+            unpruned = repository.store(snapshot, keep_seconds, count_share(request.config))
     except SnapshotError as error:
         return str(error)
     if not request.moment:

@@ -64,7 +64,10 @@ def _make_restic_change(host: str) -> PlannedChange:
 def plan_schedules(planned: PlannedCluster) -> t.Iterator[HostTask]:
     """Yield a task for each member whose schedule must be written or removed."""
     members = [(spec, observed, host) for spec, observed, host in planned.list_hosts() if spec.host in host.members]
-    schedules = {spec.host: plan_schedule(spec, observed, host.own_steps) for spec, observed, host in members}
+    schedules = {
+        spec.host: plan_schedule(spec, observed, host.own_steps, keeps_installed=planned.cluster.has_unread_variables)
+        for spec, observed, host in members
+    }
     changing = [spec for spec, _observed, _host in members if schedules[spec.host]]
     changes = list(_list_schedule_changes(planned, changing))
     required_by_users = (host for task in planned.tasks.get("manage_users", ()) for host in task.required_hosts)
@@ -91,8 +94,12 @@ def can_schedule_with_start(planned: PlannedCluster) -> bool:
 
 def forecast_schedule_changes(planned: PlannedCluster) -> t.Iterator[PlannedChange]:
     """Yield the changes of the schedules in the next round."""
-    observed = planned.cluster.observed
-    changing = [spec for spec in _list_hosts_of_next_round(planned) if plan_schedule(spec, observed[spec.host], ())]
+    cluster = planned.cluster
+    changing = [
+        spec
+        for spec in _list_hosts_of_next_round(planned)
+        if plan_schedule(spec, cluster.observed[spec.host], (), keeps_installed=cluster.has_unread_variables)
+    ]
     return _list_schedule_changes(planned, changing)
 
 

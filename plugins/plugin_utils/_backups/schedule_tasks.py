@@ -2,12 +2,13 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide whether a host's backup schedule must be written or removed, and whether the host must install restic."""
+"""Decide whether a host's schedule changes, whether the host installs restic, and what a requested backup expires."""
 
 from __future__ import annotations
 
 import typing as t
 
+from ...module_utils._core.duration import format_duration
 from ...module_utils._core.model import ObservedHost, ValidationError
 from .._desired.backup import check_schedule, timer_options, wants_default_schedule
 from .._desired.errors import make_validation_error
@@ -17,18 +18,44 @@ from .._planner.plan import BACKUP, RESTORE_KEYS, Step, StepAction
 _RESTIC_ACTIONS: tuple[StepAction, ...] = ("bootstrap", BACKUP, "provide", RESTORE_KEYS)
 
 
-def plan_schedule(spec: MemberSpec, observed: ObservedHost, steps: t.Sequence[Step]) -> dict[str, t.Any]:
+def plan_schedule(
+    spec: MemberSpec, observed: ObservedHost, steps: t.Sequence[Step], *, keeps_installed: bool = False
+) -> dict[str, t.Any]:
     """Return the options of the task that writes or removes a member's schedule, or ``{}`` if the task is not needed.
 
     :param steps: the host's steps. A step that decommissions the server also removes its schedule.
+    :param keeps_installed: whether a voter's installed schedule stays, because the variables are incomplete.
     """
     if _is_leaving(spec, steps):
         return {}
     options, installed = timer_options(vars(spec)), observed.schedule
+    is_replaced = any(step.decommission for step in steps)
+    if keeps_installed and installed is not None and not (spec.stands_by or is_replaced):
+        return {}
     if not takes_backups(spec, observed):
         return {**options, "every": ""} if installed is not None else {}
     is_current = installed is not None and installed.differences == ()
-    return {} if is_current and not any(step.decommission for step in steps) else options
+    return {} if is_current and not is_replaced else options
+
+
+def choose_retention_options(spec: MemberSpec, cluster: t.Iterable[ObservedHost]) -> dict[str, t.Any]:
+    """Return the options with which the module ``snapshot`` expires nothing that an installed schedule keeps.
+
+    The run may lack the variables that the schedules were installed with. The schedules of all hosts count, because
+    the members share their repository.
+    """
+    schedules = [observed.schedule for observed in cluster if observed.schedule is not None]
+    if not schedules:
+        return {"keep": spec.backup_keep}
+    if not all(schedule.keep for schedule in schedules):  # backup.json is damaged, so the retention is unknown
+        return {}
+    return {
+        "keep": format_duration(max(schedule.keep for schedule in schedules)),
+        "internal": {
+            "schedule_every_seconds": min((each.every for each in schedules if not each.default), default=0),
+            "has_default_schedule": any(schedule.default for schedule in schedules),
+        },
+    }
 
 
 def must_install_restic(spec: MemberSpec, observed: ObservedHost, steps: t.Sequence[Step], *, schedules: bool) -> bool:

@@ -38,6 +38,7 @@ class Cluster(t.NamedTuple):
     :ivar later: the specs for each later step of an upgrade.
     :ivar fails_over: whether the restore is a failover.
     :ivar has_copied_cas: whether this plan copies the CAs from a directory that another cluster shares.
+    :ivar has_unread_variables: whether files that Ansible does not read would change variables of the role.
     :ivar copy_directories: the sorted directories for snapshot copies of all observed hosts. A backup writes to only
         one directory, which depends on the order of the hosts, so a restore reads all directories.
     :ivar existing_fetch_dir: where ``backup_fetch_dir`` is now, which may be its legacy path.
@@ -65,6 +66,7 @@ class Cluster(t.NamedTuple):
     later: tuple[tuple[MemberSpec, ...], ...] = ()
     fails_over: bool = False
     has_copied_cas: bool = False
+    has_unread_variables: bool = False
     copy_directories: tuple[str, ...] = ()
     existing_fetch_dir: str = ""
     targets: RemovalTargets = RemovalTargets()
@@ -120,8 +122,11 @@ def list_unreached_members(cluster: Cluster, plan: Plan) -> list[Member]:
 
 def is_recovery(cluster: Cluster, cluster_plan: Plan) -> bool:
     """Return whether the plan brings a cluster or a stopped member back, or continues an earlier plan of the run."""
-    if cluster.round or cluster.operation != CONVERGE:
-        return True
+    return bool(cluster.round) or cluster.operation != CONVERGE or brings_members_back(cluster, cluster_plan)
+
+
+def brings_members_back(cluster: Cluster, cluster_plan: Plan) -> bool:
+    """Return whether a plan that converges a cluster brings the cluster or a stopped member back."""
     if cluster_plan.kind == "bootstrap":
         return False
     starts = [step for turn in cluster_plan.turns for step in turn.steps if step.action == "start"]

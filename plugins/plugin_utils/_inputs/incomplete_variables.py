@@ -14,7 +14,6 @@ from ...module_utils._core.errors import Problem
 from .._ansible.hosts import PlayHost, VariablesOf
 from .._ansible.task_variables import TaskVariables
 from .._ansible.unread_variables import UnreadEntry, find_differing_variables
-from .._planner.plan import CONVERGE
 from .._planner.refusals import make_refusal
 from .cluster import Cluster
 
@@ -26,8 +25,8 @@ def check_unread_variables(
     variables_of: VariablesOf | None,
     loader: DataLoader,
 ) -> list[Problem]:
-    """Return a refusal for each unread file that would change a variable of the role in the first plan of ``site``."""
-    if cluster.operation != CONVERGE or cluster.round or not entries or variables_of is None:
+    """Return a refusal for each unread file that would change a variable of the role."""
+    if not entries or variables_of is None:
         return []
     names_by_file: dict[str, set[str]] = {}
     for host in hosts:

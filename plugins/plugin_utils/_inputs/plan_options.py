@@ -45,6 +45,6 @@ def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool 
         fencing=any(spec.has_fencing for spec in cluster.specs),
         fences_on_proof=any(spec.has_fencing and not spec.has_strict_fencing for spec in cluster.specs),
         backup_dirs={spec.host: spec.backup_dir for spec in cluster.specs},
-        backup_keeps={spec.host: spec.backup_keep for spec in cluster.specs},
+        backup_keeps={spec.host: spec.backup_keep for spec in cluster.specs if not cluster.has_unread_variables},
         check_mode=check_mode,
     )

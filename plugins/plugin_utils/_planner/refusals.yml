@@ -426,8 +426,9 @@ Variables:
       [imports `quorum.etcd.site`](../../roles/etcd/README.md#use-the-role-in-your-own-playbook), and the inventory is
       elsewhere. A value that cannot be evaluated only counts if nothing else sets the variable.
 
-      Only `quorum.etcd.site` is refused, and not if it starts stopped members. Other runs print a note. So do runs
-      that cannot decrypt the file, or whose working directory is world-writable.
+      `quorum.etcd.site` starts stopped members before it is refused. A restore, a switchover or a failover finishes
+      with a note, and the voters keep their installed backup schedules. A run that cannot decrypt the file, or whose
+      working directory is world-writable, only prints the note.
     reason: "Ansible does not read {subject} for this play, so the run would ignore its values of {names}"
     remedy: >-
       Move the directories group_vars and host_vars next to the inventory, or use the role quorum.etcd.etcd in a play of

@@ -22,7 +22,7 @@ from .._desired.tls import next_change
 from .._desired.tls_settings import describe_faults
 from .._desired.validation.validate_cluster import check_proxies
 from .._desired.variables import MemberSpec
-from .._inputs.cluster import Cluster, is_recovery, list_unreached_members, refuse
+from .._inputs.cluster import Cluster, brings_members_back, list_unreached_members, refuse
 from .._inputs.plan_options import plan_options
 from .._inputs.planned_cluster import PlannedCluster, collect_members
 from .._planner.differences import with_readable_differences
@@ -168,7 +168,8 @@ def _plan_turns(given: ClusterInput, directory: Directory) -> _SecuredPlan:
     secured = tls.choose_certificates()
     desired = tuple(map(desired_member, secured.specs))
     cluster_plan = _call_planner(tls.cluster, secured, desired, given.other_member_names, check_mode=given.check_mode)
-    refuse(cluster, () if is_recovery(cluster, cluster_plan) else given.unread_variables)
+    if given.run_operation == CONVERGE and not brings_members_back(cluster, cluster_plan):
+        refuse(cluster, given.unread_variables)
     refuse(cluster, describe_faults(tls.faults) if cluster_plan.kind == "bootstrap" else ())
     refuse(cluster, check_tls_stays_on(tls.cluster, cluster_plan, desired))
     refuse(cluster, check_open_access(tls.cluster, cluster_plan, desired))

@@ -153,13 +153,14 @@ def read_input(cluster: Cluster, run: Run, *, cas_copied_to: str = "") -> Cluste
     cluster = with_record(cluster, run.hosts, run.variables, open_directory)
     cluster = with_compaction(cluster)
     unread = list(find_unread_entries(cluster.observed, run.variables, command_line_option("args"), run.loader))
+    unread_variables = tuple(check_unread_variables(cluster, unread, run.hosts, run.variables_of, run.loader))
     return dataclasses.replace(
         given,
-        cluster=cluster,
+        cluster=cluster._replace(has_unread_variables=bool(unread_variables)),
         authorities=DirectoryContent(open_ca_directory_of(cluster, run)),
         ca_directory=ca_directory,
         invalid=tuple(_check_against_other_hosts(cluster, run)),
-        unread_variables=tuple(check_unread_variables(cluster, unread, run.hosts, run.variables_of, run.loader)),
+        unread_variables=unread_variables,
         notes=tuple(note_unread_entries(unread)),
         other_member_names=list_other_member_names(cluster, run),
         diff=run.diff,

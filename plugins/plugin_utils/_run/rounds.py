@@ -58,6 +58,8 @@ def list_hosts_before_remaining_steps(cluster_plan: Plan, cluster: Cluster, *, u
         return tuple(spec.host for spec in cluster.specs if not spec.stands_by)
     # A new cluster starts without its standby members.
     unfinished |= cluster_plan.has_kind("bootstrap", "resume") and any(spec.stands_by for spec in cluster.specs)
+    # With unread variables, a run of site only brings members back, and its next plan is refused.
+    unfinished |= cluster.has_unread_variables and not cluster.round
     again = (unfinished and cluster.round < _LAST_ROUND) or (
         cluster_plan.kind in _KINDS_PLANNED_AGAIN and cluster.round < _LAST_ROUND_AFTER_COLD_START
     )

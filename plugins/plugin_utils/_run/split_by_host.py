@@ -15,6 +15,7 @@ from ...module_utils._core.settings.environment import STANDS_BY
 from ...module_utils._core.settings.etcdctl_wrapper import FILE_VARIABLES
 from ...module_utils._core.settings.server_settings import ServerSettings, url_schemes
 from ...module_utils._core.version import Version
+from .._backups.schedule_tasks import choose_retention_options
 from .._desired.host_addresses import expected_addresses
 from .._desired.member import client_tls_options
 from .._desired.server_options import instance_options, server_options
@@ -175,7 +176,7 @@ def _operation_fields(
             "config_dir": desired.config_dir,
             "path": spec.backup_dir,
             "cluster": cluster.name,
-            "keep": spec.backup_keep,
+            **choose_retention_options(spec, cluster.observed.values()),
         }
         return {
             "operation": {name: value for name, value in options.items() if value},

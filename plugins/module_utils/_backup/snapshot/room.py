@@ -25,7 +25,7 @@ from ..._core.lineage import Trace
 from ..._machine.files import remove_file
 from ..._machine.mounts import unmounted_parent
 from ..disk_usage import FreedSpace, measure_archive, measure_file
-from ..retention import Action, Decision, Occasion, Repository, Situation, count_share, decide
+from ..retention import Action, Decision, Occasion, Repository, Situation, count_share, decide, is_from_default_schedule
 from ..wal_archive.pieces import Chain, Piece, chains_before_rename, list_chains, read_applied_index, replaced_pieces
 from .completion import list_timestamps, read_completions
 from .directory import DirectoryBusy, is_safe, lock_backup_directory
@@ -90,16 +90,19 @@ def make_room_between_turns(config: BackupConfig, upload: Upload) -> None:
         apply_rules(situation, _LocalHost(config, upload, waits=False))
 
 
-def expire_snapshots(config: BackupConfig, newest: Snapshot, voter_count: int = 1) -> list[str]:
+def expire_snapshots(config: BackupConfig, newest: Snapshot, voter_count: int = 1, *, spares_default: bool = False) -> list[str]:
     """Apply the rules after a snapshot, and return the paths of the deleted snapshots.
 
-    :param config: without an interval for a backup on request.
+    :param spares_default: whether the snapshots of the default schedule are left to that schedule.
     """
     snapshots, descriptions = list_local_snapshots(config.directory), list_deleted_snapshots(config.directory)
     completions = read_completions(snapshots)
     clock = update_clock(config, list_timestamps(snapshots, completions))
     situation = Situation(config, Occasion.AFTER_SNAPSHOT, clock, newest.trace, snapshots, descriptions)
     decision = decide(dataclasses.replace(situation, voter_count=voter_count, completions=completions))
+    if spares_default:
+        others = tuple(snapshot for snapshot in decision.snapshots if not is_from_default_schedule(snapshot))
+        decision = dataclasses.replace(decision, snapshots=others)
     _delete_files(decision)
     return [snapshot.path for snapshot in decision.snapshots if snapshot not in descriptions]
 

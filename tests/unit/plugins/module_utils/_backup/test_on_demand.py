@@ -149,6 +149,32 @@ def test_a_shorter_time_to_keep_frees_a_full_disk(tmp_path: Path, monkeypatch: p
 
 
 @pytest.mark.parametrize(
+    ("schedule", "kept_days"),
+    [({}, [0, 1]), ({"schedule_every_seconds": 12 * 3600}, [0, 1, 2]), ({"has_default_schedule": True}, [0, 1, 3])],
+    ids=["no schedule", "the share stays", "daily snapshots stay"],
+)
+def test_expired_snapshots_stay_if_the_schedule_keeps_them(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, schedule: dict[str, t.Any], kept_days: list[int]
+) -> None:
+    now = time.time()
+    paths = {days: write(tmp_path, now - days * DAY, cluster_id="ff").path for days in range(1, 5)}
+    for extension in ("", ".json"):
+        os.rename(f"{paths[3]}{extension}", tmp_path / f"etcd-20270101T000000Z-n1-default.db{extension}")
+    monkeypatch.setattr(on_demand, "take_verified_snapshot", lambda *_, **__: write(tmp_path, now, cluster_id="ff"))
+    take_and_prune(BackupRequest(str(tmp_path), "etcd", keep_seconds=int(1.5 * DAY), **schedule), FakePrograms(1, {}))
+    assert [round((now - each.time) / DAY) for each in list_local_snapshots(str(tmp_path))] == kept_days
+
+
+def test_the_repository_keeps_the_share_of_the_schedule(
+    etcd: FakeEtcd, asked: BackupRequest, archived: ArchivedMember, restic: PlainRestic, clock: FakeClock
+) -> None:
+    archived.upload_snapshot(150)
+    clock.now = 10 * DAY
+    result = take(etcd, asked, restic=ENVIRONMENT, keep_seconds=int(DAY), schedule_every_seconds=3600)
+    assert (result["removed"], len(restic.entries)) == ([], 2)
+
+
+@pytest.mark.parametrize(
     ("keep", "kind"), [(0, BackupDiskFull), (60, SnapshotError)], ids=["no retention", "other failure"]
 )
 def test_a_failed_snapshot_removes_nothing_unless_pruning_can_help(

@@ -1,4 +1,20 @@
 ---
+breaking_changes:
+  - >-
+    A new serial number in ``etcd_revoked_certificates`` also revokes every recorded certificate with the same key, and
+    the task ``client_certificate`` fails for such a key. Earlier revocations are not extended, so no application loses
+    its access with the upgrade. After the upgrade, run ``quorum.etcd.status``. If it reports the new finding
+    ``revoked-key-accepted``, run the application's task once with ``replace_revoked: true``, restart the application,
+    and then add the serial numbers from the finding to ``etcd_revoked_certificates``.
+  - >-
+    A cluster with a single voter restarts without ``etcd_allow_downtime`` after a revocation or a reduction of read
+    access, as it does for any setting, because its open watches kept receiving new values. If the status reports
+    ``watches-open`` for such a cluster, the next run of ``quorum.etcd.site`` restarts the member, so choose a time at
+    which writes may pause.
+security_fixes:
+  - >-
+    A revocation ends the access of the certificate's key. A renewal keeps the key, so a leaked key still worked with
+    the application's other certificates.
 bugfixes:
   - >-
     ``quorum.etcd.backup`` no longer deletes backups that the installed schedule keeps, on the hosts or in the restic

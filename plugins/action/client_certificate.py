@@ -28,6 +28,7 @@ from ..plugin_utils._tls.advice import advise_after_issuing
 from ..plugin_utils._tls.application import (
     ClientCertificate,
     default_names,
+    find_revoked_keys,
     is_revoked,
     issue_files,
     needs_new_key,
@@ -92,7 +93,7 @@ class ActionModule(Action):
             return _predict_first_certificate(wanted, error)
         note_used_directory(directory.path)
         place = self._locate(arguments, variables)
-        revoked = read_revocations(directory) | self._read_listed_revocations(variables)
+        serial_numbers = read_revocations(directory) | self._read_listed_revocations(variables)
 
         result = self.call("certificate_files", {**options, "keys": [key], "read": [file, ca_file]}, variables)
         if _has_failed(result):
@@ -100,10 +101,13 @@ class ActionModule(Action):
         before = result["texts"]
         refuse_replaced_ca(wanted, before, directory, trusted[0])
         recorded = read_application(directory, *place)
+        revoked = find_revoked_keys(directory, recorded, before.get(file, ""), serial_numbers)
         was_revoked = is_revoked(wanted, before, result["public_keys"].get(key), trusted[0], recorded, revoked, now)
         if was_revoked and not arguments["replace_revoked"]:
+            if not self._task.check_mode:  # so that a finding names the certificate if the members still accept it
+                _record(directory, [describe_certificate(*place, before.get(file, ""), trusted)])
             raise InvalidInput(
-                f"The certificate {':'.join(place)} has been revoked.",
+                f"The certificate {':'.join(place)}, or another certificate of its key, has been revoked.",
                 remedy="If this host may have access again, set replace_revoked: true for one run, which also "
                 "replaces the key. Otherwise, set state: absent.",
             )

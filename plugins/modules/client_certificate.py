@@ -20,8 +20,8 @@ description:
     the previous key becomes useless.
   - The module records each certificate in the directory C(issued) of O(authority), without any secret. Recording
     neither fails the task nor counts as a change. It is skipped if the directory does not outlast the run, as with AWX.
-  - The task fails if the certificate has been revoked with O(quorum.etcd.etcd#role:main:etcd_revoked_certificates),
-    unless O(replace_revoked) is set.
+  - The task fails if the certificate, or another recorded certificate of its key, has been revoked with
+    O(quorum.etcd.etcd#role:main:etcd_revoked_certificates), unless O(replace_revoked) is set.
   - The certificate is only valid for client authentication (mTLS). Members reject it on their peer port.
   - If the application only reads its certificate at startup, notify a handler that restarts the application.
 extends_documentation_fragment:

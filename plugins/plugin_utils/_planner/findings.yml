@@ -132,6 +132,17 @@ revocation-incomplete:
       Delete that setting, or upgrade to the newest release of etcd 3.5 or of a later minor version. Then run
       quorum.etcd.site.
 
+revoked-key-accepted:
+  page: |
+    A [revoked](../guides/revocation.md) certificate has the same key as a certificate that is still valid, so whoever
+    has that key keeps its access. Either a release up to 3.0.0 has made the revocation, or the valid certificate was
+    not in this copy of the record at that time. No run revokes that certificate by itself, because the application may
+    be using it.
+  problem: the key of a revoked certificate still has access
+  remedy: >-
+    If the application is to keep its access, first run its task client_certificate with replace_revoked: true, and
+    restart the application. Then add these serial numbers to etcd_revoked_certificates, and run quorum.etcd.site.
+
 proxy-lacks-revocations:
   page: |
     A gRPC proxy that you run with the role `proxy` has missed a [revocation](../guides/revocation.md#grpc-proxies). The

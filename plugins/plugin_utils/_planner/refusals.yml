@@ -1309,9 +1309,6 @@ Members that join, move or leave:
     others-down:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Repair the other members first, or add -e etcd_allow_downtime=true: writes then stop during the restart."
-    revocation:
-      reason: the first revocation needs a restart of {subject}, the only voter, so the cluster would stop meanwhile
-      remedy: To restart it, add -e etcd_allow_downtime=true.
     too-few:
       reason: "{subject} must restart, but the cluster would lose its quorum: {reason}"
       remedy: "Add -e etcd_allow_downtime=true: writes then stop during the restart."

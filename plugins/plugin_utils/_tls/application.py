@@ -15,7 +15,7 @@ from ...module_utils._core.address import certificate_name, is_host
 from ...module_utils._core.errors import InvalidInput
 from . import certificates
 from .directory import CLIENTS, Directory
-from .record import Application
+from .record import Application, Record, read_record
 from .retired import has_been_replaced, without_retired_cas
 
 if t.TYPE_CHECKING:
@@ -73,24 +73,46 @@ def needs_new_key(wanted: ClientCertificate, present: t.Mapping[str, str], autho
     return bool(trusted) and not certificates.has_same_subject_and_key(trusted[0], authority)
 
 
+class Revocations(t.NamedTuple):
+    """The serial numbers of the revoked certificates, and the digests of their recorded keys."""
+
+    serial_numbers: frozenset[str]
+    keys: frozenset[str]
+
+
+def find_revoked_keys(directory: Directory, recorded: Application, text: str, revoked: frozenset[str]) -> Revocations:
+    """Return the revocations that may concern an application with the PEM certificate ``text``.
+
+    The whole record is slow to read. Only a host without a recorded certificate needs it, because its key may come
+    from another application.
+    """
+    own = {certificates.serial_number_text(each) for each in certificates.readable_certificates(text)[:1]}
+    is_recorded = any(entry.serial_number in own for entry in recorded.certificates)
+    record = Record((recorded,)) if is_recorded or not revoked else read_record(directory)
+    return Revocations(revoked, record.list_keys(revoked))
+
+
 def is_revoked(
     wanted: ClientCertificate,
     present: t.Mapping[str, str],
     public_key: str | None,
     authority: x509.Certificate,
     recorded: Application,
-    revoked: t.Collection[str],
+    revoked: Revocations,
     now: dt.datetime,
 ) -> bool:
-    """Return whether a revocation has ended the application's access.
+    """Return whether the application's certificate is revoked, or another certificate of its key.
 
     The record counts too, because a compromised host could delete its certificate to get a new certificate.
     """
     text = present.get(wanted.file)
-    if any(certificates.serial_number_text(own) in revoked for own in certificates.readable_certificates(text)[:1]):
+    for own in certificates.readable_certificates(text)[:1]:
+        if certificates.serial_number_text(own) in revoked.serial_numbers:
+            return True
+    if public_key and certificates.pem_key_digest(public_key) in revoked.keys:
         return True
     newest = recorded.list_newest()
-    if not newest or not all(entry.serial_number in revoked for entry in newest):
+    if not newest or not all(entry.key in revoked.keys for entry in newest):
         return False
     return bool(replacement_reason(text, public_key, wanted.user, wanted.names, authority, now))
 

@@ -550,6 +550,14 @@ def key_digest(certificate: x509.Certificate) -> str:
     return hashlib.sha256(_public_key_der(certificate.public_key())).hexdigest()
 
 
+def pem_key_digest(public_key: str) -> str:
+    """Return the digest of a PEM public key, as ``key_digest`` does for a certificate.
+
+    :raises ValueError: the key cannot be parsed.
+    """
+    return hashlib.sha256(_public_key_der(serialization.load_pem_public_key(public_key.encode()))).hexdigest()
+
+
 def subject_alt_names(certificate: x509.Certificate) -> set[str]:
     """Return the DNS names and IP addresses in a certificate's subject alternative names."""
     alternative_names = find_extension(certificate, x509.SubjectAlternativeName)

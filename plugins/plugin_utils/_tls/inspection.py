@@ -89,13 +89,19 @@ def inspect_cas(
         return CaState(error.message.rstrip("."))
 
 
-def with_requested_revocations(state: CaState, specs: t.Iterable[t.Mapping[str, t.Any]]) -> CaState:
-    """Return the state with the serial numbers in evaluated specs, which a run only records after its findings."""
+def with_requested_revocations(
+    state: CaState, specs: t.Iterable[t.Mapping[str, t.Any]], on_hosts: frozenset[str]
+) -> CaState:
+    """Return the state with what evaluated specs revoke, which a run only records after its findings.
+
+    :param on_hosts: the serial numbers in the hosts' lists.
+    """
     revoked = state.revoked
     for spec in specs:
         with contextlib.suppress(ValueError):  # the plan reports an invalid value
             revoked |= parse_serial_numbers(to_strings(spec.get("revoked_certificates")))
-    return dataclasses.replace(state, revoked=revoked)
+    added = state.record.add_certificates_of_same_keys(revoked - state.revoked - on_hosts)
+    return dataclasses.replace(state, revoked=revoked | added)
 
 
 def _is_outdated(trusts: Trusts, hosts: t.Collection[ObservedHost]) -> bool:

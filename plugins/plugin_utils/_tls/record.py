@@ -89,6 +89,21 @@ class Record:
     applications: tuple[Application, ...] = ()
     unreadable: tuple[str, ...] = ()
 
+    def list_keys(self, serial_numbers: t.Container[str]) -> frozenset[str]:
+        """Return the key digests of the recorded certificates with these serial numbers."""
+        return frozenset(entry.key for entry in self._list_entries() if entry.serial_number in serial_numbers)
+
+    def add_certificates_of_same_keys(self, serial_numbers: frozenset[str]) -> frozenset[str]:
+        """Return the serial numbers together with those of all recorded certificates that have the same keys.
+
+        A renewal keeps the key, and certificates are public, so a leaked key works with each of its certificates.
+        """
+        keys = self.list_keys(serial_numbers)
+        return serial_numbers | {entry.serial_number for entry in self._list_entries() if entry.key in keys}
+
+    def _list_entries(self) -> list[IssuedCertificate]:
+        return [entry for application in self.applications for entry in application.certificates]
+
 
 def describe_certificate(
     host: str, path: str, text: str, authorities: t.Iterable[x509.Certificate]

@@ -176,27 +176,6 @@ def _read_leaf(spec: MemberSpec, host: ObservedHost, leaf: str) -> str:
     return host.find_certificate_text(path)
 
 
-def check_first_restart(specs: Specs, observed: ObservedHosts) -> t.Iterator[Problem]:
-    """Yield a refusal if the only voter must restart to use the list.
-
-    The planner restarts a single voter without consent, and itself refuses other restarts that the quorum cannot spare.
-    """
-    voters = [member.id for member in listed_members(observed.values()) if not member.is_learner]
-    blank = [spec for spec in specs if not (server_environment(observed[spec.host]) or observed[spec.host].files.proxy)]
-    if len(voters) != 1 or any(not spec.stands_by for spec in blank):  # new voters join before the restart
-        return
-    for spec in specs:
-        host = observed[spec.host]
-        is_serving = host.member_id in voters and host.local is not None and host.local.healthy
-        if is_serving and uses_list(spec) and not _names_list(host.running):
-            yield make_refusal("member-cannot-be-spared/revocation", spec.host)
-
-
-def uses_list(spec: MemberSpec) -> bool:
-    """Return whether a member is to run with the collection's list."""
-    return spec.connections.has_revocation_list and CLIENT_SIDE.revocation_list not in spec.settings
-
-
 def with_revocation_list(secured: Secured, observed: ObservedHosts, revoked: frozenset[str]) -> Secured:
     """Return the TLS plan with the setting for the list, and with the hosts whose lists must be written.
 
@@ -265,7 +244,10 @@ def _with_reason(needed: NeededCertificates, host: str, reason: str) -> NeededCe
 def note_open_connections(secured: Secured, observed: ObservedHosts, *, complete: bool) -> t.Iterator[str]:
     """Yield where the holder of a certificate that this plan revokes still has access."""
     running = [host for host in secured.needed.revocation_lists if _names_list(observed[host].running)]
-    if running:
+    voters = [member.id for member in listed_members(observed.values()) if not member.is_learner]
+    if len(running) == 1 and voters == [observed[running[0]].member_id]:
+        yield f"etcd only checks new connections against the list, so writes then stop while {running[0]} restarts"
+    elif running:
         yield (
             f"etcd only checks new connections against the list, so {', '.join(running)} will then restart, one at a "
             "time and as far as the quorum allows"

@@ -21,10 +21,11 @@ def name_certificates(serial_numbers: t.Collection[str]) -> str:
     return f"{len(serial_numbers):,} certificates"
 
 
-def note_new_revocations(
-    added: t.AbstractSet[str], revoked: t.Container[str], record: Record, now: float
-) -> t.Iterator[str]:
-    """Yield whose certificates a plan revokes, because a mistyped serial number revokes nothing."""
+def note_new_revocations(added: t.AbstractSet[str], listed: t.AbstractSet[str], record: Record) -> t.Iterator[str]:
+    """Yield whose certificates a plan revokes, because a mistyped serial number revokes nothing.
+
+    :param listed: ``etcd_revoked_certificates``. The certificates that only share a key with these are all named.
+    """
     owners = {
         entry.serial_number: application.name
         for application in record.applications
@@ -32,15 +33,20 @@ def note_new_revocations(
     }
     yield from _note_unknown_certificates(sorted(added - owners.keys()))
 
-    known = sorted(added & owners.keys())
-    if len(known) > _MAX_NAMED_SERIAL_NUMBERS:
-        applications = name_hosts(sorted(owners[serial_number] for serial_number in known))
-        warning = _warn_of_working_keys(known, revoked, record, now)
-        yield f"{name_certificates(known)} of {applications} are revoked permanently{warning}"
-        return
-    for serial_number in known:
-        warning = _warn_of_working_keys([serial_number], revoked, record, now)
-        yield f"{serial_number} is a certificate of {owners[serial_number]}, and is revoked permanently{warning}"
+    known = frozenset(added & owners.keys())
+    implied = (known - listed) & record.add_certificates_of_same_keys(known.intersection(listed))
+    named = sorted(known - implied)
+    if len(named) > _MAX_NAMED_SERIAL_NUMBERS:
+        applications = name_hosts(sorted(owners[serial_number] for serial_number in named))
+        yield f"{name_certificates(named)} of {applications} are revoked permanently"
+    else:
+        for serial_number in named:
+            yield f"{serial_number} is a certificate of {owners[serial_number]}, and is revoked permanently"
+    for owner in sorted({owners[serial_number] for serial_number in implied}):
+        serial_numbers = ", ".join(sorted(each for each in implied if owners[each] == owner))
+        yield f"these certificates of {owner} have a revoked key, and are revoked too: {serial_numbers}"
+    for path in record.unreadable:
+        yield f"{path} cannot be read, so another certificate of a revoked key may stay valid: repair the record"
 
 
 def _note_unknown_certificates(serial_numbers: t.Sequence[str]) -> t.Iterator[str]:
@@ -52,21 +58,3 @@ def _note_unknown_certificates(serial_numbers: t.Sequence[str]) -> t.Iterator[st
         return
     for serial_number in serial_numbers:
         yield f"{serial_number} is not in the record of issued certificates, so check that serial number"
-
-
-def _warn_of_working_keys(
-    serial_numbers: t.Collection[str], revoked: t.Container[str], record: Record, now: float
-) -> str:
-    """Return a further sentence if valid certificates have the keys of these certificates, or an empty string."""
-    entries = [entry for application in record.applications for entry in application.certificates]
-    keys = {entry.key for entry in entries if entry.serial_number in serial_numbers}
-    valid = {
-        entry.serial_number
-        for entry in entries
-        if entry.key in keys and entry.expires > now and entry.serial_number not in revoked
-    }
-    if not valid:
-        return ""
-    subject = "ITS KEY STILL WORKS" if len(serial_numbers) == 1 else "A KEY OF THESE CERTIFICATES STILL WORKS"
-    source = ". quorum.etcd.status lists the valid certificates" if len(valid) > _MAX_NAMED_SERIAL_NUMBERS else ""
-    return f". {subject} with {name_certificates(valid)}, which you have not revoked{source}"

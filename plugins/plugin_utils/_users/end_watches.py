@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._cluster.quorum import listed_members, tolerates_restart
+from ...module_utils._cluster.quorum import evaluate_quorum_gate, listed_members
 from .._desired.spec_fields import cluster_values
 from .._inputs.cluster import Cluster
 from .._inputs.planned_cluster import HostTask, PlannedCluster
@@ -91,10 +91,19 @@ def _list_marker_changes(
     members = listed_members(cluster.observed.values())
     is_certain = reduction.is_certain or has_missed
     purpose = _describe_marker(cluster, reduction.replaced_logins, is_certain=is_certain)
-    if cluster_values(cluster.specs).allow_downtime or tolerates_restart(members, cluster.observed[host].member_id):
+    verdict = evaluate_quorum_gate(
+        members,
+        {member.id for member in members},
+        cluster.observed[host].member_id,
+        self_healthy=True,
+        allow_downtime=cluster_values(cluster.specs).allow_downtime,
+    )
+    if verdict.passes:
         yield PlannedChange("server-files", "marker", (host,), purpose, is_certain)
         condition = "if the quorum allows it" if is_certain else "only if read access is reduced"
         description = f"afterwards, one at a time and {condition}, {ENDS_WATCHES}"
+        if verdict.downtime:
+            description += "; writes stop during the restart"
         yield PlannedChange("server-restart", "etcd", (host,), description, certain=False, verb="restart")
     else:
         yield PlannedChange("server-files", "marker", (host,), f"{purpose}; {_NEEDS_DOWNTIME}", is_certain)

@@ -326,6 +326,7 @@ argument_specs:
         description:
           - The serial numbers of client certificates that the members and gRPC proxies reject, as OpenSSL or the status
             prints them. The members restart one at a time, to end open connections.
+          - A new serial number also revokes all recorded certificates that have the same key.
           - A revocation is permanent. Deleting a serial number from this list has no effect.
         type: list
         elements: str
@@ -883,6 +884,7 @@ argument_specs:
           - restore-pending
           - restore-replaced
           - revocation-incomplete
+          - revoked-key-accepted
           - settings-differ
           - start-blocked
           - tls-setting-ineffective

@@ -183,13 +183,10 @@ def test_a_member_outside_the_limit_restarts_in_the_next_run(cluster: Cluster) -
 
 
 @pytest.mark.soak
-def test_a_single_member_only_restarts_with_consent(make_cluster: MakeCluster) -> None:
+def test_a_single_member_restarts_once(make_cluster: MakeCluster) -> None:
     single = make_cluster(members=1, etcd_tls=True)
     single.variables.update(etcd_auth=True, etcd_auth_password=PASSWORD)
     before = single.servers()
-    for _repetition in range(2):
-        assert "watches-open" in list_codes(single.site(), "findings")
-    assert single.servers() == before
-    single.site(etcd_allow_downtime=True)
-    assert restarted(before, single.servers()) == ["etcd1"]
     assert "watches-open" not in list_codes(single.site(), "findings")
+    assert restarted(before, single.servers()) == ["etcd1"]
+    assert not single.site().changes

@@ -117,16 +117,13 @@ def test_a_grpc_proxy_rejects_a_revoked_certificate(make_cluster: MakeCluster) -
     cluster.site()
     first, second, stays = (Application(cluster, name).issue() for name in ("first", "second", "stays"))
     proxy = [cluster.hosts["etcd2"]]
-    refused = cluster.site(fails=True, etcd_revoked_certificates=[first.serial_number])
-    assert "[member-cannot-be-spared]" in refused.messages
-    assert not refused.changes
-    revoke_while_watching(first, stays, proxy, etcd_allow_downtime=True)
-    before = cluster.hosts["etcd1"].server()
-    assert "[watches-open]" in revoke_while_watching(second, stays, proxy).output
-    assert cluster.hosts["etcd1"].server() == before
+    for leaves in (first, second):
+        before = cluster.hosts["etcd1"].server()
+        assert "[watches-open]" not in revoke_while_watching(leaves, stays, proxy).output
+        assert cluster.hosts["etcd1"].server() != before
 
     # An interrupted run has installed the list, but has not restarted the proxy.
-    cluster.site("--limit=etcd1", etcd_revoked_certificates=[stays.serial_number], etcd_allow_downtime=True)
+    cluster.site("--limit=etcd1", etcd_revoked_certificates=[stays.serial_number])
     content = cluster.hosts["etcd1"].run("base64 -w0 /etc/etcd/tls/quorum-revoked.crl")
     proxy[0].run(f"echo {content} | base64 -d > /etc/etcd/tls/quorum-revoked.crl")
     assert stays.can_write(proxy[0])

@@ -90,7 +90,9 @@ def make_room_between_turns(config: BackupConfig, upload: Upload) -> None:
         apply_rules(situation, _LocalHost(config, upload, waits=False))
 
 
-def expire_snapshots(config: BackupConfig, newest: Snapshot, voter_count: int = 1, *, spares_default: bool = False) -> list[str]:
+def expire_snapshots(
+    config: BackupConfig, newest: Snapshot, voter_count: int = 1, *, spares_default: bool = False
+) -> list[str]:
     """Apply the rules after a snapshot, and return the paths of the deleted snapshots.
 
     :param spares_default: whether the snapshots of the default schedule are left to that schedule.

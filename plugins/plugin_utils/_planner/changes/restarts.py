@@ -76,7 +76,7 @@ def add_healthy_member_restarts(
 
 
 def add_restarts_for_watches(view: ClusterView, forecast: Forecast, listed: t.Mapping[str, Member]) -> Forecast:
-    """Add a restart for each remaining member that has old watches, unless the quorum needs the member.
+    """Add a restart for each remaining member that has old watches, unless the restart lacks consent.
 
     Such a member is no reason for a refusal, because the access has already been reduced. A finding reports it.
     """
@@ -115,12 +115,12 @@ def _list_nameservers_to_drop(desired: Desired, observed: ObservedHost) -> list[
 
 
 def _can_be_spared(view: ClusterView, forecast: Forecast, member_id: str) -> bool:
-    """Return whether a member stays in the cluster, and its restart is known to keep the quorum or has consent."""
+    """Return whether a member stays in the cluster, and its restart is known to pass the gate or has consent."""
     members = tuple(forecast.members.values())
     surely_up = _list_surely_up(view, forecast) - (view.silent_member_ids() - _list_started_ids(forecast))
     verdict = evaluate_quorum_gate(members, surely_up, member_id, self_healthy=True)
-    keeps_quorum = verdict.passes and not verdict.downtime
-    return member_id in forecast.members and (keeps_quorum or view.options.allow_downtime)
+    is_safe = verdict.passes and not (verdict.downtime and view.options.skip_start_checks)
+    return member_id in forecast.members and (is_safe or view.options.allow_downtime)
 
 
 def _list_started_ids(forecast: Forecast) -> set[str]:

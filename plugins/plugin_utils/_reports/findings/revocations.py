@@ -13,6 +13,7 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.text import escape_unprintable
 from ..._planner.finding_kinds import finding
+from ..._tls import certificates
 from ..._tls.directory import CLIENTS, PEERS
 from ..._tls.inspection import CaState, read_trusted_cas
 from ..._tls.revocation import (
@@ -37,6 +38,28 @@ def diagnose_unchecked_ports(cluster: str, hosts: t.Sequence[tuple[str, Observed
     if ignoring:
         evidence = f"with listen-client-http-urls, the etcd release of {', '.join(ignoring)} accepts them for gRPC"
         yield finding("revocation-incomplete", cluster, evidence, case="ignored")
+
+
+def diagnose_revoked_keys(
+    cluster: str, hosts: t.Sequence[tuple[str, ObservedHost]], state: CaState
+) -> t.Iterator[Problem]:
+    """Yield a finding for each application with a valid certificate whose key is also in a revoked certificate."""
+    revoked = state.revoked | list_hosts_revocations(dict(hosts))
+    keys = state.record.list_keys(revoked)
+    if not keys:
+        return
+    now = min((host.clock for _name, host in hosts), default=0.0)
+    trusted = {certificates.key_digest(ca) for _name, host in hosts for ca in read_trusted_cas(host, CLIENTS)}
+    for application in state.record.applications:
+        valid = [
+            entry.serial_number
+            for entry in application.certificates
+            if entry.key in keys and entry.serial_number not in revoked
+            if entry.expires > now and entry.ca_key in trusted
+        ]
+        if valid:
+            evidence = escape_unprintable(f"these certificates of {application.name} are valid: {', '.join(valid)}")
+            yield finding("revoked-key-accepted", cluster, evidence)
 
 
 def diagnose_own_proxies(

@@ -19,6 +19,7 @@ from ..._desired.variables import MemberLocation, MemberSpec
 from ..._inputs.site_hosts import DISCOVERY_GROUP
 from ..._tls.directory import Directory
 from ..._tls.inspection import CaState, has_managed_certificates, inspect_cas, with_requested_revocations
+from ..._tls.revocation import list_hosts_revocations
 from ..play_roster import read_roster_variables
 from .machines import collect_machines
 from .status import ClusterStatus, ControllerFacts, cluster_status
@@ -122,5 +123,6 @@ def _inspect_cluster_cas(name: str, members: t.Sequence[PlayHost], cas: CaAccess
         except AnsibleError:  # the message could quote etcd_tls_authorities
             state = CaState("etcd_tls_dir or etcd_tls_authorities cannot be evaluated")
         if state is not None and not state.problem:
-            return with_requested_revocations(state, (member.spec for member in members if member.spec))
+            specs = (member.spec for member in members if member.spec)
+            return with_requested_revocations(state, specs, list_hosts_revocations(managed))
     return state

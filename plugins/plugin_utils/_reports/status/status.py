@@ -52,7 +52,7 @@ from ..findings.machines import Machines, diagnose_machines
 from ..findings.missing_members import diagnose_missing_members
 from ..findings.previous_cluster import diagnose_previous_cluster, diagnose_unused_restores, note_left_behind_members
 from ..findings.releases import diagnose_releases
-from ..findings.revocations import diagnose_own_proxies, diagnose_unchecked_ports
+from ..findings.revocations import diagnose_own_proxies, diagnose_revoked_keys, diagnose_unchecked_ports
 from ..findings.services import diagnose_services
 from ..play_roster import RosterVariables
 from .clients import summarize_clients
@@ -522,6 +522,7 @@ def _diagnose_members(
     yield from diagnose_backup_metrics(members)
     if controller.cas is not None:
         yield from diagnose_cas(cluster, hosts, controller.cas)
+        yield from diagnose_revoked_keys(cluster, hosts, controller.cas)
         yield from diagnose_own_proxies(cluster, hosts, controller.cas)
         yield from diagnose_applications(cluster, (host for _name, host in hosts), controller.cas)
 

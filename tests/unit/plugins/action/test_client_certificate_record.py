@@ -103,6 +103,41 @@ def test_a_revoked_certificate_is_only_replaced_on_request_and_with_its_key(
     assert [application.run(replace_revoked=replaces)["changed"] for replaces in (True, False)] == [False, False]
 
 
+@pytest.mark.parametrize("deleted", [(), ("client.crt",), ("client.crt", "client.key")])
+def test_another_certificate_of_a_revoked_key_is_only_replaced_on_request(
+    application: Application, deleted: tuple[str, ...]
+) -> None:
+    earlier = application.run()["serial_number"]
+    application.run(user="app")
+    record_revocations(Directory(str(application.authority)), [earlier])
+    key = application.files()["client.key"]
+    for name in deleted:
+        (application.path / name).unlink()
+    assert application.run(user="app")["failed"]
+    assert application.run(user="app", replace_revoked=True)["changed"]
+    assert application.files()["client.key"] != key
+    assert not application.run(user="app").get("failed")
+
+
+def test_an_unrecorded_renewal_of_a_revoked_key_fails_and_is_recorded(application: Application) -> None:
+    earlier = application.run()["serial_number"]
+    renewed = application.run(user="app")["serial_number"]
+    (entry,) = application.authority.glob(f"issued/*/{renewed}.json")
+    entry.unlink()
+    record_revocations(Directory(str(application.authority)), [earlier])
+    assert application.run(user="app", check_mode=True)["failed"]
+    assert not entry.exists()
+    assert application.run(user="app")["failed"]
+    assert entry.exists()
+
+
+def test_a_revoked_key_gets_no_certificate_under_another_host_name(application: Application) -> None:
+    revoke(application)
+    (application.path / "client.crt").unlink()
+    application.variables["inventory_hostname"] = "app2"
+    assert application.run()["failed"]
+
+
 def test_the_variable_revokes_where_there_is_no_record(application: Application) -> None:
     application.variables["etcd_revoked_certificates"] = [application.run()["serial_number"].lower()]
     assert application.run()["failed"]

@@ -160,7 +160,9 @@ def test_expired_snapshots_stay_if_the_schedule_keeps_them(
     paths = {days: write(tmp_path, now - days * DAY, cluster_id="ff").path for days in range(1, 5)}
     for extension in ("", ".json"):
         os.rename(f"{paths[3]}{extension}", tmp_path / f"etcd-20270101T000000Z-n1-default.db{extension}")
-    monkeypatch.setattr(on_demand, "take_verified_snapshot", lambda *_, **__: write(tmp_path, now, cluster_id="ff"))
+    monkeypatch.setattr(
+        on_demand, "take_verified_snapshot", mock.Mock(return_value=write(tmp_path, now, cluster_id="ff"))
+    )
     take_and_prune(BackupRequest(str(tmp_path), "etcd", keep_seconds=int(1.5 * DAY), **schedule), FakePrograms(1, {}))
     assert [round((now - each.time) / DAY) for each in list_local_snapshots(str(tmp_path))] == kept_days
 

@@ -21,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedFiles,
     ObservedProxy,
     ObservedRevocationList,
+    encode,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.parse import convert_field, to_strings
 from ansible_collections.quorum.etcd.plugins.plugin_utils._desired.serial_numbers import (
@@ -33,15 +34,21 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.appl
     format_applications,
     list_applications,
 )
+from ansible_collections.quorum.etcd.plugins.plugin_utils._reports.findings.revocations import diagnose_revoked_keys
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls import certificates
-from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.inspection import CaState
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.inspection import CaState, with_requested_revocations
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.operator import write_operator_files
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.proxies import Proxy, read_proxies, record_proxy
 from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.record import (
     describe_certificate,
     read_record,
+    read_revocations,
     record_certificate,
     record_removal,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._tls.revocation import (
+    format_serial_numbers,
+    list_hosts_revocations,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.secured_cluster import NOW, YEAR, Cluster
@@ -49,6 +56,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._tls.secure
 DAY = dt.timedelta(days=1)
 SETTING = "ETCD_CLIENT_CRL_FILE"
 PUBLIC_KEY = certificates.make_key()[1]
+OTHER_KEY = certificates.make_key()[1]
 
 
 @pytest.fixture
@@ -58,11 +66,11 @@ def cluster(tmp_path: Path) -> Cluster:
     return created
 
 
-def issue(cluster: Cluster, host: str = "app1") -> str:
+def issue(cluster: Cluster, host: str = "app1", key: str = PUBLIC_KEY) -> str:
     """Issue and record a certificate a minute after the previous step, and return its serial number."""
     cluster.now += dt.timedelta(minutes=1)
     authority = cluster.directory.authority("ca", cluster.now)
-    text = certificates.sign(authority, PUBLIC_KEY, [host], cluster.now, server=False, common_name="app")
+    text = certificates.sign(authority, key, [host], cluster.now, server=False, common_name="app")
     entry = describe_certificate(host, "/etc/app/client.crt", text, [authority.certificate])
     assert entry is not None
     record_certificate(cluster.directory, entry)
@@ -204,22 +212,72 @@ def test_a_list_that_would_not_work_is_refused(cluster: Cluster, variables: dict
     assert not refusal_codes(cluster)
 
 
-def test_only_the_first_revocation_needs_consent_to_stop_a_single_voter(cluster: Cluster) -> None:
+def test_a_single_voter_needs_no_consent(cluster: Cluster) -> None:
     cluster.specs, cluster.members = cluster.specs[:1], (Member("etcd1", "etcd1", ("https://10.0.0.1:2380",), ()),)
-    cluster.set(revoked_certificates=("01",))
-    assert refusal_codes(cluster) == {"member-cannot-be-spared"}
-    cluster.set(allow_downtime=True)
-    cluster.run()
-    cluster.set(allow_downtime=False)
-    assert revoke(cluster, "02") == [set()]
+    assert revoke(cluster, "01") == [{SETTING}]
 
 
-def test_the_plan_names_the_application_and_the_other_certificates_of_its_key(cluster: Cluster) -> None:
-    first, renewed = issue(cluster), issue(cluster)
+@pytest.mark.parametrize("is_kept", [True, False], ids=["writable record", "read-only record"])
+def test_a_revocation_includes_all_certificates_of_the_key(
+    cluster: Cluster, monkeypatch: pytest.MonkeyPatch, is_kept: bool
+) -> None:
+    of_key = [issue(cluster), issue(cluster), issue(cluster, "app2")]
+    issue(cluster, key=OTHER_KEY)
+    monkeypatch.setattr(type(cluster.directory), "is_kept", is_kept)
+    revoke(cluster, of_key[1])
+    assert {format_serial_numbers(int(text, 16) for text in each) for each in read_lists(cluster)} == {
+        frozenset(of_key)
+    }
+    assert read_revocations(cluster.directory) == (set(of_key) if is_kept else set())
+    assert cluster.run() == []
+    assert not diagnose_keys(cluster)
+
+
+def diagnose_keys(cluster: Cluster) -> list[Problem]:
+    observed = cluster.observe()
+    state = dataclasses.replace(read_state(cluster), revoked=read_revocations(cluster.directory))
+    state = with_requested_revocations(state, map(encode, cluster.specs), list_hosts_revocations(observed))
+    return list(diagnose_revoked_keys("etcd", list(observed.items()), state))
+
+
+@pytest.mark.parametrize("has_record", [True, False], ids=["recorded", "only on the hosts"])
+def test_an_earlier_revocation_is_only_reported(cluster: Cluster, tmp_path: Path, has_record: bool) -> None:
+    revoked = issue(cluster)
+    revoke(cluster, revoked)
+    in_use = issue(cluster)
+    if not has_record:
+        shutil.rmtree(tmp_path / "revoked")
+    assert cluster.run() == []
+    (found,) = diagnose_keys(cluster)
+    assert found.code == "revoked-key-accepted"
+    assert (in_use in found.reason, revoked in found.reason) == (True, False)
+    cluster.set(revoked_certificates=(revoked, in_use))
+    assert not diagnose_keys(cluster), "the run that follows the remedy does not repeat the finding"
+
+
+def test_an_expired_certificate_of_a_revoked_key_is_not_reported(cluster: Cluster) -> None:
+    revoke(cluster, issue(cluster))
+    issue(cluster)
+    cluster.now += 4 * YEAR
+    assert not diagnose_keys(cluster)
+
+
+def test_the_plan_names_the_application_and_all_other_certificates_of_its_key(cluster: Cluster) -> None:
+    first, *renewed = (issue(cluster) for _renewal in range(6))
     cluster.set(revoked_certificates=(first, "01"))
-    unknown, known = cluster.plan().notes
+    assert not diagnose_keys(cluster)
+    unknown, known, implied = cluster.plan().notes
     assert mentions(unknown, "01", "record")
-    assert mentions(known, first, "app1:/etc/app/client.crt", renewed)
+    assert mentions(known, first, "app1:/etc/app/client.crt")
+    assert mentions(implied, "app1:/etc/app/client.crt", *sorted(renewed))
+
+
+def test_an_unreadable_entry_is_named_and_blocks_no_revocation(cluster: Cluster, tmp_path: Path) -> None:
+    revoked, damaged = issue(cluster), issue(cluster)
+    (entry,) = tmp_path.glob(f"issued/*/{damaged}.json")
+    entry.write_text("<<<<<<<")
+    cluster.set(revoked_certificates=(revoked,))
+    assert any(str(entry) in note for note in cluster.plan().notes)
 
 
 def list_unknown_serial_numbers(count: int) -> list[str]:
@@ -229,18 +287,11 @@ def list_unknown_serial_numbers(count: int) -> list[str]:
 def test_many_revocations_are_counted_without_hiding_a_mistake(cluster: Cluster) -> None:
     *revoked, forgotten = (issue(cluster) for _renewal in range(6))
     cluster.set(revoked_certificates=(*revoked, "01"))
-    unknown, known = cluster.plan().notes
+    unknown, known, implied = cluster.plan().notes
     assert mentions(unknown, "01", "record")
-    assert mentions(known, "5", "app1:/etc/app/client.crt", forgotten)
+    assert mentions(known, "5", "app1:/etc/app/client.crt")
+    assert mentions(implied, forgotten)
     assert not any(serial_number in known for serial_number in revoked)
-
-
-def test_many_forgotten_certificates_of_a_revoked_key_are_counted(cluster: Cluster) -> None:
-    revoked, *forgotten = (issue(cluster) for _renewal in range(6))
-    cluster.set(revoked_certificates=(revoked,))
-    (note,) = cluster.plan().notes
-    assert mentions(note, revoked, "5 certificates", "quorum.etcd.status")
-    assert not any(serial_number in note for serial_number in forgotten)
 
 
 def test_a_long_list_is_counted_in_the_plan_and_installed_completely(cluster: Cluster) -> None:
@@ -287,7 +338,7 @@ def test_neither_a_revoked_successor_nor_an_unreadable_record_lets_a_rotation_en
 ) -> None:
     issue(cluster)
     cluster.run(new_authority=True)
-    revoke(cluster, issue(cluster))
+    revoke(cluster, issue(cluster, key=OTHER_KEY))
     (tmp_path / "previous-ca.crt").unlink()
     assert refusal_codes(cluster) == {"application-would-be-locked-out"}
     for entry in tmp_path.glob("issued/*/*.json"):
@@ -314,7 +365,7 @@ def diagnose(cluster: Cluster) -> list[Problem]:
 
 
 def test_the_status_lists_what_any_member_accepts(cluster: Cluster) -> None:
-    first, second = issue(cluster), issue(cluster)
+    first, second = issue(cluster), issue(cluster, key=OTHER_KEY)
     assert list_valid(cluster) == [[first, second]]
     revoke(cluster, first, absent=["etcd3"])
     assert list_valid(cluster) == [[first, second]]

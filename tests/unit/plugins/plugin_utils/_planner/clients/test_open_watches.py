@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from ansible_collections.quorum.etcd.plugins.module_utils._core.accounts import ObservedAccessMarker
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.clients.open_watches import ENDS_WATCHES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Plan
@@ -41,10 +39,14 @@ def test_a_restart_for_settings_also_ends_the_watches() -> None:
     assert sorted(list_restarted(made)) == ["etcd1", "etcd2", "etcd3"]
 
 
-@pytest.mark.parametrize("size", [1, 2])
-def test_a_member_that_the_quorum_needs_only_restarts_with_consent(size: int) -> None:
-    assert not marked(size).plan().turns
-    assert len(list_restarted(marked(size).plan(allow_downtime=True))) == size
+def test_two_voters_only_restart_with_consent() -> None:
+    assert not marked(2).plan().turns
+    assert len(list_restarted(marked(2).plan(allow_downtime=True))) == 2
+
+
+def test_a_single_voter_restarts_unless_start_checks_are_skipped() -> None:
+    assert list_restarted(marked(1).plan()) == ["etcd1"]
+    assert not marked(1).plan(skip_start_checks=("binary-unusable",)).turns
 
 
 def test_no_member_restarts_while_the_host_of_another_voter_is_unreachable() -> None:

@@ -896,13 +896,20 @@ Data:
     page: |
       No host has data, but [the controller's record](ca-directory.md#the-record-of-a-lost-cluster)
       says that the cluster has existed, and was not destroyed. Applications would take a new, empty cluster for
-      their own cluster. `etcd_start_empty` does not apply while a recorded member answers outside the inventory. The
-      hosts ask these members just before they would change their servers, with the certificates for the new cluster.
-    reason: "no host has the data of the cluster {subject}, but the cluster has existed: {record}"
-    remedy: >-
-      If a disk is not mounted or an address is wrong, correct that. If the data is lost, restore a backup with
-      quorum.etcd.restore -e etcd_restore=latest -e etcd_restore_as=replacement. If the backups are in a restic
-      repository, use etcd_restore=restic instead. To create an empty cluster, add {option} to this one run.
+      their own cluster. `etcd_start_empty` does not apply while a host shows a sign of data, or while a recorded member
+      answers outside the inventory.
+    recorded:
+      reason: "no host has the data of the cluster {subject}, but the cluster has existed: {record}"
+      remedy: >-
+        If a disk is not mounted or an address is wrong, correct that. If the data is lost, restore a backup with
+        quorum.etcd.restore -e etcd_restore=latest -e etcd_restore_as=replacement. If the backups are in a restic
+        repository, use etcd_restore=restic instead. To create an empty cluster, add {option} to this one run.
+    signs-of-data:
+      reason: "the cluster {subject} has existed, and no empty cluster may replace it, because {obstacles}"
+      remedy: >-
+        If a disk is not attached or not mounted, correct that. To recover from the data that is left, run
+        quorum.etcd.restore -e etcd_restore=survivors. Only if you want to give up that data, run quorum.etcd.destroy
+        {option} first.
 
   first-start-differs:
     page: |

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import subprocess
 
 import pytest
@@ -49,6 +50,21 @@ def test_a_lost_cluster_is_only_replaced_on_request(make_cluster: MakeCluster, t
     cluster.play(DESTROY, etcd_destroy="etcd")
     cluster.site()
     assert not cluster.etcdctl("get key")[0].get("count")
+
+
+@pytest.mark.soak
+def test_an_empty_start_yields_to_a_rebuilt_cluster_whose_id_the_record_lacks(make_cluster: MakeCluster) -> None:
+    cluster = make_cluster(members=2, rolled_out=False, etcd_tls=True)
+    cluster.inventory_file = cluster.directory / "inventory.json"
+    second = cluster.members.pop("etcd2")
+    cluster.site()
+    (path,) = cluster.directory.rglob("cluster.json")
+    path.write_text(json.dumps({**json.loads(path.read_text()), "ids": ["c1"]}))
+
+    del cluster.members["etcd1"]
+    cluster.members["etcd2"] = second
+    assert "[cluster-lost]" in cluster.site(etcd_start_empty="etcd", fails=True).messages
+    assert not cluster.host("etcd2").run("pidof etcd; find /etc/etcd -name '*.crt' || true")
 
 
 def test_the_role_with_a_limit_creates_only_whole_clusters(make_cluster: MakeCluster) -> None:

@@ -34,11 +34,12 @@ _DATA_FIELDS = (
 def as_decommissioned(observed: ObservedHost) -> ObservedHost:
     """Return the observation that a host would give after it is decommissioned."""
     ports = {port for _address, port in listen_addresses(observed.files.unit or "", observed.running)}
+    missing_mounts = () if observed.data.initialised else observed.data.missing_mounts
     return dataclasses.replace(
         observed,
         service=dataclasses.replace(_clear(observed.service, _SERVICE_FIELDS), exists=False),
         files=_clear(observed.files, _FILES_FIELDS),
-        data=dataclasses.replace(_clear(observed.data, _DATA_FIELDS), state="absent"),
+        data=dataclasses.replace(_clear(observed.data, _DATA_FIELDS), state="absent", missing_mounts=missing_mounts),
         process=None,
         local=None,
         fence=None,

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Decide whether etcd_start_empty may replace a cluster whose hosts have lost their data."""
+"""Decide whether etcd_start_empty may replace a cluster whose data no host has."""
 
 from __future__ import annotations
 
@@ -20,11 +20,22 @@ from ..view import ClusterView
 
 def check_lost_cluster(view: ClusterView) -> t.Iterator[Message]:
     """Refuse to start an empty cluster in the place of a lost cluster, or warn if the user has consented."""
-    options = view.options
-    if options.lost_cluster and _has_consent(view):
-        yield PlanWarning(f"an EMPTY cluster replaces the lost cluster: {options.lost_cluster}")
-    elif options.lost_cluster:
-        yield make_refusal("cluster-lost", options.cluster, record=options.lost_cluster, option=_format_consent(view))
+    name, record = view.options.cluster, view.options.lost_cluster
+    if not record:
+        return
+    obstacles = [
+        sign
+        for host, observed in view.observed.items()
+        if not _has_new_server_or_proxy(observed)
+        for sign in _describe_signs_of_member(host, observed)
+    ]
+    if obstacles:
+        option = format_extra_vars_option("etcd_destroy", [name])
+        yield make_refusal("cluster-lost/signs-of-data", name, obstacles=", and ".join(obstacles), option=option)
+    elif _has_consent(view):
+        yield PlanWarning(f"an EMPTY cluster replaces the lost cluster: {record}")
+    else:
+        yield make_refusal("cluster-lost/recorded", name, record=record, option=_format_consent(view))
 
 
 def list_emptied_hosts(view: ClusterView) -> list[str]:
@@ -70,15 +81,22 @@ def _list_obstacles(view: ClusterView) -> list[str]:
     return obstacles
 
 
+def _has_new_server_or_proxy(observed: ObservedHost) -> bool:
+    """Return whether a host's data and process are those of an interrupted bootstrap or of a proxy."""
+    has_server = observed.data.initialised or observed.process is not None
+    is_new = classify_host(observed) == "waiting" and observed.data.salvage is None
+    return has_server and (is_new or (observed.files.proxy and not observed.data.initialised))
+
+
 def _describe_signs_of_member(host: str, observed: ObservedHost) -> t.Iterator[str]:
+    is_explained = classify_host(observed) in ("formed", "lost")  # by the refusal for that host
     if observed.data.salvage is not None:
-        yield f"{host} has damaged data"
+        yield f"{host} has damaged data" + ("" if is_explained else f" ({observed.data.salvage.fault})")
     elif observed.data.initialised:
         yield f"{host} has data"
     else:
         signs = ", and ".join(describe_signs_of_data(observed.data))
         if signs:
-            is_explained = classify_host(observed) == "lost"  # by the refusal for that host
             yield f"{host} may still have data" + ("" if is_explained else f" ({signs})")
         if observed.process is not None:
             yield f"{host} runs etcd"

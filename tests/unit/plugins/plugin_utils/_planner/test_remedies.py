@@ -1156,8 +1156,17 @@ CASES: dict[str, Case] = {
             "set `wal-dir` in the `etcd_settings` of `etcd2` back": every(desired(2), shows(2, "data", moves=())),
         },
     ),
-    "cluster-lost": Case(
-        lambda: Scene(formed=False),
+    "cluster-lost/signs-of-data": Case(
+        lambda: Scene(formed=False).change_all("data", missing_mounts=()).change(1, "data", missing_mounts=None),
+        {
+            "not attached or not mounted, correct that": shows(1, "data", missing_mounts=()),
+            "`quorum.etcd.restore` `-e etcd_restore=survivors`": again,
+            "run `quorum.etcd.destroy` `-e etcd_destroy=etcd`": lambda _scene: {"lost_cluster": ""},
+        },
+        {"lost_cluster": "cluster.json records it", "start_empty": ("etcd",)},
+    ),
+    "cluster-lost/recorded": Case(
+        lambda: Scene(formed=False).change_all("data", missing_mounts=()),
         {
             "`quorum.etcd.restore` `-e etcd_restore=latest -e etcd_restore_as=replacement`": again,
             "`-e etcd_start_empty=etcd`": lambda _scene: {"start_empty": ("etcd",)},

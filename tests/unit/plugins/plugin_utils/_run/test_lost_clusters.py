@@ -194,6 +194,7 @@ def test_a_failed_first_bootstrap_can_be_repeated(project: Project) -> None:
 def test_the_remains_of_a_bootstrap_do_not_hide_a_lost_cluster(project: Project) -> None:
     project.create()
     assert project.is_refused(observe_failed_bootstrap())
+    assert not project.with_fields(start_empty=["etcd"]).is_refused(observe_failed_bootstrap())
 
 
 @pytest.mark.parametrize("inventory", ["staging/hosts.yml", "prod/staging.yml"])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test when etcd_start_empty replaces a cluster whose hosts have kept their configuration."""
+"""Test when etcd_start_empty replaces a cluster whose data no host has."""
 
 from __future__ import annotations
 
@@ -61,6 +61,22 @@ def test_any_doubt_voids_the_consent(obstacle: str) -> None:
     expected = "quorum-lost/consent-lacks-hosts" if scene.absent else "quorum-lost/consent-void"
     assert expected in list_cases(scene, start_empty=CONSENT)
     assert {"quorum-lost/not-empty", "quorum-lost/emptied"} & list_cases(scene) == {"quorum-lost/not-empty"}
+
+
+def new_machines() -> Scene:
+    return Scene(formed=False).change_all("data", missing_mounts=())
+
+
+@pytest.mark.parametrize("names", [(), CONSENT])
+@pytest.mark.parametrize("obstacle", ["unmounted disk", "unknown mounts", "moved data", "database without a WAL"])
+def test_a_sign_of_data_also_counts_on_a_host_without_a_configuration(obstacle: str, names: tuple[str, ...]) -> None:
+    scene = OBSTACLES[obstacle](new_machines())
+    assert list_cases(scene, start_empty=names, lost_cluster="a record") == {"cluster-lost/signs-of-data"}
+
+
+def test_leftovers_without_keys_do_not_count() -> None:
+    scene = new_machines().change(2, "data", state="incomplete")
+    assert scene.plan(start_empty=CONSENT, lost_cluster="a record").kind == "bootstrap"
 
 
 def test_one_member_with_data_voids_the_consent() -> None:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ...module_utils._core.branches import COPY
+from ...module_utils._core.branches import COPY, REPLACEMENT
 from .._ansible.inventory_dir import existing_path
 from .._controller_state.identification import identify_cluster
 from .._controller_state.ownership import find_cluster_directory, snapshot_copy_directory, with_recorded_ids
@@ -18,7 +18,7 @@ from .._desired.restore_setting import LATEST, MOMENT, RESTIC, parse_restore_set
 from .._desired.spec_fields import cluster_values
 from .._inputs.cluster import Cluster
 from .._inputs.site_hosts import MEMBERS_GROUP
-from .._planner.plan import BACKUP, CONVERGE, DESTROY, RESTORE
+from .._planner.plan import BACKUP, DESTROY, RESTORE
 
 
 def with_own_backup_directory(
@@ -57,18 +57,16 @@ def _identify_owner(
     hosts = {*cluster.observed, *(absent.host for absent in cluster.absent)}
     other_hosts = set(map(str, groups.get("all", ()))) - hosts
     owner = identify_cluster(cluster.name, cluster.specs, cluster.observed, inventories, other_hosts)
+    common = cluster_values(cluster.specs)
+    if cluster.operation != RESTORE or common.restore_as != REPLACEMENT:
+        return owner
+    selected = parse_restore_setting(common.restore)
+    restores_own_backup = selected.kind in (LATEST, MOMENT, RESTIC) and not selected.cluster_id
     # In other groups, one inventory file can have several clusters of the same name.
     is_only_cluster_of_name = hosts.issubset(groups.get(MEMBERS_GROUP, ()))
-    return dataclasses.replace(owner, succeeds_owner=is_only_cluster_of_name and _replaces_lost_cluster(cluster))
-
-
-def _replaces_lost_cluster(cluster: Cluster) -> bool:
-    """Return whether the user asks to restore the inventory's own cluster, or to replace it with an empty cluster."""
-    common = cluster_values(cluster.specs)
-    if cluster.operation != RESTORE:
-        return cluster.operation == CONVERGE and cluster.name in common.start_empty
-    selected = parse_restore_setting(common.restore)
-    return selected.kind in (LATEST, MOMENT, RESTIC) and not selected.cluster_id and common.restore_as != COPY
+    return dataclasses.replace(
+        owner, replaces_source=True, succeeds_owner=restores_own_backup and is_only_cluster_of_name
+    )
 
 
 def note_remaining_copies(cluster: Cluster) -> list[str]:

@@ -102,9 +102,8 @@ class ClusterRecords:
         if not paths:
             return ""
         default = self._locate_record(min(paths, key=self._is_default))
-        cluster = self._identify_in(default)
-        own = [path for path in list_siblings(default) if is_record_of(cluster, read_directory(path))]
-        return next(iter(own), unused_sibling_directory(default) if read_directory(default).owner else default)
+        own = (directory.path for directory in self._select_own(list_siblings(default), self._identify_in(default)))
+        return next(own, unused_sibling_directory(default) if read_directory(default).owner else default)
 
     def write(self, directory: str, *, complete: bool) -> None:
         """Update the record in the result of ``choose_directory``.
@@ -137,10 +136,10 @@ class ClusterRecords:
     def _select_own(
         self, paths: t.Iterable[str], cluster: NamedCluster, *, trusts_file: bool = True
     ) -> t.Iterator[Directory]:
-        identities = (cluster, dataclasses.replace(cluster, ids=()))
-        for directory in map(read_directory, paths):
-            if any(is_record_of(each, directory, trusts_file=trusts_file) for each in identities):
-                yield directory
+        """Yield the cluster's records, and then the records that lack the ID of a cluster that was created again."""
+        directories = [read_directory(path) for path in paths]
+        for identity in (cluster, dataclasses.replace(cluster, ids=())):
+            yield from (each for each in directories if is_record_of(identity, each, trusts_file=trusts_file))
 
     def _is_default(self, path: str) -> bool:
         return is_default_directory(path, self.cluster)

@@ -22,7 +22,6 @@ import re
 import shlex
 import shutil
 import typing as t
-from pathlib import Path
 
 from ansible.errors import AnsibleError
 
@@ -56,7 +55,6 @@ from .ownership_evidence import (
 )
 
 OWNER_FILE = "cluster.json"
-_PLACE = "place_in_repository"
 
 
 def read_owner(directory: str) -> NamedCluster | None:
@@ -64,45 +62,26 @@ def read_owner(directory: str) -> NamedCluster | None:
 
     :raises InvalidInput: ``cluster.json`` is damaged, for example by a merge conflict.
     """
-    return _read_record(directory)[0]
-
-
-def _read_record(directory: str) -> tuple[NamedCluster | None, str | None]:
-    """Return the result of ``read_owner``, and the recorded place of the directory in its git repository."""
     path = os.path.join(existing_path(directory), OWNER_FILE)
     text = read_text(path)
     if not text:
-        return None, None
+        return None
     try:
-        fields = json.loads(text)
-        return decode(NamedCluster, fields), fields.get(_PLACE)
+        return decode(NamedCluster, json.loads(text))
     except (AttributeError, TypeError, ValueError) as error:
         raise InvalidInput(f"{path} cannot be read: {error}.", remedy="Correct it, or remove it.") from None
 
 
 def read_directory(path: str) -> Directory:
     """Read what the files in and around a directory say about its owner."""
-    owner, recorded_place = _read_record(path)
+    owner = read_owner(path)
     if owner is None:
         endpoints = _etcdctl_variables(path).get("ETCDCTL_ENDPOINTS", "").split(",")
         hosts = frozenset(url_host(url) for url in endpoints if url)
         return Directory(path, is_original=is_original(path), endpoint_hosts=hosts)
     inventory_dir = path.rpartition(f"/{HIDDEN}/")[0]
     inventory_exists = any(os.path.exists(os.path.join(inventory_dir, name)) for name in owner.inventories)
-    places = {recorded_place, _find_place_in_repository(path)} - {None}
-    return Directory(
-        path,
-        owner,
-        owner_inventory_exists=inventory_exists,
-        is_original=is_original(path),
-        is_from_other_place=len(places) > 1,
-    )
-
-
-def _find_place_in_repository(directory: str) -> str | None:
-    """Return the path of a directory in its git repository, which all clones share, or ``None`` outside git."""
-    path = Path(directory).absolute()
-    return next((str(path.relative_to(parent)) for parent in path.parents if os.path.exists(parent / ".git")), None)
+    return Directory(path, owner, owner_inventory_exists=inventory_exists, is_original=is_original(path))
 
 
 def find_cluster_directory(
@@ -438,17 +417,14 @@ def claim_snapshot_directory(path: str, cluster: NamedCluster) -> None:
 
 
 def _write_owner(directory: str, owner: NamedCluster) -> None:
-    # A run in a container may see the project without its repository.
-    text = render_owner(owner, _find_place_in_repository(directory) or _read_record(directory)[1])
-    write_atomically(os.path.join(directory, OWNER_FILE), text, 0o644)
+    write_atomically(os.path.join(directory, OWNER_FILE), render_owner(owner), 0o644)
 
 
-def render_owner(owner: NamedCluster, place_in_repository: str | None = None) -> str:
+def render_owner(owner: NamedCluster) -> str:
     """Render ``cluster.json``, without the fields that describe a run, and with ``is_empty`` only if it matters."""
     omitted = {field.name for field in dataclasses.fields(owner) if not field.compare}
     omitted |= set() if owner.is_empty and owner.ids else {"is_empty"}
-    fields = {**encode(owner), _PLACE: place_in_repository}
-    recorded = {name: value for name, value in fields.items() if name not in omitted and value is not None}
+    recorded = {name: value for name, value in encode(owner).items() if name not in omitted and value is not None}
     return json.dumps(recorded, indent=1) + "\n"
 
 

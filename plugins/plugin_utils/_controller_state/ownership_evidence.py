@@ -32,7 +32,8 @@ class NamedCluster(Identity):
 
     :ivar configured: the ``addresses`` that come from the inventory and not from the hosts.
     :ivar other_hosts: the inventory's hosts that are not in the cluster.
-    :ivar succeeds_owner: the user has said that the cluster takes the place of its inventory's recorded cluster.
+    :ivar replaces_source: the user has said that a restored cluster takes the place of its backup's cluster.
+    :ivar succeeds_owner: that backup is to be a backup of the inventory's recorded cluster.
     :ivar is_empty: the cluster has no data to lose. In a record, it has never served, or it was destroyed.
     :ivar compaction: the members' settings for compaction, or ``None`` if they are unknown.
     """
@@ -43,6 +44,7 @@ class NamedCluster(Identity):
     is_empty: bool = False
     compaction: dict[str, str] | None = dataclasses.field(default=None, hash=False)
     other_hosts: frozenset[str] = dataclasses.field(default=frozenset(), compare=False, repr=False)
+    replaces_source: bool = dataclasses.field(default=False, compare=False)
     succeeds_owner: bool = dataclasses.field(default=False, compare=False)
 
     def __str__(self) -> str:
@@ -80,7 +82,6 @@ class Directory:
     :ivar owner_inventory_exists: one of the owner's inventory files is still there.
     :ivar is_original: ``True`` if the directory is where runs have used it, ``False`` for a copy whose original still
         exists, and ``None`` if that is unknown, as in a clone of a repository.
-    :ivar is_from_other_place: the record was written at another place of a git repository, as for a copied inventory.
     :ivar endpoint_hosts: the hosts in ``etcdctl.env``, which is all that version 1.0 recorded.
     """
 
@@ -88,7 +89,6 @@ class Directory:
     owner: NamedCluster | None = None
     owner_inventory_exists: bool = False
     is_original: bool | None = None
-    is_from_other_place: bool = False
     endpoint_hosts: frozenset[str] = frozenset()
 
     @property
@@ -134,14 +134,14 @@ class Evidence(enum.Enum):
 
     # The snapshot that is being restored, unless the directory is already known to be the cluster's.
     OTHER_SNAPSHOT = Ownership.FOREIGN, "the snapshot is from another cluster than the owner"
-    OWNER_SNAPSHOT_ELSEWHERE = Ownership.UNKNOWN, "the owner's snapshot is restored with another inventory or in a copy"
+    OWNER_SNAPSHOT_ELSEWHERE = Ownership.UNKNOWN, "the owner's snapshot is restored, perhaps by another project"
     OWNER_SNAPSHOT = Ownership.OWN, "the owner's snapshot is restored"
 
     # A directory without a record. Version 1.0 wrote none, and gave one directory to all clusters of a name.
     UNUSED = Ownership.OWN, "no run has used the directory"
     ENDPOINT_IN_INVENTORY = Ownership.OWN, "etcdctl.env has an address from the inventory"
     ENDPOINT_ONLY_REPORTED = Ownership.UNKNOWN, "etcdctl.env has an address that only a host reports"
-    MATCHING_SNAPSHOT_IN_COPY = Ownership.UNKNOWN, "the restored snapshot matches, but the directory is a copy"
+    MATCHING_SNAPSHOT_IN_COPY = Ownership.UNKNOWN, "the restored snapshot matches, but the directory may be a copy"
     MATCHING_SNAPSHOT = Ownership.OWN, "the restored snapshot is from version 1.0, or has an address in etcdctl.env"
     RUNS_ELSEWHERE = Ownership.FOREIGN, "the cluster has data, and is at other addresses"
     NO_RECORD = Ownership.UNKNOWN, "the cluster has no data, and is at other addresses"
@@ -268,7 +268,6 @@ def compare_with_owner(cluster: NamedCluster, directory: Directory) -> Evidence:
     has_address = cluster.shares_address(owner)
     has_other_inventory = belongs_to_other_inventory(cluster, directory)
     has_place = _has_owners_place_in_inventory(cluster, directory)
-    is_confirmed_by_user = cluster.succeeds_owner and not directory.is_from_other_place
     have_ids = bool(cluster.ids and owner.ids)
     rules = (
         (Evidence.SAME_ID, cluster.shares_id(owner)),
@@ -279,7 +278,7 @@ def compare_with_owner(cluster: NamedCluster, directory: Directory) -> Evidence:
         (Evidence.OTHER_ID, have_ids),
         (Evidence.SAME_ADDRESS, has_address and not has_other_inventory),
         (Evidence.OTHER_INVENTORY, has_other_inventory),
-        (Evidence.SAME_INVENTORY, has_place and (directory.is_original is True or is_confirmed_by_user)),
+        (Evidence.SAME_INVENTORY, has_place and (directory.is_original is True or cluster.succeeds_owner)),
         (Evidence.UNCONFIRMED_INVENTORY, has_place),
         (Evidence.NOTHING_IN_COMMON, cluster.is_same(owner) is False),
     )
@@ -451,7 +450,7 @@ def _weigh_recorded(
     if restored is None or evidence.verdict is Ownership.OWN:
         return evidence
     is_owners_snapshot = restored.is_same(owner)
-    is_elsewhere = belongs_to_other_inventory(cluster, directory) or directory.is_original is False
+    is_elsewhere = belongs_to_other_inventory(cluster, directory) or _may_be_copy(cluster, directory)
     rules = (
         # A clone's outdated record may lack the snapshot's ID.
         (Evidence.OTHER_SNAPSHOT, is_owners_snapshot is False and evidence is not Evidence.UNCONFIRMED_INVENTORY),
@@ -475,11 +474,16 @@ def _weigh_unrecorded(
         (Evidence.UNUSED, not directory.endpoint_hosts and not is_used),
         (Evidence.ENDPOINT_IN_INVENTORY, has_endpoint(cluster.inventory_addresses)),
         (Evidence.ENDPOINT_ONLY_REPORTED, has_endpoint(cluster.addresses)),
-        (Evidence.MATCHING_SNAPSHOT_IN_COPY, snapshot_matches and directory.is_original is False),
+        (Evidence.MATCHING_SNAPSHOT_IN_COPY, snapshot_matches and _may_be_copy(cluster, directory)),
         (Evidence.MATCHING_SNAPSHOT, snapshot_matches),
         (Evidence.RUNS_ELSEWHERE, bool(cluster.ids)),
     )
     return _first_that_applies(rules, otherwise=Evidence.NO_RECORD)
+
+
+def _may_be_copy(cluster: NamedCluster, directory: Directory) -> bool:
+    """Return whether a restore may run in a copied project. Only the user can tell such a project from a clone."""
+    return directory.is_original is False or (directory.is_original is None and not cluster.replaces_source)
 
 
 def _rank(cluster: NamedCluster, choice: Choice) -> tuple[bool, bool]:

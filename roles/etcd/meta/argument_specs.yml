@@ -673,9 +673,11 @@ argument_specs:
           - The names of lost clusters that a new, empty cluster may replace.
           - Without this consent, a cluster that the controller has recorded is only created again after
             C(quorum.etcd.destroy). Clusters in a Procfile and the discovery service need no consent.
-          - Also applies to hosts whose data directories were emptied, if the run observes all hosts, and no host runs
-            etcd or shows a sign of data, such as a disk that is not mounted. The run is refused if a recorded member
-            answers outside the inventory. A cluster with a quorum ignores the consent.
+          - Also applies to hosts whose data directories were emptied. A cluster with a quorum ignores the consent.
+          - The run must observe all hosts. It is refused if a host runs etcd or shows a sign of data, such as a disk
+            that is not mounted, or if a recorded member answers outside the inventory.
+          - Does not confirm that the CAs next to the inventory belong to the cluster. A cluster that is rebuilt from
+            fresh clones of the project therefore needs its own O(etcd_tls_dir).
           - For a cluster that is rebuilt regularly, set the consent in that cluster's C(group_vars). In a shared job,
             C(-e) would also apply to any other cluster of the same name.
         type: list

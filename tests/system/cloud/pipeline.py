@@ -102,6 +102,7 @@ class Pipeline:
     """Runs each job in a fresh clone of the project, with an inventory of the cloud's present machines.
 
     :ivar origin: the git repository that the jobs clone.
+    :ivar ca_directory: the path of the CA directory in the inventory's directory.
     """
 
     def __init__(self, cloud: Cloud, directory: Path) -> None:
@@ -111,6 +112,7 @@ class Pipeline:
         self._password_file = directory / "vault-password"
         self._password_file.write_text("a vault password\n")
         self.origin = directory / "origin"
+        self.ca_directory = ".etcd/pki/etcd"
         shutil.copytree(ROOT / "examples" / "cloud", self.origin)
         (self.origin / _MACHINES_FILE).unlink()
         (self.origin / ".gitignore").write_text(f"{_MACHINES_FILE}\n/output\n/results\n")
@@ -131,7 +133,7 @@ class Pipeline:
         machines = self._cloud.etcd_machines
         variables = {
             "etcd_tls": True,
-            "etcd_tls_dir": str(self._directory / "job1/inventory/.etcd/pki/etcd"),
+            "etcd_tls_dir": str(self._directory / "job1/inventory" / self.ca_directory),
             "etcd_auth_password": _ROOT_PASSWORD,
         }
         hosts = {machine.name: machine for machine in (*machines, self._cloud.application)}

@@ -185,6 +185,7 @@ def test_a_cluster_with_dns_bootstrap_outlives_its_dns_hosts(rollout: Rollout) -
 
 def test_a_staging_cluster_starts_empty_on_new_machines_and_keeps_its_cas(rollout: Rollout) -> None:
     rollout.pipeline.commit("inventory/4-empty.yml", read_file_of_guide("staging/4-empty.yml"))
+    rollout.pipeline.ca_directory = ".etcd/pki/staging"
     rollout.create_cluster(members=1)
     member_ids = rollout.read_member_ids()
     for _night in range(2):

@@ -374,13 +374,13 @@ def start_empty_on_emptied_host(project: Project) -> None:
 
 @situation(single_member)
 def start_empty_in_clone(project: Project) -> None:
-    """A fresh clone rebuilds the cluster on another machine, first without the consent."""
+    """A fresh clone rebuilds the cluster on another machine, first without an answer about the CAs."""
     switch_off(project, "etcd1")
     project.inventory = {"etcd2": {}}
     for name in ("operator.crt", "operator.key", "etcdctl.env"):
         (project.directory / ".etcd/pki/etcd" / name).unlink()
-    project.run()
     project.run(etcd_start_empty=["etcd"])
+    project.run(etcd_start_empty=["etcd"], etcd_tls_dir=str(project.directory / ".etcd/pki/etcd"))
 
 
 # --- TLS ---

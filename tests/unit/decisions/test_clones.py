@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import re
 import shutil
@@ -51,8 +50,8 @@ class Repository:
         return read_cas(self.pki) == read_cas(self._committed)
 
 
-def read_record(project: Project) -> dict[str, t.Any]:
-    record: dict[str, t.Any] = json.loads((project.directory / ".etcd/pki/etcd/cluster.json").read_text())
+def read_record(project: Project, directory: str = "etcd") -> dict[str, t.Any]:
+    record: dict[str, t.Any] = json.loads((project.directory / ".etcd/pki" / directory / "cluster.json").read_text())
     return record
 
 
@@ -141,21 +140,42 @@ def test_a_limited_run_records_a_new_member(open_project: OpenProject) -> None:
     assert list_recorded_hosts(project) == list_endpoint_hosts(project) == [1, 2, 3, 4]
 
 
-def test_new_machines_in_a_clone_get_no_cas_without_an_answer(open_project: OpenProject, tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("playbook", "options"),
+    [("site", {}), ("site", {"etcd_start_empty": ["etcd"]}), ("restore", {"etcd_restore": "restic"})],
+    ids=str,
+)
+def test_new_machines_in_a_clone_get_no_certificates_without_an_answer(
+    open_project: OpenProject, tmp_path: Path, playbook: str, options: dict[str, t.Any]
+) -> None:
+    """The clone may be a copy of production's project for staging."""
     project = open_project(single_member)
     repository = Repository(project, tmp_path / "git")
     switch_off(project, "etcd1")
     project.inventory = {"etcd2": {}}
+    project.variables["etcd_backup_restic"] = RESTIC
     repository.clone()
-    with pytest.raises(AssertionError, match="etcd_tls_dir"):
-        project.prepare()
+    with (
+        mock.patch.object(project.hosts, "run_module", wraps=project.hosts.run_module) as run_module,
+        pytest.raises(AssertionError, match="etcd_tls_dir"),
+    ):
+        project.prepare(playbook, **options)
+    assert {call.args[1].rpartition(".")[2] for call in run_module.call_args_list} == {"server_info"}
     assert repository.has_only_committed_cas()
 
 
-def test_a_cluster_that_is_rebuilt_every_night_keeps_its_cas(open_project: OpenProject, tmp_path: Path) -> None:
-    project = open_project(single_member)
-    repository = Repository(project, tmp_path / "git")
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_a_cluster_that_is_rebuilt_every_night_keeps_the_cas_in_its_own_directory(
+    tmp_path: Path, is_moved: bool
+) -> None:
+    project = Project(tmp_path / "staging")
     project.variables["etcd_start_empty"] = ["etcd"]
+    if is_moved:
+        single_member(project)
+        (project.directory / ".etcd/pki/etcd").rename(project.directory / ".etcd/pki/staging")
+    project.variables["etcd_tls_dir"] = str(project.directory / ".etcd/pki/staging")
+    single_member(project)
+    repository = Repository(project, tmp_path / "git")
     for previous, host in (("etcd1", "etcd2"), ("etcd2", "etcd3")):
         switch_off(project, previous)
         project.inventory = {host: {}}
@@ -163,23 +183,7 @@ def test_a_cluster_that_is_rebuilt_every_night_keeps_its_cas(open_project: OpenP
             repository.clone()
             project.prepare()
             assert repository.has_only_committed_cas()
-            assert read_record(project)["members"] == [host]
-
-
-@pytest.mark.parametrize("is_copy", [False, True])
-def test_the_consent_gives_a_copied_inventory_no_cas_without_an_answer(tmp_path: Path, is_copy: bool) -> None:
-    (tmp_path / ".git").mkdir()
-    project = Project(tmp_path / "production")
-    single_member(project)
-    repository = Repository(project, tmp_path / "git")
-    repository.clone()
-    switch_off(project, "etcd1")
-    project.inventory = {"etcd2": {}}
-    if is_copy:
-        project.directory = shutil.copytree(project.directory, tmp_path / "staging")
-    with pytest.raises(AssertionError, match="etcd_tls_dir") if is_copy else contextlib.nullcontext():
-        project.prepare(etcd_start_empty=["etcd"])
-    assert repository.has_only_committed_cas()
+            assert read_record(project, "staging/.etcd/cluster-records/etcd")["members"] == [host]
 
 
 def test_a_clone_restores_the_recorded_cluster_on_new_machines(open_project: OpenProject, tmp_path: Path) -> None:
@@ -190,7 +194,7 @@ def test_a_clone_restores_the_recorded_cluster_on_new_machines(open_project: Ope
     project.variables["etcd_backup_restic"] = RESTIC
     repository.clone()
     with mock.patch.object(project.hosts, "run_module", wraps=project.hosts.run_module) as run_module:
-        project.prepare("restore", etcd_restore="restic")
+        project.prepare("restore", etcd_restore="restic", etcd_restore_as="replacement")
     assert repository.has_only_committed_cas()
     (search,) = (call.args[2] for call in run_module.call_args_list if call.args[2].get("state") == "provided")
     assert search["identity"]["ids"] == [cluster_id]

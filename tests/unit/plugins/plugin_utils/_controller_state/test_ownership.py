@@ -183,7 +183,7 @@ SNAPSHOT = Identity(("c1",), PRODUCTION.addresses, PRODUCTION.members)
 
 
 @pytest.mark.parametrize(
-    ("place", "first_start", "restore"),
+    ("place", "first_start", "replacement"),
     [
         pytest.param("original", "etcd", "etcd", id="new machines after a disaster"),
         pytest.param("copy", "", "", id="cp -r production staging"),
@@ -192,7 +192,7 @@ SNAPSHOT = Identity(("c1",), PRODUCTION.addresses, PRODUCTION.members)
     ],
 )
 def test_new_machines_get_the_directory_only_with_enough_evidence(
-    controller: Controller, tmp_path: Path, place: str, first_start: str, restore: str
+    controller: Controller, tmp_path: Path, place: str, first_start: str, replacement: str
 ) -> None:
     controller.run(formed(PRODUCTION, "c1"))
     controller.use("10.0.0.1", "10.0.0.2")
@@ -204,8 +204,8 @@ def test_new_machines_get_the_directory_only_with_enough_evidence(
         shutil.rmtree(controller.top / ".etcd")
     assert there.find(PRODUCTION) == "etcd", "hosts at known addresses"
     assert there.find(formed(ELSEWHERE, "c1")) == "etcd", "members with a known ID"
-    assert there.find(ELSEWHERE) == first_start
-    assert there.find(ELSEWHERE, restored=SNAPSHOT) == restore
+    assert there.find(ELSEWHERE) == there.find(ELSEWHERE, restored=SNAPSHOT) == first_start
+    assert there.find(dataclasses.replace(ELSEWHERE, replaces_source=True), restored=SNAPSHOT) == replacement
     (there.top / "prod.yml").rename(there.top / "renamed.yml")
     renamed = dataclasses.replace(PRODUCTION, inventories=("renamed.yml",))
     assert there.find(renamed) == there.find(formed(renamed, "c1")) == "etcd"
@@ -232,7 +232,7 @@ def test_an_inventory_file_with_two_recorded_clusters_selects_neither(controller
     """The clusters are in two groups, and the machines of both have changed since the records were committed."""
     pki = f"{controller.top}/.etcd/pki"
     claim(f"{pki}/etcd", formed(PRODUCTION, "c1"))
-    successor = dataclasses.replace(ELSEWHERE, members=("new1",), succeeds_owner=True)
+    successor = dataclasses.replace(ELSEWHERE, members=("new1",), replaces_source=True, succeeds_owner=True)
     assert controller.find(successor) == "etcd"
     assert with_recorded_ids(successor, f"{pki}/etcd").ids == ("c1",)
 
@@ -593,13 +593,11 @@ def test_some_hosts_only_change_the_current_id_to_its_successor(
     assert read_owner(pki) == formed(PRODUCTION, *expected)
 
 
-def test_a_run_outside_git_keeps_the_recorded_place_in_the_repository(tmp_path: Path, pki: str) -> None:
-    (tmp_path / ".git").mkdir()
+def test_a_record_of_release_3_0_with_its_place_in_the_repository_opens(pki: str) -> None:
     claim(pki, formed(PRODUCTION, "c1"))
-    (tmp_path / ".git").rmdir()
-    record_ids(pki, formed(PRODUCTION, "c2", "c1"))
-    record = json.loads(Path(pki, OWNER_FILE).read_text())
-    assert (record["ids"], record["place_in_repository"]) == (["c2", "c1"], ".etcd/pki/etcd")
+    path = Path(pki, OWNER_FILE)
+    path.write_text(json.dumps({**json.loads(path.read_text()), "place_in_repository": "prod/.etcd/pki/etcd"}))
+    assert read_owner(pki) == formed(PRODUCTION, "c1")
 
 
 @pytest.mark.parametrize("record", [claim, record_ids])

@@ -88,15 +88,33 @@ def test_a_snapshot_of_unknown_origin_gives_no_claim_to_another_inventorys_direc
     [
         (OWNER, True, Evidence.MATCHING_SNAPSHOT),
         (OWNER, False, Evidence.MATCHING_SNAPSHOT_IN_COPY),
+        (OWNER, None, Evidence.MATCHING_SNAPSHOT_IN_COPY),
         (Identity(("b2",), ("10.0.2.1:2380",)), True, Evidence.NO_RECORD),
         (None, False, Evidence.NO_RECORD),
     ],
 )
 def test_a_directory_without_a_record_is_matched_with_the_restored_snapshot(
-    restored: Identity | None, is_original: bool, expected: Evidence
+    restored: Identity | None, is_original: bool | None, expected: Evidence
 ) -> None:
     directory = Directory(PATH, is_original=is_original, endpoint_hosts=frozenset({"10.0.0.1"}))
     assert choose(NEW_MACHINES, directory, restored=restored) == (directory, expected)
+
+
+@pytest.mark.parametrize(
+    ("is_original", "replaces_source", "expected"),
+    [
+        (True, False, Evidence.SAME_INVENTORY),
+        (None, False, Evidence.OWNER_SNAPSHOT_ELSEWHERE),
+        (None, True, Evidence.OWNER_SNAPSHOT),
+        (False, True, Evidence.OWNER_SNAPSHOT_ELSEWHERE),
+    ],
+)
+def test_outside_the_original_directory_only_a_replacement_gets_the_cas_of_its_snapshot(
+    is_original: bool | None, replaces_source: bool, expected: Evidence
+) -> None:
+    directory = Directory(PATH, OWNER, owner_inventory_exists=True, is_original=is_original)
+    cluster = dataclasses.replace(NEW_MACHINES, replaces_source=replaces_source)
+    assert choose(cluster, directory, restored=OWNER) == (directory, expected)
 
 
 def test_a_directory_with_the_hosts_addresses_wins_over_one_with_only_the_inventory_file() -> None:

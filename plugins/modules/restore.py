@@ -103,10 +103,23 @@ options:
   keep:
     description:
       - Whether O(state=provided) keeps the snapshot that it builds on the host, and O(state=prepared) uses that
-        snapshot.
+        snapshot. If no snapshot was built, O(state=prepared) uses O(snapshot).
     type: bool
     default: false
     version_added: 1.1.0
+  end_leases:
+    description:
+      - Whether O(state=provided) builds a snapshot without the leases that were granted for at most 15 minutes, and
+        without their keys. The backup is not changed.
+      - O(state=prepared) then fails if its snapshot has such leases.
+    type: bool
+    default: false
+    version_added: 4.0.0
+  discard:
+    description: Whether O(source=convert) deletes the file in O(snapshot), an uploaded copy, after the conversion.
+    type: bool
+    default: false
+    version_added: 4.0.0
   size:
     description:
       - The size of a snapshot in bytes. If set, O(state=prepared) only verifies that there is enough space for it.
@@ -155,7 +168,9 @@ options:
     default: {}
     version_added: 1.2.0
   former_ids_file:
-    description: A file with more previous IDs and branches. O(state=provided) writes this file if O(source=restic).
+    description:
+      - A file with more previous IDs and branches, and with the members of the backup. O(state=provided) writes this
+        file if O(source=restic) or O(end_leases=true).
     type: path
     version_added: 1.1.0
   restic:
@@ -274,9 +289,15 @@ other_members:
   elements: dict
   sample: [{name: infra2, address: "192.0.2.12:2380"}]
   version_added: 1.5.0
+ended:
+  description: The number of leases that have ended, and the number of their keys.
+  returned: if O(state) is V(provided), with O(end_leases=true), and the backup has such leases
+  type: dict
+  sample: {"leases": 3, "keys": 4}
+  version_added: 4.0.0
 kept:
   description: The path of the snapshot on the host.
-  returned: if O(state) is V(provided), with O(keep=true)
+  returned: if O(state) is V(provided), with O(keep=true), and a snapshot was built
   type: str
   sample: /var/lib/etcd.aside-restored.db
   version_added: 1.1.0
@@ -354,6 +375,8 @@ def argument_spec() -> ArgumentSpec:
         "skip_entries": {"type": "list", "elements": "str", "default": []},
         "copy_to": {"type": "path"},
         "keep": {"type": "bool", "default": False},
+        "end_leases": {"type": "bool", "default": False},
+        "discard": {"type": "bool", "default": False},
         "size": {"type": "int"},
         "quota": {"type": "int", "default": 0},
         "cluster": {"type": "str"},

@@ -165,7 +165,7 @@ failover:
   examples:
     Test the surviving data: -e etcd_failover_to=ams --check
     Make ams the primary data center: -e etcd_failover_to=ams
-  variables: [etcd_failover_to, etcd_allow_data_loss]
+  variables: [etcd_failover_to, etcd_allow_data_loss, etcd_restore_leases]
   never:
     - Replaces a cluster in which it finds a quorum.
     - Recovers writes that exist only on unreachable hosts.

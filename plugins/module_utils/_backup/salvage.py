@@ -12,29 +12,14 @@ read.
 from __future__ import annotations
 
 import dataclasses
-import itertools
 import os
 import shutil
 import time
-import typing as t
 
 from .._core.errors import DataError, Refused
 from .._core.settings.data_directories import DataDirectories
-from .._data_directory import wal
 from .._data_directory.assessment import Recovery, describe_total_loss, find_recoveries, read_newest_database
-from .._data_directory.wal_record import (
-    CHECKSUM,
-    ENTRY,
-    METADATA,
-    SNAPSHOT,
-    STATE,
-    Fields,
-    as_integer,
-    bytes_field,
-    decode_fields,
-    encode_frame,
-    encode_message,
-)
+from .._data_directory.wal_record import Fields, as_integer, bytes_field, decode_fields
 from .._data_directory.wal_scan import read_entries
 from .._machine.files import list_directory
 from .._machine.owner_files import copy_files
@@ -45,14 +30,12 @@ from .snapshot.binaries import Binaries
 from .snapshot.files import SnapshotError, pack_snapshot
 from .snapshot.server import run_temporary_server
 from .snapshot.unprivileged import scratch_directory
-from .wal_archive.replay import apply_wal
+from .wal_archive.replay import apply_requests
 
 _IDLE_SECONDS = 0.3  # a database that was not modified for this long counts as idle
 _COPY_TIMEOUT_SECONDS = 300.0
 _STEP = "recovering a copy of the data"
 _RESERVE_BYTES = 420 << 20  # for the WAL files that etcd preallocates, and the reserve that a replay keeps free
-_UNKNOWN_ID = 1  # a server with this member ID never becomes the leader, which would expire leases
-_TERM = 2
 # The fields of an InternalRaftRequest that refer to the previous members: a v2 request, the cluster version, the
 # attributes of a member, and a downgrade.
 _MEMBERSHIP_FIELDS = frozenset({2, 1300, 1301, 1302})
@@ -136,9 +119,7 @@ def _replay(programs: Binaries, recovery: Recovery, directory: str, copy_bytes: 
     data_dir = os.path.join(directory, "data")
     programs.restore(database, data_dir, "--skip-hash-check")
     entries = read_entries(recovery.scan, recovery.stretch, recovery.base_index) if recovery.stretch else ()
-    index = _replace_wal(DataDirectories.of(data_dir).log, filter(None, map(_client_request, entries)))
-    with apply_wal(programs, data_dir, index):
-        pass
+    apply_requests(programs, data_dir, filter(None, map(_client_request, entries)))
     return max(read_newest_database(data_dir, verifies=False).revision, 1)  # an empty cluster has the revision 1
 
 
@@ -157,36 +138,6 @@ def _client_request(entry: Fields) -> bytes:
     is_membership_change = bool(as_integer(entry.get(1)))
     request = bytes_field(entry, 4)
     return b"" if is_membership_change or not _MEMBERSHIP_FIELDS.isdisjoint(decode_fields(request)) else request
-
-
-def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
-    """Replace the WAL of restored data with a WAL of committed requests. Return the raft index of the last request.
-
-    The requests get new raft indexes, which follow the raft snapshot of the restored data.
-    """
-    (path,) = wal.segments(directory)
-    snapshot = bytes_field(list(wal.read_records(path, SNAPSHOT))[-1], 3)
-    index = as_integer(decode_fields(snapshot).get(1))
-    checksum = 0
-    with open(path, "wb") as stream:
-
-        def write(kind: int, data: bytes) -> None:
-            """Append a record that continues the checksum."""
-            nonlocal checksum
-            encoded = encode_frame(kind, data, checksum)
-            stream.write(encoded)
-            checksum = as_integer(decode_fields(encoded[8:24]).get(2))
-
-        write(CHECKSUM, b"")
-        write(METADATA, encode_message({1: _UNKNOWN_ID, 2: _UNKNOWN_ID}))
-        write(SNAPSHOT, snapshot)
-        # etcd takes a raft snapshot only every second entry, so an empty entry follows the last request.
-        for request in itertools.chain(requests, [b""]):
-            index += 1
-            write(ENTRY, encode_message({1: 0, 2: _TERM, 3: index, 4: request}))
-        write(STATE, encode_message({1: _TERM, 2: 0, 3: index}))
-        stream.write(bytes(8))  # zeros mark the end of the WAL
-    return index - 1
 
 
 def _measure_member_data(places: DataDirectories) -> int:

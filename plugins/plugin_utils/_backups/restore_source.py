@@ -26,11 +26,13 @@ from ...module_utils._core.identity import Identity
 from ...module_utils._core.lineage import CLOCK_SKEW_SECONDS, Age, History, Trace, WantedCluster, sort_newest_first
 from ...module_utils._core.model import ObservedBackup
 from ...module_utils._core.settings.data_directories import is_staging_path
+from ...module_utils._data_directory.bolt import READ_ERRORS
+from ...module_utils._data_directory.leases import read_short_leases
 from .._ansible.compat import ansible_setting
 from .._ansible.inventory_dir import existing_path
 from .._ansible.leftovers import process_mark
 from .._desired.errors import make_fatal_error
-from .._desired.restore_setting import LATEST, MOMENT, RESTIC, SURVIVORS, parse_restore_setting
+from .._desired.restore_setting import END_LEASES, LATEST, MOMENT, RESTIC, SURVIVORS, parse_restore_setting
 from .._desired.variables import ObservedHosts
 from .._inputs.cluster_history import (
     HostBackup,
@@ -82,6 +84,7 @@ def find_source(
     identity: Identity,
     *,
     declared: str = "",
+    leases: str = "",
     recorded_ids: t.Sequence[str] = (),
     backup_dirs: t.Mapping[str, str] | None = None,
 ) -> Source:
@@ -94,6 +97,7 @@ def find_source(
     :param directories: the directories with copies of snapshots on the controller.
     :param identity: the identity of the inventory's cluster.
     :param declared: the value of ``etcd_restore_as``.
+    :param leases: the value of ``etcd_restore_leases``.
     :param recorded_ids: the IDs that the controller has recorded for the cluster.
     :param backup_dirs: the value of ``etcd_backup_dir`` by host, which a restore from a WAL archive needs.
     :raises InvalidInput: the value is empty or invalid, its file cannot be read, a directory cannot be read for
@@ -132,7 +136,19 @@ def find_source(
     else:
         source = _find_file_source(search, selected.path, wanted)
     restore = describe_restore(observed, history, identity, current_id, declared=declared, recorded_ids=recorded_ids)
-    return dataclasses.replace(source, restore=restore)
+    # Survivors have the current holders of locks, and no holder connects to a copy.
+    ends_leases = leases == END_LEASES if leases else selected.kind != SURVIVORS and declared != COPY
+    if ends_leases and source.kind == "controller" and _has_short_leases(source.path):
+        source = dataclasses.replace(source, kind="convert", path=passing, place=source.path)
+    return dataclasses.replace(source, restore=restore, ends_leases=ends_leases)
+
+
+def _has_short_leases(snapshot: str) -> bool:
+    """Return whether a snapshot is known to have short leases. Each host checks again, and reports any damage."""
+    try:
+        return bool(read_short_leases(snapshot))
+    except READ_ERRORS:
+        return False
 
 
 def _find_backup_source(

@@ -15,6 +15,7 @@ from .errors import make_fatal_error
 
 LATEST, SURVIVORS, RESTIC = "latest", "survivors", "restic"
 MOMENT, FILE = "moment", "file"
+KEEP_LEASES, END_LEASES = "keep", "end"  # the values of etcd_restore_leases
 _WITH_CLUSTER_ID = re.compile(r"(latest|survivors|restic(?:@.+)?|\d{4}-.+)@([0-9a-f]{6,16})")
 _FAR_FUTURE_SECONDS = 1e11  # seconds since the epoch
 

@@ -177,6 +177,7 @@ class MemberSpec:
     backup_fetch_dir: t.Annotated[str, Scope.CLUSTER] = ""
     restore: t.Annotated[str, Scope.EQUAL, Consent.RESTORE, Needed.OBSERVATION] = ""
     restore_as: t.Annotated[str, Scope.EQUAL] = ""
+    restore_leases: t.Annotated[str, Scope.EQUAL, Consent.RESTORE] = ""
     restore_skip_entries: t.Annotated[tuple[str, ...], Scope.CLUSTER, Consent.READ_REPOSITORY] = ()
     switchover_to: t.Annotated[str, Scope.EQUAL] = ""
     failover_to: t.Annotated[str, Scope.EQUAL, Consent.RESTORE, Needed.OBSERVATION, Needed.USERS] = ""

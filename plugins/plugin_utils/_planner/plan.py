@@ -153,7 +153,8 @@ class Source:
     :ivar kind: ``controller`` (a snapshot file on the controller), ``file`` (a snapshot file on ``host``), ``data``
         (the data of a surviving member on ``host``), ``moment`` (the snapshots and the WAL archive on ``host``) or
         ``restic``. Empty if no source was found. ``convert`` is a backup in another format on the controller, which
-        one host converts to a snapshot, so that all members get the same data.
+        one host converts to a snapshot, so that all members get the same data. A snapshot on the controller whose
+        leases must end has that kind too.
     :ivar text: a description for the user. Without a ``kind``, it lists the clusters that have backups.
     :ivar path: the snapshot file on the controller. Other kinds of sources are copied to hosts through this file.
     :ivar place: the file or directory on ``host``, or for ``convert`` on the controller.
@@ -175,6 +176,7 @@ class Source:
     :ivar earlier_ip_addresses: the previous IP addresses of the names that the plays for DNS have redirected.
     :ivar has_peer_tls: whether the snapshot's description has been read, and has a peer URL with https.
     :ivar compaction: the settings for compaction in that description or on the surviving host; ``None`` if unknown.
+    :ivar ends_leases: whether the restore leaves out the short leases and their keys.
     """
 
     kind: str = ""
@@ -199,6 +201,7 @@ class Source:
     earlier_ip_addresses: dict[str, tuple[str, ...]] = dataclasses.field(default_factory=dict)
     has_peer_tls: bool = False
     compaction: dict[str, str] | None = None
+    ends_leases: bool = False
 
     def __str__(self) -> str:
         return self.text

@@ -29,7 +29,12 @@ class SnapshotOnHost:
 
 @dataclasses.dataclass(frozen=True)
 class KeptSnapshot:
-    """The snapshot that the host's ``provide`` step has kept."""
+    """The snapshot that the host's ``provide`` step has kept.
+
+    :ivar original: the file on the host to use if that step has found no reason to make a copy of the file.
+    """
+
+    original: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -100,6 +105,7 @@ class ProvideOptions:
     :ivar complete: whether the WAL archive reaches the present.
     :ivar restore: the restore, if this step has to record the cluster's history. Only the host that reads a restic
         repository learns which cluster the backup belongs to.
+    :ivar end_leases: whether the short leases and their keys are left out.
     """
 
     kind: str
@@ -113,6 +119,7 @@ class ProvideOptions:
     moment: float = 0.0
     complete: bool = False
     restore: Restore | None = None
+    end_leases: bool = False
 
 
 PreparedSnapshot = SnapshotOnController | SnapshotOnHost | KeptSnapshot | SnapshotSize
@@ -125,9 +132,10 @@ class PrepareOptions:
     :ivar rehearse: whether this host also tests the snapshot.
     :ivar token: the cluster token, which determines the new IDs.
     :ivar former_end: the term and index at which the source's WAL ends, if the source is a member's data.
-    :ivar has_history_file: whether the ``provide`` step records the cluster's history in a file next to the snapshot.
-        ``former_ids`` and ``branches`` are then empty.
+    :ivar has_history_file: whether the ``provide`` step records a part of the cluster's history in a file next to the
+        snapshot. For a restic repository, ``former_ids`` and ``branches`` are only in that file.
     :ivar left_behind: the members in the record of ``succession`` that the summary warns about.
+    :ivar end_leases: whether the host verifies that the snapshot has no short leases.
     """
 
     snapshot: PreparedSnapshot
@@ -144,6 +152,7 @@ class PrepareOptions:
     has_history_file: bool
     succession: Succession = dataclasses.field(default_factory=Succession)
     left_behind: tuple[LeftBehindMember, ...] = ()
+    end_leases: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

@@ -349,7 +349,7 @@ def _make_decision(
 
 def _describe_source(source: Source) -> str:
     """Describe the source of a restore. The turn that reads a WAL archive or a repository reports the exact time."""
-    is_dated = source.kind in ("controller", "file") and source.revision and source.time
+    is_dated = source.kind in ("controller", "convert", "file") and source.revision and source.time
     return f"{source.text}, taken at {time_text(source.time)}" if is_dated else source.text
 
 

@@ -17,6 +17,7 @@ from .._inputs.cluster import Cluster
 from .._inputs.planned_cluster import HostTask, PlannedCluster
 from .._planner.plan import HostPlan, Plan
 from .._planner.planned_changes import PlannedChange
+from .._planner.step_options import ProvideOptions
 
 
 def plan_releases(planned: PlannedCluster) -> t.Iterator[HostTask]:
@@ -31,11 +32,13 @@ def plan_releases(planned: PlannedCluster) -> t.Iterator[HostTask]:
 
 def _list_missing_releases(desired: Desired, cluster_plan: Plan, cluster: Cluster) -> t.Iterator[dict[str, t.Any]]:
     """Yield ``version``, ``release`` (a path or an image) and ``sources`` of each release that a host must install."""
-    if desired.host in cluster_plan.proxies:
+    steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
+    # The host with the backup needs etcd to end the leases, even if the restored cluster leaves that host out.
+    ends_leases = any(isinstance(step.options, ProvideOptions) and step.options.end_leases for step in steps)
+    if desired.host in cluster_plan.proxies and not ends_leases:
         return
     present = {(item.path, item.version) for item in cluster.observed[desired.host].releases if item.trusted}
-    steps = [step for turn in cluster_plan.turns for step in turn.steps if step.host == desired.host]
-    starts = any(step.starts for step in steps)
+    starts = ends_leases or any(step.starts for step in steps)
     # The server runs another version than the name of its release directory says, or an adoption changes the version.
     replaces = any(change.key == "version" for step in steps for change in step.changes)
     for number, specs in enumerate((cluster.specs, *cluster.later)):

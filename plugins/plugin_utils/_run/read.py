@@ -28,7 +28,7 @@ from .._ansible.unread_variables import find_unread_entries
 from .._backups.backup_directory import note_remaining_copies, with_own_backup_directory
 from .._backups.recorded_ids import list_recorded_ids
 from .._desired.datacenters import check_failover, check_fencing, datacenter_names
-from .._desired.restore_setting import SURVIVORS, asks_for_survivors, parse_restore_setting
+from .._desired.restore_setting import KEEP_LEASES, SURVIVORS, asks_for_survivors, parse_restore_setting
 from .._desired.spec_fields import cluster_values, is_discovery_service
 from .._dns.changes import DNS_PLAN, decode_changes, read_previous_addresses
 from .._dns.containers import with_restarts_for_nameservers
@@ -198,10 +198,17 @@ def _with_restore_source(cluster: Cluster, run: Run, *, fails_over: bool) -> Clu
         # prefer a surviving host if the data is equal
         here_first = sorted(cluster.specs, key=lambda spec: spec.stands_by)
         observed = {spec.host: cluster.observed[spec.host] for spec in here_first}
-        named = str(cluster_values(cluster.specs).restore)  # chooses a cluster if the hosts have data of several
+        common = cluster_values(cluster.specs)
+        named = str(common.restore)  # chooses a cluster if the hosts have data of several
         setting = named if asks_for_survivors(named) else SURVIVORS
         source = find_source(
-            setting, cluster.name, observed, (), cluster.owner, recorded_ids=list_recorded_ids(cluster)
+            setting,
+            cluster.name,
+            observed,
+            (),
+            cluster.owner,
+            leases=common.restore_leases,
+            recorded_ids=list_recorded_ids(cluster),
         )
         return cluster._replace(source=_with_earlier_addresses(source, run), fails_over=True)
     refuse(cluster, [*_check_single_restore(cluster, run), *_check_key_prefixes(cluster)])
@@ -212,6 +219,7 @@ def _with_restore_source(cluster: Cluster, run: Run, *, fails_over: bool) -> Clu
         *places,
         cluster.owner,
         declared=common.restore_as,
+        leases=KEEP_LEASES if common.restore_keys else common.restore_leases,  # a restore of keys has its own rule
         recorded_ids=list_recorded_ids(cluster),
         backup_dirs={each.host: each.backup_dir for each in cluster.specs},
     )

@@ -102,6 +102,10 @@ def _encode_provide(options: ProvideOptions) -> dict[str, t.Any]:
     data: dict[str, t.Any] = {"source": options.kind, "keep": options.keep}
     if options.kind in _PLACE_OPTIONS:
         data[_PLACE_OPTIONS[options.kind]] = options.place
+    if options.kind == "convert":
+        data["discard"] = True  # the host has no space reserved for the upload next to two copies
+    if options.end_leases:
+        data["end_leases"] = True
     if options.wal_place:
         data["surviving_wal"] = options.wal_place
     if options.download:
@@ -139,11 +143,13 @@ def _encode_prepare(options: PrepareOptions) -> dict[str, t.Any]:
     }
     if options.has_history_file:
         data["former_ids_file"] = ""
+    if options.end_leases:
+        data["end_leases"] = True
     match options.snapshot:
         case SnapshotOnHost(path=path):
             data["snapshot"] = path
-        case KeptSnapshot():
-            data["keep"] = True
+        case KeptSnapshot(original=original):
+            data.update({"keep": True, "snapshot": original} if original else {"keep": True})
         case SnapshotSize(size_bytes=size_bytes):
             data["size"] = size_bytes
     return data

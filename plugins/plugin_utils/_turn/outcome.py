@@ -34,6 +34,8 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
     if step.has_action("provide", RESTORE_KEYS) and snapshot:
         proof = snapshot["problem"] or "the same content as the members at that time"
         lines.append(f"revision {snapshot['revision']:,} of {time_text(snapshot['time'])}, {proof}")
+    if step.action == "provide" and result.get("ended"):
+        lines.append(_describe_ended_leases(int(result["ended"]["leases"]), int(result["ended"]["keys"])))
     if step.has_action(USAGE, RESTORE_KEYS) and result.get("msg") and not result.get("failed"):
         lines.append(result["msg"])
     if step.action == RESTORE_KEYS and (result.get("expired") or {}).get("count"):
@@ -43,6 +45,12 @@ def describe_outcome(cluster: str, step: Step, result: Result) -> str:
     if step.action == "prepare" and result.get("rejects_login"):
         lines.append("THIS DATA DOES NOT ACCEPT THE INVENTORY'S LOGIN: see the warning about the backup's passwords")
     return "\n".join(f"cluster {cluster}: {line}" for line in lines)
+
+
+def _describe_ended_leases(leases: int, keys: int) -> str:
+    counted_keys = f"{keys:,} key{'' if keys == 1 else 's'}"
+    counted_leases = f"{leases:,} lease{'' if leases == 1 else 's'}"
+    return f"the restored data leaves out {counted_leases} of at most 15 minutes, with {counted_keys}"
 
 
 def list_reports(step: Step, result: Result, outcome: str, cluster: str) -> list[str]:

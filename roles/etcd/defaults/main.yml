@@ -153,6 +153,7 @@ etcd_tls_new_authority: false
 # The playbook restore
 etcd_restore: ""
 etcd_restore_as: ""
+etcd_restore_leases: ""
 etcd_restore_skip_entries: []
 etcd_restore_keys:
 etcd_restore_keys_overwrite:

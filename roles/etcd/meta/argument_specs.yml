@@ -788,6 +788,16 @@ argument_specs:
             the original has made no backup for 30 days.
         type: str
         default: ""
+      etcd_restore_leases:
+        description:
+          - Whether a restore or a failover should V(keep) or V(end) the leases that were granted for at most 15
+            minutes. Such leases hold locks and the registrations of services. Set this variable for one run only.
+          - V(end) leaves out these leases and their keys, so that no lock returns to a former holder.
+          - If the variable is empty, a restore ends the leases, but a restore from survivors, a failover and a copy
+            keep them.
+          - The variable has no effect with O(etcd_restore_keys).
+        type: str
+        default: ""
       etcd_restore_skip_entries:
         description:
           - The IDs of entries in the restic repository that a restore does without if restic cannot read them. Any

@@ -425,7 +425,7 @@ class SimulatedHosts:
         if options["state"] == "provided":
             stored = self.snapshot_in_repository
             described = {"snapshot": dataclasses.asdict(stored)} if stored else {}
-            names = ["restore.db", *(["restore.db.ids"] if stored else [])]
+            names = ["restore.db", *(["restore.db.ids"] if stored or options.get("end_leases") else [])]
             place = {"copied": names} if options.get("copy_to") else {"kept": "/var/lib/etcd/restore.db"}
             return {**place, **described}
         if options["state"] == "prepared":

@@ -625,7 +625,7 @@ def _prepare(options: PrepareOptions, now: int) -> Data:
         member_id(options.peer_urls, options.token),
         tuple(members),
         last_index=len(members),
-        record=format_record(complete_record(options.succession, "", options.former_ids).record),
+        record=format_record(complete_record(options.succession, {}, options.former_ids).record),
         note=RestoreNote(now, options.former_ids, options.branches, tuple(options.former_end)),
     )
 

@@ -50,15 +50,16 @@ class CompletedRecord(t.NamedTuple):
 def read_surviving_members(data: ObservedData) -> tuple[StoredMember, ...]:
     """Return the members that a member's data lists. If the database is damaged, the WAL names them by their IDs."""
     in_wal = {member_id: StoredMember(member_id, urls[0]) for member_id, urls in data.peer_urls.items() if urls}
-    return _with_ip_addresses((_read_database(data.places.database) or in_wal).values())
+    return _with_ip_addresses((read_listed_members(data.places.database) or in_wal).values())
 
 
-def complete_record(succession: Succession, snapshot: str, former_ids: t.Sequence[str]) -> CompletedRecord:
-    """Add the previous cluster IDs to the planned record, and the snapshot's members if the plan lacks them."""
+def complete_record(
+    succession: Succession, members: t.Mapping[str, StoredMember], former_ids: t.Sequence[str]
+) -> CompletedRecord:
+    """Add the previous cluster IDs to the planned record, and the backup's members if the plan lacks them."""
     record = combine_records([succession.record, FenceRecord(former_ids=tuple(former_ids))])
     if not succession.reads_snapshot:
         return CompletedRecord(record, succession.replaces_any_cluster())
-    members = _read_database(snapshot)
     # A snapshot that was recovered from a data directory lists only its temporary server.
     remote = _with_ip_addresses(member for member in members.values() if not is_loopback(url_host(member.url)))
     previous = without_fencing(succession.record_members(remote))
@@ -94,7 +95,7 @@ def verify_members_do_not_serve(
         )
 
 
-def _read_database(path: str) -> dict[str, StoredMember]:
+def read_listed_members(path: str) -> dict[str, StoredMember]:
     """Return the members in a database by their IDs, or nothing if the database cannot be read."""
     with contextlib.suppress(OSError, KeyError, *READ_ERRORS):
         return {

@@ -16,9 +16,10 @@ from ..._machine.service_user import Owner
 from ..snapshot.database import measure_database
 from .base_snapshot import stage_base_snapshot
 from .find_binaries import find_binaries
-from .left_behind_members import complete_record, verify_members_do_not_serve
+from .leases import verify_leases_have_ended
+from .left_behind_members import complete_record, read_listed_members, verify_members_do_not_serve
 from .login import REJECTED_LOGIN_WARNING, rejects_login
-from .provided_files import history_path, read_history, remove_kept_snapshot
+from .provided_files import ProvidedHistory, history_path, read_history, remove_kept_snapshot
 from .request import RestoreRequest, Result
 from .staging import (
     NewMember,
@@ -46,8 +47,10 @@ def prepare_data(
     data_dir, places = request.data_dir, request.places
     if not request.keep:
         remove_kept_snapshot(data_dir)  # a killed run may have left the snapshot behind
-    snapshot = staged_snapshot_path(data_dir) if request.keep else request.snapshot
-    former_ids, branches = read_history(history_path(snapshot) if request.keep else request.former_ids_file)
+    kept = staged_snapshot_path(data_dir)
+    is_kept = request.keep and (os.path.lexists(kept) or not request.snapshot)
+    snapshot = kept if is_kept else request.snapshot
+    history = read_history(history_path(kept) if is_kept else request.former_ids_file)
     owner = _ensure_owner(request, run)
     programs = find_binaries(request, run)
     result: Result = {"changed": True, "actions": [f"prepare the new data of {request.name}"]}
@@ -55,13 +58,16 @@ def prepare_data(
         verify_space(data_dir, request.size)
         return result
     # In check mode, state=provided builds no snapshot if the binaries are not installed yet.
-    if programs is None or (request.check_mode and request.keep and not os.path.exists(snapshot)):
+    if programs is None or (request.check_mode and is_kept and not os.path.exists(snapshot)):
         return result
-    member = _describe_member(request, former_ids, branches)
+    member = _describe_member(request, history)
     try:
         verify_quota(Space(measure_database(snapshot), request.quota))
+        if request.end_leases:
+            verify_leases_have_ended(snapshot)
         if request.succession is not None:
-            completed = complete_record(request.succession, snapshot, member.former_ids)
+            members = history.members or read_listed_members(snapshot)
+            completed = complete_record(request.succession, members, member.former_ids)
             if request.succession.asks_members:
                 servers = ask_members(completed.in_snapshot, request.succession.peer_settings)
                 verify_members_do_not_serve(completed.others, servers, completed.record.former_ids)
@@ -93,7 +99,7 @@ def _ensure_owner(request: RestoreRequest, run: RunCommand) -> Owner:
     return request.owner
 
 
-def _describe_member(request: RestoreRequest, former_ids: t.Iterable[str], branches: t.Iterable[str]) -> NewMember:
+def _describe_member(request: RestoreRequest, history: ProvidedHistory) -> NewMember:
     """Return the requested member, with the previous cluster IDs and the branches that came with the snapshot.
 
     :raises InvalidInput: the request does not describe the new cluster.
@@ -106,7 +112,7 @@ def _describe_member(request: RestoreRequest, former_ids: t.Iterable[str], branc
         initial_cluster=request.initial_cluster,
         token=request.token,
         bump=request.bump,
-        former_ids=(*request.former_ids, *former_ids),
+        former_ids=(*request.former_ids, *history.former_ids),
         former_end=request.former_end,
-        branches=(*request.branches, *branches),
+        branches=(*request.branches, *history.branches),
     )

@@ -4,16 +4,18 @@
 
 """Read and write the files that ``state=provided`` passes on to ``state=prepared``.
 
-These files are the snapshot and, next to it, a list of the previous cluster IDs and the branches of the new cluster.
+These files are the snapshot and, next to it, its history: the previous cluster IDs and the branches of the new cluster,
+and the members of the backup if the snapshot no longer lists them.
 """
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import os
 import typing as t
 
-from ..._core.branches import parse_branches
+from ..._core.model import StoredMember, decode, encode
 from ..._machine.files import remove_file
 from ..._machine.owner_files import read_file
 from ..fetch import copy_for_fetch
@@ -22,29 +24,38 @@ from .staging import staged_snapshot_path
 SNAPSHOT_FILE_NAME = "restore.db"
 
 
+@dataclasses.dataclass(frozen=True)
+class ProvidedHistory:
+    """What only the host that provides a snapshot knows about the past of the new cluster.
+
+    :ivar members: the members of the backup by their IDs, or nothing if the snapshot itself lists these members.
+    """
+
+    former_ids: t.Tuple[str, ...] = ()  # noqa: UP006 - evaluated by ``decode``, also with Python 3.8
+    branches: t.Tuple[str, ...] = ()  # noqa: UP006
+    members: t.Dict[str, StoredMember] = dataclasses.field(default_factory=dict)  # noqa: UP006
+
+
 def history_path(snapshot: str) -> str:
-    """Return the path of the file that lists the previous cluster IDs and the branches for a snapshot."""
+    """Return the path of the file with the history of a snapshot."""
     return f"{snapshot}.ids"
 
 
-def write_history(path: str, former_ids: t.Iterable[str], branches: t.Iterable[str]) -> None:
-    """Write the previous cluster IDs and the branches to a file in a private directory."""
+def write_history(path: str, history: ProvidedHistory) -> None:
+    """Write a history to a file in a private directory."""
     with open(path, "w", encoding="utf-8") as stream:
-        json.dump([*former_ids, *branches], stream)
+        json.dump(encode(history), stream)
 
 
-def read_history(path: str) -> tuple[list[str], list[str]]:
-    """Read the previous cluster IDs and the branches from a file, which may be missing."""
-    texts: list[str] = json.loads(read_file(path) or b"[]") if os.path.lexists(path) else []
-    branches = list(map(str, parse_branches(texts)))
-    return [text for text in texts if text not in branches], branches
+def read_history(path: str) -> ProvidedHistory:
+    """Read a history from a file, which may be missing."""
+    return decode(ProvidedHistory, json.loads(read_file(path) or b"{}") if os.path.lexists(path) else {})
 
 
-def copy_for_controller(snapshot: str, directory: str) -> list[str]:
-    """Copy a snapshot and its history to a directory of the connecting user, and return the names of the copies."""
+def copy_for_controller(snapshot: str, history: str, directory: str) -> list[str]:
+    """Copy a snapshot, and its history if that file exists, to a directory of the connecting user. Return the names."""
     (name,) = copy_for_fetch([snapshot], directory)
     os.rename(os.path.join(directory, name), os.path.join(directory, SNAPSHOT_FILE_NAME))
-    history = history_path(snapshot)
     return [SNAPSHOT_FILE_NAME, *(copy_for_fetch([history], directory) if os.path.exists(history) else [])]
 
 

@@ -35,6 +35,7 @@ class RestoreRequest:
     cluster: str = ""
     snapshot: str = ""
     keep: bool = False
+    end_leases: bool = False
     check_mode: bool = False
 
     # Where the snapshot comes from
@@ -45,6 +46,7 @@ class RestoreRequest:
     complete: bool = False
     allow_data_loss: bool = False
     copy_to: str = ""
+    discard: bool = False
     identity: WantedCluster = dataclasses.field(default_factory=WantedCluster)
     planned: Restore = dataclasses.field(default_factory=Restore)
     restic: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict, repr=False)

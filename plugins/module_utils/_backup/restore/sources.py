@@ -26,7 +26,7 @@ from ..snapshot.verification import Cluster
 from ..wal_archive.candidates import clusters_text
 from ..wal_archive.own_backups import Compared
 from ..wal_archive.stored import find_cluster_backups
-from .provided_files import history_path, write_history
+from .provided_files import ProvidedHistory, history_path, write_history
 from .request import RestoreRequest, Result
 
 _MAX_ARCHIVE_AGE_SECONDS = 60.0
@@ -140,7 +140,7 @@ def _build_from_repository(request: RestoreRequest, programs: Binaries, file: st
     snapshot = write_snapshot_from_repository(programs, repository, name, file, moment)
     source = dataclasses.replace(source, identity=dataclasses.replace(snapshot.trace.identity, ids=source.identity.ids))
     former_ids, branches = planned.build_lineage(source, Position(snapshot.trace.cluster_id, snapshot.revision))
-    write_history(history_path(file), former_ids, branches)
+    write_history(history_path(file), ProvidedHistory(former_ids, branches))
     text = f"cluster {name}: the snapshot belongs to {snapshot.trace.identity.label}"
     text += later_backup_text(snapshot, repository.compared) if moment is None else ""
     if repository.unread:

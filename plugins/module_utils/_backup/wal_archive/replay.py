@@ -12,6 +12,7 @@ never becomes the leader. A leader would expire leases and add entries.
 from __future__ import annotations
 
 import contextlib
+import itertools
 import math
 import os
 import shutil
@@ -20,6 +21,7 @@ import typing as t
 
 from ..._core.restore_space import REPLAY_RESERVE_BYTES, count_replay_bytes, count_restore_bytes
 from ..._core.settings.data_directories import DataDirectories
+from ..._data_directory import wal
 from ..._data_directory.wal_record import (
     CHECKSUM,
     ENTRY,
@@ -50,6 +52,7 @@ from .pieces import Content, Piece, committed_index, read_content, read_piece
 PORTION_BYTES = 32 << 20  # a portion ends after this many bytes of records; etcd needs several times as much memory
 _FILE = f"{0:016x}-{0:016x}.wal"
 _UNKNOWN_MEMBER_ID = 1  # a member ID that no cluster has
+_FIRST_LEADER_TERM = 2  # restored data has the raft term 1
 # etcd may need these settings to start with a member's data. They have no other effect on the replay.
 _TOLERANT_SETTINGS: dict[str, t.Any] = {
     "ETCD_MAX_LEARNERS": str(1 << 20),
@@ -203,6 +206,47 @@ def apply_wal(
             database_bytes = measure_file(DataDirectories.of(data_dir).database)
             require_restore_room(data_dir, REPLAY_RESERVE_BYTES, count_restore_bytes(database_bytes), _STEP)
         yield server
+
+
+def apply_requests(programs: Binaries, data_dir: str, requests: t.Iterable[bytes]) -> None:
+    """Apply encoded ``InternalRaftRequest`` messages to a data directory that etcdutl has just restored.
+
+    :raises SnapshotError: etcd does not start with this data, or does not apply the requests.
+    :raises Refused: the disk fills up, or the server is killed.
+    """
+    index = _replace_wal(DataDirectories.of(data_dir).log, requests)
+    with apply_wal(programs, data_dir, index):
+        pass
+
+
+def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
+    """Replace the WAL of restored data with a WAL of committed requests. Return the raft index of the last request.
+
+    The requests get new raft indexes, which follow the raft snapshot of the restored data.
+    """
+    (path,) = wal.segments(directory)
+    snapshot = bytes_field(list(wal.read_records(path, SNAPSHOT))[-1], 3)
+    index = as_integer(decode_fields(snapshot).get(1))
+    checksum = 0
+    with open(path, "wb") as stream:
+
+        def write(kind: int, data: bytes) -> None:
+            """Append a record that continues the checksum."""
+            nonlocal checksum
+            encoded = encode_frame(kind, data, checksum)
+            stream.write(encoded)
+            checksum = as_integer(decode_fields(encoded[8:24]).get(2))
+
+        write(CHECKSUM, b"")
+        write(METADATA, encode_message({1: _UNKNOWN_MEMBER_ID, 2: _UNKNOWN_MEMBER_ID}))
+        write(SNAPSHOT, snapshot)
+        # etcd takes a raft snapshot only every second entry, so an empty entry follows the last request.
+        for request in itertools.chain(requests, [b""]):
+            index += 1
+            write(ENTRY, encode_message({1: 0, 2: _FIRST_LEADER_TERM, 3: index, 4: request}))
+        write(STATE, encode_message({1: _FIRST_LEADER_TERM, 2: 0, 3: index}))
+        stream.write(bytes(8))  # zeros mark the end of the WAL
+    return index - 1
 
 
 def _has_snapshot(database: str, index: int) -> bool:

@@ -28,6 +28,7 @@ from ....module_utils._core.version import Version
 from ..backup import check_backup
 from ..errors import make_validation_error
 from ..releases.etcd_releases import MINOR_VERSIONS, RECOMMENDED_RELEASES
+from ..restore_setting import END_LEASES, KEEP_LEASES
 from ..settings import setting_rules
 from ..tls import check_tls
 from ..unit import hidden_directory
@@ -150,10 +151,12 @@ def _check_names_and_choices(spec: MemberSpec) -> t.Iterator[ValidationError]:
     ):
         if value not in choices:
             yield make_validation_error("choice", variable, value=value, choices=", ".join(choices))
-    if spec.restore_as not in ("", COPY, REPLACEMENT):
-        yield make_validation_error(
-            "choice", "etcd_restore_as", value=spec.restore_as, choices=f"{COPY}, {REPLACEMENT}"
-        )
+    for variable, value, pair in (
+        ("etcd_restore_as", spec.restore_as, (COPY, REPLACEMENT)),
+        ("etcd_restore_leases", spec.restore_leases, (KEEP_LEASES, END_LEASES)),
+    ):
+        if value and value not in pair:
+            yield make_validation_error("choice", variable, value=value, choices=", ".join(pair))
     if spec.missing_package == "etcd":
         yield make_validation_error("etcd_install/no-package")
     elif spec.missing_package:

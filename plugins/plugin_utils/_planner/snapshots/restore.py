@@ -49,6 +49,7 @@ from ..step_options import (
     VerifyOptions,
 )
 from ..view import ClusterView
+from .leases import describe_leases
 from .succession import (
     find_left_behind,
     find_members_in_backups,
@@ -116,6 +117,7 @@ def draft_restore(view: ClusterView, *, is_first_failover: bool = False) -> Draf
     )
     messages += warn_of_unidentified_servers(view, left_behind)
     messages += [PlanWarning(_MAY_BE_DRILL)] if _may_be_drill(view, succession) else []
+    messages += describe_leases(view)
     turns = [
         *_make_prepare_turns(new, restore, token, _compute_revision_bump(view), succession, left_behind),
         _make_restart_turn(view, ids),
@@ -179,6 +181,7 @@ def make_provide_options(
         moment=source.moment,
         complete=source.kind == "moment" and not source.moment and source.time >= now,
         restore=restore,
+        end_leases=source.ends_leases,
     )
 
 
@@ -212,7 +215,8 @@ def _make_prepare_turns(
     # Only the host that reads the repository learns which cluster the backup belongs to, so it records the history.
     is_restic = source.kind == "restic"
     former_ids, branches = ((), ()) if is_restic else restore.build_lineage(source.cluster, source.origin)
-    if reader and (download or source.kind != "file"):
+    is_read_in_place = source.kind == "file" and not source.ends_leases
+    if reader and (download or not is_read_in_place):
         provide = make_provide_options(
             view, keep=reader in hosts, download=download, restore=restore if is_restic else None
         )
@@ -220,8 +224,10 @@ def _make_prepare_turns(
     steps = []
     for desired in view.desired:
         snapshot: PreparedSnapshot
-        if desired.host == reader:
-            snapshot = SnapshotOnHost(source.place) if source.kind == "file" else KeptSnapshot()
+        if desired.host == reader and is_read_in_place:
+            snapshot = SnapshotOnHost(source.place)
+        elif desired.host == reader:
+            snapshot = KeptSnapshot(source.place if source.kind == "file" else "")
         elif desired.host in receiving:
             snapshot = SnapshotOnController()
         else:
@@ -238,9 +244,10 @@ def _make_prepare_turns(
             former_ids=former_ids,
             branches=branches,
             former_end=(source.origin.term, source.origin.index) if source.kind == "data" else (0, 0),
-            has_history_file=is_restic,
+            has_history_file=is_restic or (bool(reader) and source.ends_leases),
             succession=with_peer_settings(succession, desired),
             left_behind=left_behind,
+            end_leases=source.ends_leases,
         )
         steps.append(Step(desired.host, "prepare", "next to the current data", options=options))
     yield Turn(tuple(steps), "the snapshot is tested before any data is replaced")

@@ -303,6 +303,7 @@ _WITHOUT_EFFECT = (
         etcd_restore_keys_delete=True,
         etcd_restore_keys_expired=True,
         etcd_restore_keys_overwrite=False,
+        etcd_restore_leases="end",
         etcd_restore_skip_entries=["0a1b2c3d"],
         etcd_status_fail=True,
         etcd_status_file="{{ controller_dir }}/status.json",

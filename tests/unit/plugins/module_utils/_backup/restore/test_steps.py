@@ -28,7 +28,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.base_s
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.place import place_data
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.prepare import prepare_data
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.provide import provide_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.provided_files import read_history
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.provided_files import (
+    ProvidedHistory,
+    read_history,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.request import RestoreRequest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.sources import later_backup_text
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.staging import staged_snapshot_path
@@ -213,7 +216,9 @@ def test_check_mode_tests_the_restore_and_leaves_nothing(asked: RestoreRequest, 
     assert (names_next_to_data(asked), os.listdir(tmp_path / "scheduled")) == (["etcd"], [])
 
 
-@pytest.mark.parametrize("missing", [{"keep": True}, {"release": "/nowhere"}], ids=["snapshot", "binaries"])
+@pytest.mark.parametrize(
+    "missing", [{"keep": True, "snapshot": ""}, {"release": "/nowhere"}], ids=["snapshot", "binaries"]
+)
 def test_check_mode_ends_early_without_what_a_real_run_provides(
     asked: RestoreRequest, etcd: FakeEtcd, missing: dict[str, t.Any]
 ) -> None:
@@ -223,7 +228,7 @@ def test_check_mode_ends_early_without_what_a_real_run_provides(
 
 def test_a_kept_snapshot_that_is_missing_fails_a_real_run(asked: RestoreRequest) -> None:
     with pytest.raises(FileNotFoundError):
-        prepare_data(dataclasses.replace(asked, keep=True), RUN)
+        prepare_data(dataclasses.replace(asked, keep=True, snapshot=""), RUN)
 
 
 def test_a_missing_snapshot_file_also_fails_check_mode(asked: RestoreRequest) -> None:
@@ -332,14 +337,15 @@ def test_a_snapshot_and_its_history_are_copied_for_the_controller(
     copies = Path(tempfile.mkdtemp(dir=tmp_path))
     result = provide_snapshot(dataclasses.replace(from_repository, copy_to=str(copies)), RUN)
     assert result["copied"] == sorted(os.listdir(copies)) == ["restore.db", "restore.db.ids"]
-    former_ids, (branch,) = read_history(str(copies / "restore.db.ids"))
-    assert (former_ids, parse_branches([branch])[0].origin) == (["c1"], Position("c1", 2))
+    history = read_history(str(copies / "restore.db.ids"))
+    (branch,) = parse_branches(history.branches)
+    assert (history.former_ids, branch.origin) == (("c1",), Position("c1", 2))
     assert names_next_to_data(from_repository) == ["etcd"]
 
 
 def test_an_empty_history_file_has_no_history(tmp_path: Path) -> None:
     (tmp_path / "ids").touch()
-    assert read_history(str(tmp_path / "ids")) == ([], [])
+    assert read_history(str(tmp_path / "ids")) == ProvidedHistory()
 
 
 def test_a_snapshot_file_is_copied_as_it_is(asked: RestoreRequest, tmp_path: Path) -> None:

@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.sc
     Scene,
     actions,
     cases_of,
+    warnings_with,
 )
 
 SURVIVORS = Source("data", "the surviving data", "/tmp/x", "etcd2", "/var/lib/etcd")
@@ -33,13 +34,13 @@ def survivors(*lost_hosts: str) -> Scene:
 def test_the_lost_data_center_is_not_a_missing_majority() -> None:
     made = survivors("fra1", "fra2", "fra3", "fra4").plan(**FAILOVER)
     assert made.kind == RESTORE
-    assert ["fra1, fra2, fra3, fra4" in warning for warning in made.warnings] == [True]
+    assert warnings_with(made, "fra1") == warnings_with(made, "fra1, fra2, fra3, fra4") == [made.warnings[-1]]
 
 
 def test_an_unreachable_survivor_is_left_out_until_it_is_replaced() -> None:
     scene = survivors()
     scene.absent.append(AbsentHost("etcd3", "etcd3", "is unreachable", datacenter="ams"))
-    (warning,) = scene.plan(**FAILOVER).warnings
+    (warning,) = warnings_with(scene.plan(**FAILOVER), "etcd_replace_members")
     assert "-e etcd_replace_members=etcd3" in warning
 
 

@@ -11,7 +11,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import Source
-from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene
+from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import Scene, warnings_with
 
 SURVIVOR = Source("data", "what is left", "/tmp/x", "etcd2", "/var/lib/etcd")
 SNAPSHOT = Source("controller", "a snapshot", "/srv/etcd.db")
@@ -34,7 +34,7 @@ def test_a_backup_warns_before_the_first_v2_key_is_written() -> None:
 @pytest.mark.parametrize("data", [*V2_DATA, {"v2_index": None}])
 def test_a_restore_from_survivors_needs_consent(data: dict[str, t.Any]) -> None:
     scene = Scene(version="3.5.35").down(1, 2, 3).change(3, "files", environment=SERVES_V2)
-    assert not scene.plan(operation="restore", source=SURVIVOR).warnings, "the member has no v2 keys"
+    assert not warnings_with(scene.plan(operation="restore", source=SURVIVOR), "v2"), "the member has no v2 keys"
     scene.change(3, "data", **data)
     assert scene.refusal(operation="restore", source=SURVIVOR) == {"data-would-be-lost": ["etcd3"]}
     assert scene.plan(operation="restore", source=SURVIVOR, allow_data_loss=True).warnings

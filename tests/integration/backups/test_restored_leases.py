@@ -1,0 +1,158 @@
+# Copyright (c) 2026, the quorum.etcd authors
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Test that real members, restored from a backup, have neither its short leases nor the keys of these leases."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import json
+import subprocess
+import typing as t
+import urllib.request
+from pathlib import Path
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.place import place_data
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.prepare import prepare_data
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.provide import provide_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.provided_files import read_history
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.request import RestoreRequest, Result
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.verify import verify_restored_cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_4, ETCD_3_5, ETCD_3_6
+from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
+
+pytestmark = pytest.mark.modules
+
+PASSWORD = "sesame"
+LONG_LEASE = 5
+# The ID, the granted seconds and the keys of each lease. Clients may choose any ID, even a negative ID.
+LEASES = (
+    (1, 600, ("/app/leader", "/app/members/a")),
+    (2, 900, ("/app/lock",)),
+    (3, 600, ()),
+    (-4, 600, ("/app/negative",)),
+    (LONG_LEASE, 901, ("/app/event",)),
+)
+ENDED = {"leases": 4, "keys": 4}
+STAYING_KEYS = [b"/app/config", b"/app/detached", b"/app/event"]
+
+
+def etcdctl(server: Server, *arguments: str) -> None:
+    command = [str(release(server.version) / "etcdctl"), f"--endpoints={server.client_url}", *arguments]
+    subprocess.run(command, check=True, capture_output=True)
+
+
+def post(server: Server, path: str, **request: object) -> None:
+    """Send a request that etcdctl has no option for."""
+    urllib.request.urlopen(f"{server.client_url}/v3/{path}", json.dumps(request).encode()).close()
+
+
+def start_with_leases(cluster: Cluster) -> Server:
+    server = cluster.bootstrap(1).servers["n1"]
+    for lease, seconds, keys in LEASES:
+        post(server, "lease/grant", ID=lease, TTL=seconds)
+        for key in keys:
+            etcdctl(server, "put", f"--lease={lease:x}", key, "value")
+    etcdctl(server, "put", "--lease=1", "/app/detached", "value")
+    for key in ("/app/detached", "/app/config"):
+        etcdctl(server, "put", key, "value")
+    return server
+
+
+def restore(target: Cluster, size: int, **source: t.Any) -> Result:
+    """Restore and start a cluster as the role does, and return the result of the host that provides the snapshot."""
+    servers = [target.add_server(f"n{number}") for number in range(1, size + 1)]
+    passing = target.directory / "passing"
+    passing.mkdir()
+    requests = [
+        RestoreRequest(
+            Owner.current(),
+            service="etcd",
+            config_dir=str(server.directory),
+            data_dir=str(server.data),
+            release=str(release(target.version)),
+            end_leases=True,
+            name=server.name,
+            peer_urls=(server.peer_url,),
+            initial_cluster=target.initial_cluster(),
+            token="restored",
+            bump=1000,
+        )
+        for server in servers
+    ]
+    reader = dataclasses.replace(requests[0], keep=True, **source)
+    provided = provide_snapshot(dataclasses.replace(reader, copy_to=str(passing)), mock.Mock())
+    prepare_data(dataclasses.replace(reader, rehearse=True), mock.Mock())
+    for request in requests[1:]:
+        prepare_data(dataclasses.replace(request, snapshot=str(passing / "restore.db")), mock.Mock())
+    for server, request in zip(servers, requests):
+        place_data(request, find_running_peers=list, stop_server=list)
+        server.start()
+    return provided
+
+
+def assert_only_long_lease_is_left(restored: Cluster) -> None:
+    clients = [restored.client(name) for name in restored.servers]
+    eventually(lambda: all(endpoint.status and endpoint.status.leader_id for endpoint in restored.check_endpoints()))
+    verify_restored_cluster(clients)
+    for client in clients:
+        assert [item.key for item in client.get_prefix(b"/app/").entries] == STAYING_KEYS
+    assert (clients[0].count_leases(), clients[0].has_lease(LONG_LEASE)) == (1, True)
+
+
+@pytest.mark.parametrize("has_authentication", [False, True], ids=["open", "authentication"])
+@pytest.mark.parametrize("version", soak_except(ALL_VERSIONS, [ETCD_3_6]))
+def test_all_members_start_without_the_short_leases_of_a_snapshot(
+    tmp_path: Path, version: str, has_authentication: bool
+) -> None:
+    backup, login = tmp_path / "backup.db", [f"--user=root:{PASSWORD}"] if has_authentication else []
+    with contextlib.closing(Cluster(tmp_path / "original", version)) as original:
+        server = start_with_leases(original)
+        if has_authentication:
+            etcdctl(server, "user", "add", f"root:{PASSWORD}")
+            etcdctl(server, "auth", "enable")
+        etcdctl(server, *login, "snapshot", "save", str(backup))
+    content = backup.read_bytes()
+
+    connection = Connection(user="root", password=PASSWORD) if has_authentication else None
+    with contextlib.closing(Cluster(tmp_path / "restored", version, connection=connection)) as restored:
+        assert restore(restored, 2, snapshot=str(backup))["ended"] == ENDED
+        assert_only_long_lease_is_left(restored)
+    assert backup.read_bytes() == content
+    (member,) = read_history(str(tmp_path / "restored/passing/restore.db.ids")).members.values()
+    assert member.url == server.peer_url
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("version", ALL_VERSIONS)
+@pytest.mark.parametrize("alarm", ["NOSPACE", "CORRUPT"])
+def test_the_leases_of_surviving_data_end_despite_an_alarm(tmp_path: Path, version: str, alarm: str) -> None:
+    with contextlib.closing(Cluster(tmp_path / "original", version)) as original:
+        server = start_with_leases(original)
+        post(server, "maintenance/alarm", action="ACTIVATE", memberID=7, alarm=alarm)
+
+    with contextlib.closing(Cluster(tmp_path / "restored", version)) as restored:
+        assert restore(restored, 1, source="data", backups=str(server.data))["ended"] == ENDED
+        assert_only_long_lease_is_left(restored)
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize(
+    ("written_by", "restored_by"), [(ETCD_3_4, ETCD_3_6), (ETCD_3_5, ALL_VERSIONS[-1]), (ETCD_3_6, ETCD_3_5)]
+)
+def test_the_leases_in_a_snapshot_of_another_version_end(tmp_path: Path, written_by: str, restored_by: str) -> None:
+    backup = str(tmp_path / "backup.db")
+    with contextlib.closing(Cluster(tmp_path / "original", written_by)) as original:
+        etcdctl(start_with_leases(original), "snapshot", "save", backup)
+
+    with contextlib.closing(Cluster(tmp_path / "restored", restored_by)) as restored:
+        assert restore(restored, 1, source="convert", snapshot=backup)["ended"] == ENDED
+        assert_only_long_lease_is_left(restored)

@@ -21,6 +21,7 @@ from ...module_utils._core.text import shortened
 from .._desired.errors import make_fatal_error
 from .._desired.machines import name_machines
 from .._desired.parse import parse_member_spec
+from .._desired.settings.foreign_settings import SETTING_BY_VARIABLE
 from .._desired.variables import MemberSpec
 from .._planner.hosts.roster import (
     HAS_FAILED_EARLIER,
@@ -64,6 +65,7 @@ class PlayHost:
     :param follows: whether the host's variables depend on the version of its cluster.
     :param client_missing: whether the host needs another client library before it can be observed.
     :param performance: the measurements, which only ``quorum.etcd.status`` asks for.
+    :param has_foreign_variables: whether the host has variables with which other roles set etcd's flags.
     """
 
     known: KnownHost
@@ -77,6 +79,7 @@ class PlayHost:
     client_missing: bool = False
     performance: ObservedPerformance | None = None
     inventory_file: str = ""
+    has_foreign_variables: bool = False
 
     @functools.cached_property
     def parsed_spec(self) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
@@ -247,6 +250,7 @@ def _observed_host(known: KnownHost, record: _HostRecord) -> PlayHost:
         client_missing=bool(result.get("client_missing")),
         performance=decode(ObservedPerformance, performance) if performance else None,
         inventory_file=record.variables.get("inventory_file") or "",
+        has_foreign_variables=any(name in record.variables for name in SETTING_BY_VARIABLE),
     )
 
 

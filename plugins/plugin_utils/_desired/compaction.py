@@ -19,6 +19,7 @@ from ...module_utils._core.model import Desired, ObservedHost, reported_leader_i
 from ...module_utils._core.settings.compaction import MODE, RETENTION, Compaction, read_compaction
 from ...module_utils._core.version import Version
 from .finding_note import FindingNote
+from .settings.foreign_settings import ForeignSettings
 from .settings.setting_rules import validate
 from .settings.settings import Settings, effective_value, environment, environment_variable
 from .spec_fields import cluster_values
@@ -44,10 +45,22 @@ class RestoredData(t.NamedTuple):
     is_in_repository: bool = False
 
 
+def choose_default_compaction(specs: Specs, foreign: ForeignSettings) -> Compaction:
+    """Return one hour, or no compaction if the variables of another role ask for anything else."""
+    version = _find_version(specs)
+    asked = [{**_DEFAULT, **settings} for settings in foreign.values()]
+    return _DEFAULT if version is None or all(_is_equivalent(_DEFAULT, own, version) for own in asked) else {}
+
+
 def with_default_compaction(
-    specs: Specs, observed: ObservedHosts, recorded: Compaction | None = None, *, has_history: bool = True
+    specs: Specs,
+    observed: ObservedHosts,
+    recorded: Compaction | None = None,
+    *,
+    has_history: bool = True,
+    default: Compaction = _DEFAULT,
 ) -> tuple[MemberSpec, ...]:
-    """Return the specs with ``compaction`` set: one hour for a new cluster, and otherwise what the cluster has.
+    """Return the specs with ``compaction`` set: the default for a new cluster, and otherwise what the cluster has.
 
     A running member keeps its own settings even if the members differ, because a change would need a restart.
 
@@ -58,7 +71,7 @@ def with_default_compaction(
     if version is None:
         return tuple(specs)
     if not any(map(_shows_existing_cluster, observed.values())):
-        return tuple(_with_compaction(spec, _DEFAULT, version) for spec in specs)
+        return tuple(_with_compaction(spec, default, version) for spec in specs)
 
     configured = _read_members(specs, observed, version)
     agreed = _find_agreement(specs, configured, version)
@@ -78,9 +91,14 @@ def with_default_compaction(
 
 
 def with_restored_compaction(
-    specs: Specs, observed: ObservedHosts, restored: RestoredData, recorded: Compaction | None = None
+    specs: Specs,
+    observed: ObservedHosts,
+    restored: RestoredData,
+    recorded: Compaction | None = None,
+    *,
+    default: Compaction = _DEFAULT,
 ) -> tuple[MemberSpec, ...]:
-    """Return the specs of a restore with ``compaction`` set to what the cluster had, or else to one hour.
+    """Return the specs of a restore with ``compaction`` set to what the cluster had, or else to the default.
 
     The cluster's own members overrule a snapshot, which may be older than the last change of their settings. The
     default discards nothing here, because a restored cluster has no history.
@@ -99,7 +117,7 @@ def with_restored_compaction(
     compaction = next((candidate for candidate in candidates if candidate is not None), None)
     origin = ""
     if compaction is None:
-        compaction, origin = _DEFAULT, FROM_DEFAULT
+        compaction, origin = default, FROM_DEFAULT if default else ""
     if restored.is_in_repository:
         origin = FROM_REPOSITORY
     return tuple(_with_compaction(spec, compaction, version, origin) for spec in specs)
@@ -144,6 +162,22 @@ def note_missing_compaction(members: Specs) -> t.Iterator[FindingNote]:
         f"compaction is off on {', '.join(hosts)}{reason}. The database grows unless clients compact the history. Set "
         f"{RETENTION} in etcd_settings, for example to 1h, or to 0 to keep the history",
     )
+
+
+def note_new_compaction(members: Specs) -> t.Iterator[str]:
+    """Yield a note that states the compaction of a new cluster, unless ``note_missing_compaction`` does that."""
+    version = _find_version(members)
+    if version is None or any(note_missing_compaction(members)):
+        return
+    for compaction in map(_merge_settings, members):
+        retention = compaction.get(RETENTION, "")
+        if _is_off(compaction, version):
+            effect = "is off"
+        elif _read_mode(compaction, version) == "revision":
+            effect = f"keeps the last {retention} revisions"
+        else:
+            effect = f"discards old revisions after {retention}{'h' if retention.isdigit() else ''}"
+        yield f"compaction {effect} ({RETENTION} in etcd_settings)"
 
 
 def note_restored_compaction(members: Specs) -> t.Iterator[str]:

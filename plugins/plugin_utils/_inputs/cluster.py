@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import types
 import typing as t
 
 from ...module_utils._cluster.quorum import listed_members
@@ -14,6 +15,7 @@ from ...module_utils._core.identity import Identity
 from ...module_utils._core.model import Member, ObservedHost, ValidationError
 from .._controller_state.cluster_records import ClusterRecords
 from .._controller_state.ownership_evidence import NamedCluster
+from .._desired.settings.foreign_settings import ForeignSettings
 from .._desired.variables import MemberSpec
 from .._planner.plan import CONVERGE, AbsentHost, Operation, Plan, PlanKind, RemovalTargets, Source
 from .._planner.planned_work import Work
@@ -46,6 +48,7 @@ class Cluster(t.NamedTuple):
     :ivar first_kind: the kind of the run's first plan, from round 1 on.
     :ivar earlier_work: the work of the run's previous plans.
     :ivar discovery_sources: for a discovery service with a firewall, the only hosts that its ports are opened to.
+    :ivar foreign_settings: the settings that the variables of other roles ask for, which are not applied.
     :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
     :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
     :ivar lost_identity: the IDs and the members in that record.
@@ -73,6 +76,7 @@ class Cluster(t.NamedTuple):
     first_kind: PlanKind | t.Literal[""] = ""
     earlier_work: tuple[Work, ...] = ()
     discovery_sources: DiscoverySources | None = None
+    foreign_settings: ForeignSettings = types.MappingProxyType({})
     records: ClusterRecords | None = None
     lost_cluster: str = ""
     lost_identity: Identity = Identity()

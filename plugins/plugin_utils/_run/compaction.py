@@ -15,7 +15,13 @@ from ...module_utils._core.errors import QuorumError
 from ...module_utils._core.settings.compaction import Compaction
 from .._controller_state.ownership import read_owner
 from .._controller_state.ownership_evidence import NamedCluster
-from .._desired.compaction import RestoredData, summarize_compaction, with_default_compaction, with_restored_compaction
+from .._desired.compaction import (
+    RestoredData,
+    choose_default_compaction,
+    summarize_compaction,
+    with_default_compaction,
+    with_restored_compaction,
+)
 from .._desired.spec_fields import cluster_values
 from .._desired.variables import observed_cluster_id
 from .._inputs.cluster import Cluster
@@ -31,20 +37,22 @@ def with_compaction(cluster: Cluster) -> Cluster:
     :param cluster: the cluster with its own CA directory and its record.
     """
     record = _read_record(cluster)
+    default = choose_default_compaction(cluster.specs, cluster.foreign_settings)
     if cluster.operation == RESTORE:
         source = cluster.source
         restored = RestoredData(source.compaction, bool(source.foreign), is_in_repository=source.kind == "restic")
         source_ids = {source.origin.cluster_id, *source.cluster.identity.ids} - {""}
         # A backup whose cluster is unknown most likely belongs to the cluster that the controller has recorded.
         recorded = record.compaction if not source_ids or source_ids.intersection(record.ids) else None
-        return cluster._replace(specs=with_restored_compaction(cluster.specs, cluster.observed, restored, recorded))
+        specs = with_restored_compaction(cluster.specs, cluster.observed, restored, recorded, default=default)
+        return cluster._replace(specs=specs)
 
     hosts = cluster.observed.values()
     cluster_ids = {observed_cluster_id(host) for host in hosts if not host.unused} - {""}
     has_history = not cluster.owner.is_empty and not cluster_ids <= find_unused_ids(hosts)
     recorded = record.compaction if cluster_ids.intersection(record.ids[:1]) else None
     specs, *later = (
-        with_default_compaction(step, cluster.observed, recorded, has_history=has_history)
+        with_default_compaction(step, cluster.observed, recorded, has_history=has_history, default=default)
         for step in (cluster.specs, *cluster.later)
     )
     return _with_value_to_record(cluster._replace(specs=specs, later=tuple(later)), summarize_compaction(specs))

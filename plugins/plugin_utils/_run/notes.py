@@ -11,8 +11,10 @@ import typing as t
 from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.model import Desired
 from ...module_utils._core.settings.exposure import list_open_client_urls
-from .._desired.compaction import note_missing_compaction, note_restored_compaction
+from ...module_utils._core.version import Version
+from .._desired.compaction import note_missing_compaction, note_new_compaction, note_restored_compaction
 from .._desired.finding_note import FindingNote
+from .._desired.settings.foreign_settings import find_differing_settings, note_foreign_settings
 from .._desired.spec_fields import cluster_values
 from .._desired.validation.validate_cluster import note_single_dns_host, warnings
 from .._dns.notes import note_kept_nameservers
@@ -47,6 +49,7 @@ def list_notes(given: ClusterInput, planned: PlannedCluster, secured: Secured) -
         *note_single_dns_host(
             common, voting_hosts, cluster.observed.values(), changes_resolvers=given.changes_resolvers
         ),
+        *note_foreign_settings(() if cluster.round else _find_ignored_settings(cluster, plan, desired)),
         *_note_compaction(cluster, plan),
         *secured.notes,
         *filter(None, ["" if cluster.round else given.ca_directory.note]),
@@ -73,12 +76,25 @@ def is_accepted(code: str, cluster: Cluster) -> bool:
     return all(code in spec.accepted_findings for spec in cluster.specs)
 
 
+def _find_ignored_settings(cluster: Cluster, plan: Plan, desired: t.Iterable[Desired]) -> t.Iterator[str]:
+    """Yield the settings for which the variables of other roles have another value than a member gets."""
+    first_starts = {step.host: step.bootstrap for turn in plan.turns for step in turn.steps if step.bootstrap}
+    for member in desired:
+        foreign = cluster.foreign_settings.get(member.host)
+        if foreign and member.host not in plan.proxies:
+            environment = {**member.environment, **first_starts.get(member.host, {})}
+            version = Version.parse(member.version)
+            yield from find_differing_settings(foreign, environment, version, bootstraps=plan.kind == "bootstrap")
+
+
 def _note_compaction(cluster: Cluster, plan: Plan) -> t.Iterator[str | FindingNote]:
     """Yield the notes about compaction. A later round only has a note if it starts a server with unknown settings."""
     members = [spec for spec in cluster.specs if spec.host not in plan.proxies and not spec.is_leaving]
     starting = {step.host for turn in plan.turns for step in turn.steps if step.starts}
     if plan.kind == RESTORE:
         yield from note_restored_compaction(members)
+    if plan.kind == "bootstrap":
+        yield from note_new_compaction(members)
     if not cluster.round or any(spec.compaction is None and spec.host in starting for spec in members):
         yield from note_missing_compaction(members)
 

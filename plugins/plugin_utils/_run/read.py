@@ -35,6 +35,7 @@ from .._dns.containers import with_restarts_for_nameservers
 from .._dns.notes import may_change_nameservers
 from .._inputs.cluster import Cluster, refuse
 from .._inputs.consents import refuse_disputed_consents, without_objected_permissions
+from .._inputs.foreign_variables import with_foreign_settings
 from .._inputs.gather_clusters import Evaluate, gather_cluster, read_spec
 from .._inputs.incomplete_variables import check_unread_variables, note_unread_entries
 from .._inputs.planned_cluster import RenderUnit
@@ -150,6 +151,7 @@ def read_input(cluster: Cluster, run: Run, *, cas_copied_to: str = "") -> Cluste
     open_directory = functools.partial(run.open_directory, next(iter(cluster.observed)))
     cluster = with_tls_mode_of_restore(_with_absent_datacenters(cluster, run), open_directory)
     cluster, ca_directory = with_own_ca_directory(cluster, open_directory, copied_to=cas_copied_to)
+    cluster = with_foreign_settings(cluster, run.hosts, run.variables, run.variables_of)
     cluster = with_record(cluster, run.hosts, run.variables, open_directory)
     cluster = with_compaction(cluster)
     unread = list(find_unread_entries(cluster.observed, run.variables, command_line_option("args"), run.loader))

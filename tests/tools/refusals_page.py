@@ -25,7 +25,7 @@ stops before it changes any server. It reports all reasons together, each with a
 
 ```text
 cluster etcd: nothing was changed:
-  * etcd3 (etcd3) has lost its data: /var/lib/etcd is empty. […] [member-data-lost]
+  * etcd3 has lost its data: /var/lib/etcd is empty. […] [member-data-lost]
     → If its data is on another disk or an unmounted file system, make the data available and run again. […]
 ```
 

@@ -952,6 +952,11 @@ class Desired:
         """The directories in which the member's files are to be."""
         return DataDirectories.of(self.data_dir, self.environment.get("ETCD_WAL_DIR"))
 
+    @property
+    def label(self) -> str:
+        """The host for messages, followed by the member's name if that differs."""
+        return self.host if self.name == self.host else f"{self.host} ({self.name})"
+
 
 # --- serialisation ------------------------------------------------------------------------------------------------
 

@@ -214,7 +214,7 @@ def _describe_update(
     elif STOPPED in found:
         differences.append(_Difference("backup-units", "the units will be repaired, enabled and started"))
     elif HOST_TOOL in found:
-        differences.append(_Difference("backup-units", "the units restart with this collection's host tool"))
+        differences.append(_Difference("backup-units", "are updated to this release of the collection"))
     return differences or [
         _Difference("backup-units", "the units and their files will be written again, with the same settings")
     ]

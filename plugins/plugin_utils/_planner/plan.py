@@ -41,7 +41,7 @@ from .step_options import (
     VerifyOptions,
 )
 
-RECORD_CHANGE_KEY = "record of the members before a restore"
+RECORD_CHANGE_KEY = "list of previous members to watch for"
 
 _PRIVATE_MODE = "0700"
 
@@ -335,6 +335,7 @@ class Step:
     A step carries out its parts in this order: ``remove``, ``decommission``, ``add``, ``move``, the action,
     ``promote``.
 
+    :ivar reason: what the plan says about the step below its turn. Empty if the turn says everything.
     :ivar bootstrap: the content of ``bootstrap.env``. ``None`` keeps the file, and an empty dictionary removes it.
     :ivar member_id: the ID of the host's member; empty if the ID is not known yet or not needed.
     :ivar wait_for_quorum: whether to wait until the cluster keeps its quorum without the member.

@@ -460,7 +460,7 @@ Hosts:
       remedy: Make the missing hosts available, and run again without --limit or serial.
     nearly-empty:
       reason: >-
-        {subject} ({name}) has no writes in its WAL, and another member cannot be observed: starting the cluster now
+        {member} has no writes in its WAL, and another member cannot be observed: starting the cluster now
         could lose writes that only the other member has
       remedy: >-
         Make sure that the hosts of all members are available and in the inventory, and run without --limit or serial.
@@ -770,7 +770,7 @@ Data:
       reason: *void
       remedy: Only if a machine is permanently lost, delete its host from the inventory, and run again.
     member:
-      reason: "{subject} ({name}) has its data and {state}"
+      reason: "{member} has its data and {state}"
       remedy: ""
 
   data-of-another-member:

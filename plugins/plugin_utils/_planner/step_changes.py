@@ -49,9 +49,11 @@ def list_step_changes(
     """Yield the changes of all steps, including the steps that are forecast for an upgrade over several versions."""
     members = {member.host: member for member in desired}
     names = {member.id: member.label for member in listed_members(observed.values())}
-    for step in (step for part in (plan, *plan.later) for turn in part.turns for step in turn.steps):
+    steps = [(step, turn.reason) for part in (plan, *plan.later) for turn in part.turns for step in turn.steps]
+    for step, reason_of_turn in steps:
         member, hosts = members[step.host], (step.host,)
-        description = "; ".join([step.reason, *map(str, () if step.writes_first_configuration else step.changes)])
+        differences = () if step.writes_first_configuration else step.changes
+        description = "; ".join([step.reason or reason_of_turn, *map(str, differences)])
         if step.remove:
             yield PlannedChange("member-remove", f"member {names.get(step.remove, step.remove)}", hosts, step.reason)
         if step.decommission:

@@ -68,7 +68,8 @@ def _format_turns(turns: t.Sequence[Turn], prefix: str, *, diff: bool) -> t.Iter
         hosts_by_text: dict[tuple[str, ...], list[str]] = {}
         for step in turn.steps:
             own = [str(change) for change in step.changes if step in changing and change not in common]
-            hosts_by_text.setdefault((step_text(step), *own), []).append(step.removed_label or step.host)
+            if step.reason or own:
+                hosts_by_text.setdefault((step_text(step), *own), []).append(step.removed_label or step.host)
         for (text, *own), hosts in hosts_by_text.items():
             yield f"    {', '.join(hosts)}: {text}"
             yield from (f"      {change}" for change in own)
@@ -77,6 +78,8 @@ def _format_turns(turns: t.Sequence[Turn], prefix: str, *, diff: bool) -> t.Iter
 def step_text(step: Step) -> str:
     """Format a step as "label (reason)", or as the reason alone if the reason up to its first comma is the label."""
     label = "promote" if step.only_promotes else _ACTION_LABELS.get(step.action, step.action)
+    if not step.reason:
+        return label
     return step.reason if step.reason.partition(",")[0] == label else f"{label} ({step.reason})"
 
 

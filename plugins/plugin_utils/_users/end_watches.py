@@ -99,18 +99,18 @@ def _list_marker_changes(
         allow_downtime=cluster_values(cluster.specs).allow_downtime,
     )
     if verdict.passes:
-        yield PlannedChange("server-files", "marker", (host,), purpose, is_certain)
+        yield PlannedChange("server-files", "read access", (host,), purpose, is_certain)
         condition = "if the quorum allows it" if is_certain else "only if read access is reduced"
         description = f"afterwards, one at a time and {condition}, {ENDS_WATCHES}"
         if verdict.downtime:
             description += "; writes stop during the restart"
         yield PlannedChange("server-restart", "etcd", (host,), description, certain=False, verb="restart")
     else:
-        yield PlannedChange("server-files", "marker", (host,), f"{purpose}; {_NEEDS_DOWNTIME}", is_certain)
+        yield PlannedChange("server-files", "read access", (host,), f"{purpose}; {_NEEDS_DOWNTIME}", is_certain)
 
 
 def _describe_marker(cluster: Cluster, replaced_logins: t.Sequence[str], *, is_certain: bool) -> str:
-    purpose = f"records {'that' if is_certain else 'whether'} read access is reduced"
+    purpose = "is reduced" if is_certain else "may be reduced"
     if replaced_logins:
         purpose += f", because the password or login method of {', '.join(replaced_logins)} changes"
     if cluster.absent:

@@ -23,7 +23,7 @@ def is_damaged(observed: ObservedHost) -> bool:
 def describe_damage(desired: Desired, observed: ObservedHost) -> str:
     """Return a sentence that names a member whose data is damaged, and the fault."""
     fault = observed.data.salvage.fault if observed.data.salvage else observed.data.damage
-    return f"{desired.host} ({desired.name}) has damaged data: {fault}"
+    return f"{desired.label} has damaged data: {fault}"
 
 
 def refuse_damaged_member(view: ClusterView, desired: Desired) -> Problem:

@@ -29,13 +29,10 @@ def describe_loss(desired: Desired, observed: ObservedHost) -> str:
     """Return a sentence that says that a member has no data, and in which state its data directory is."""
     state = describe_missing_data(observed.data)
     if observed.data.missing_mounts:
-        return f"{desired.host} ({desired.name}) cannot access its data: {state}"
+        return f"{desired.label} cannot access its data: {state}"
     if classify_host(observed) == "lost":
-        return f"{desired.host} ({desired.name}) has lost its data: {state}"
-    return (
-        f"{desired.host} ({desired.name}) has not finished its first start, or has lost its data and "
-        f"configuration: {state}"
-    )
+        return f"{desired.label} has lost its data: {state}"
+    return f"{desired.label} has not finished its first start, or has lost its data and configuration: {state}"
 
 
 def describe_missing_data(data: ObservedData) -> str:

@@ -34,7 +34,7 @@ def draft_backup(view: ClusterView) -> Draft:
     if not writers:
         hosts = ", ".join(desired.host for desired, _status in voters)
         raise make_refusal_error(view, make_refusal("backup-directory-unresponsive", view.options.cluster, hosts=hosts))
-    step = Step(view.choose_follower(writers), BACKUP, "is a healthy member", options=BackupOptions())
+    step = Step(view.choose_follower(writers), BACKUP, "", options=BackupOptions())
     warnings = [PlanWarning(text) for text in describe_omitted_v2_keys(view.observed)]
     return Draft(view, BACKUP, [Turn((step,), "the snapshot is compared with the members' data")], warnings)
 
@@ -74,7 +74,7 @@ def append_version_backup(view: ClusterView, plan: Plan) -> Plan:
 def make_final_backup_turn(desired: Desired, destination: BackupDestination) -> Turn:
     """Return a turn for the end of a plan, in which a member takes a snapshot with the desired minor version."""
     line = Version.parse(desired.version).line
-    step = Step(desired.host, BACKUP, "takes a new snapshot", options=BackupOptions(destination, Origin(AFTER, line)))
+    step = Step(desired.host, BACKUP, "", options=BackupOptions(destination, Origin(AFTER, line)))
     return Turn((step,), f"the last backup was not taken with etcd {line}")
 
 

@@ -188,7 +188,7 @@ def make_provide_options(
 def make_provide_step(view: ClusterView, options: ProvideOptions) -> Step:
     """Return the step in which the source's host, or else the first host, makes the snapshot available."""
     source = view.options.source
-    return Step(source.host or view.desired[0].host, "provide", str(source), options=options)
+    return Step(source.host or view.desired[0].host, "provide", "", options=options)
 
 
 def _make_prepare_turns(
@@ -269,7 +269,7 @@ def _make_restart_turn(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
             view,
             view.get_desired(host),
             RESTORE,
-            "starts with the new data",
+            "",
             bootstrap={},
             member_id=new_id,
             options=RestoreOptions(stop_after=follower_urls if host == leader else ()),

@@ -247,7 +247,7 @@ def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size:
             yield make_refusal("member-data-lost/quorum", desired.host, loss=loss)
     for desired in with_data:
         state = "is down" if view.observed[desired.host].process is None else "runs without quorum"
-        yield make_refusal("quorum-lost/member", desired.host, name=desired.name, state=state)
+        yield make_refusal("quorum-lost/member", desired.host, member=desired.label, state=state)
     for missing in view.absent:
         yield make_refusal("hosts-missing/quorum", missing.host, why=missing.why)
     strays = _find_unstarted_voters_without_host(view)
@@ -297,7 +297,7 @@ def _refuse_doubtful_votes(view: ClusterView, voters: t.Sequence[Desired]) -> t.
     """
     for desired in voters:
         if has_only_initial_entries(view, desired):
-            yield make_refusal("hosts-missing/nearly-empty", desired.host, name=desired.name)
+            yield make_refusal("hosts-missing/nearly-empty", desired.host, member=desired.label)
 
 
 def _choose_first_voters(view: ClusterView, with_data: t.Sequence[Desired], needed: int) -> list[Desired]:

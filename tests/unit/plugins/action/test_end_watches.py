@@ -76,7 +76,7 @@ def test_no_member_is_marked_if_read_access_is_not_reduced(spec: Result) -> None
 
 
 def find_marker_change(result: Result) -> Result:
-    (change,) = (change for change in result["changes"] if change["subject"] == "marker")
+    (change,) = (change for change in result["changes"] if change["subject"] == "read access")
     return t.cast("Result", change)
 
 

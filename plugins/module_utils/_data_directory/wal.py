@@ -37,7 +37,7 @@ from .wal_record import (
 _RECORD_HEAD_BYTES = 512  # enough for all fields of a record except an entry's data
 
 SECTOR_BYTES = 512
-_BLOCK_BYTES = 1 << 20
+_FIRST_BLOCK_BYTES, _BLOCK_BYTES = 1 << 12, 1 << 20
 _LENGTH = struct.Struct("<Q")
 _TYPE_OFFSET = 9  # the record type follows the 8 bytes of the frame length and a protobuf tag
 
@@ -137,7 +137,7 @@ def read_records(path: str, kind: int = 0) -> t.Iterator[Fields]:
     An incomplete last record is omitted. Only the first ``_RECORD_HEAD_BYTES`` bytes of each record are read.
     """
     with open(path, "rb", opener=open_pinned) as stream:
-        for start in _frame_offsets(path, kind):
+        for start in _iter_frame_offsets(path, kind):
             yield _read_record_head(stream, start)
 
 
@@ -162,11 +162,16 @@ def _read_record_head(stream: t.BinaryIO, start: int) -> Fields:
 
 
 def _frame_offsets(path: str, kind: int = 0) -> t.Sequence[int]:
-    """Return the offset of each complete frame in a WAL file, or only of the frames with records of the type ``kind``.
+    """Return all results of ``_iter_frame_offsets`` in a compact array."""
+    return array.array("Q", _iter_frame_offsets(path, kind))
 
-    A ``kind`` of 0 selects all frames. A file may have a million frames, so the records are not decoded.
+
+def _iter_frame_offsets(path: str, kind: int) -> t.Iterator[int]:
+    """Yield the offset of each complete frame in a WAL file, or only of the frames with records of the type ``kind``.
+
+    A ``kind`` of 0 selects all frames. A file may have a million frames, so the records are not decoded. The first
+    reads are small, because the fencing watcher reads only the first two records, every few seconds.
     """
-    starts = array.array("Q")
     with open(path, "rb", opener=open_pinned) as stream:
         whole = os.fstat(stream.fileno()).st_size
         at = begin = 0
@@ -174,7 +179,7 @@ def _frame_offsets(path: str, kind: int = 0) -> t.Sequence[int]:
         while at + _TYPE_OFFSET < whole:
             if at + _TYPE_OFFSET >= begin + len(block):
                 stream.seek(at)
-                begin, block = at, stream.read(_BLOCK_BYTES)
+                begin, block = at, stream.read(min(_FIRST_BLOCK_BYTES + at, _BLOCK_BYTES))
                 if len(block) <= _TYPE_OFFSET:
                     break  # the file was truncated in the meantime
             size, padding = decode_frame_length(_LENGTH.unpack_from(block, at - begin)[0])
@@ -182,6 +187,5 @@ def _frame_offsets(path: str, kind: int = 0) -> t.Sequence[int]:
             if not size or end > whole:
                 break
             if not kind or block[at - begin + _TYPE_OFFSET] == kind:
-                starts.append(at)
+                yield at
             at = end
-    return starts

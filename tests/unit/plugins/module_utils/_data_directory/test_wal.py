@@ -6,8 +6,10 @@
 
 from __future__ import annotations
 
+import re
 import tempfile
 import typing as t
+from pathlib import Path
 from unittest import mock
 
 import pytest
@@ -19,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.wal_frames import (
     Record,
     entry,
+    frame,
     message,
     snapshot,
     write,
@@ -58,3 +61,17 @@ def test_the_last_entry_is_that_of_the_whole_log(files: list[list[Record]], bloc
     with tempfile.TemporaryDirectory() as directory, mock.patch.object(_wal, "_BLOCK_BYTES", block):
         write(directory, files)
         assert _wal.last_entry(directory) == read_all(files)
+
+
+def count_read_bytes() -> int:
+    return int(re.findall(r"rchar: (\d+)", Path("/proc/thread-self/io").read_text())[0])
+
+
+@pytest.mark.skipif(not Path("/proc/thread-self/io").exists(), reason="the kernel does not count reads")
+def test_the_ids_are_read_without_the_rest_of_the_file(tmp_path: Path) -> None:
+    with open(write(str(tmp_path), [[]]), "r+b") as stream:
+        stream.seek(-64, 2)
+        stream.write(frame(*entry(1, 1, bytes(1000)), 0) * 4000)
+    before = count_read_bytes()
+    assert _wal.read_member_and_cluster_id(str(tmp_path)) == ("1f", "f1")
+    assert count_read_bytes() - before < 1 << 19

@@ -73,7 +73,6 @@ class InstalledSchedule:
         units = os.path.join(root, "etc/systemd/system")
         self._unit = f"{service}-backup"
         self._log_unit = f"{service}-backup-log.service"
-        self._first_timer = f"{service}-backup-first.timer"
         self._run = run
         self._enabled = os.path.join(units, "timers.target.wants", f"{self._unit}.timer")
         self._log_enabled = os.path.join(units, "multi-user.target.wants", self._log_unit)
@@ -89,7 +88,7 @@ class InstalledSchedule:
             "environment": os.path.join(config_dir, "backup.env"),
             "service": os.path.join(units, f"{self._unit}.service"),
             "timer": os.path.join(units, f"{self._unit}.timer"),
-            "first_timer": os.path.join(units, self._first_timer),
+            "first_timer": os.path.join(units, f"{self._unit}-first.timer"),
             "log_service": os.path.join(units, self._log_unit),
         }
         self._unit_paths = [path for path in self._paths.values() if os.path.dirname(path) == units]

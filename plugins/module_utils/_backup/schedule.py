@@ -154,22 +154,30 @@ class Schedule(InstalledSchedule):
             self._systemctl("enable", f"{self._unit}.timer")
         return [*actions, f"schedule {self._unit}"]
 
-    def _stop_unused_units(self, unused_paths: t.Container[str]) -> None:
+    def _stop_unused_units(self, unused_paths: t.Collection[str]) -> None:
         if self._paths["log_service"] in unused_paths:
             self._disable_archiver()
-        if self._paths["first_timer"] in unused_paths:
-            self._run(["systemctl", "stop", self._first_timer])  # fails for a unit that is not loaded
+        self._end_units([path for path in unused_paths if path in self._unit_paths])
+
+    def _end_units(self, paths: t.Sequence[str]) -> None:
+        """Stop the units whose files are about to be removed, and keep systemd from listing them as failed."""
+        if paths:
+            for verb in ("stop", "reset-failed"):
+                self._run(["systemctl", verb, *map(os.path.basename, paths)])  # fails for a unit that is not loaded
 
     def _replace_files(self, changed: t.Mapping[str, str], unused_paths: t.Collection[str]) -> None:
         """Write the ``changed`` files by kind, remove the unused files, and reload systemd if the units need that."""
         outdated_paths = {*unused_paths, *(self._paths[name] for name in changed)}
         replaces_unit = any(map(os.path.lexists, outdated_paths.intersection(self._unit_paths)))
+        is_new = not os.path.lexists(self._paths["service"])
         for path in unused_paths:
             os.unlink(path)
         for name, text in changed.items():
             write_atomically(self._paths[name], text, 0o600 if name == _SECRET else 0o644)
         if replaces_unit or needs_reload(list(filter(os.path.exists, self._unit_paths)), self._run):
             self._systemctl("daemon-reload")
+            if is_new:  # the failure of a previous unit with this name would count as a failed backup
+                self._run(["systemctl", "reset-failed", f"{self._unit}.service"])
 
     def _plan_first_snapshot(self, config: BackupConfig, previous: BackupConfig) -> None:
         """Write the file that arms the first timer if the default schedule is new in its directory.
@@ -231,9 +239,10 @@ class Schedule(InstalledSchedule):
             self._systemctl("start", "--no-block", f"{self._unit}.service")
 
     def remove(self, *, check_mode: bool = False) -> list[str]:
-        """Stop the timer and the WAL archiver, and remove the schedule's files and metrics. Return the actions.
+        """Stop the schedule's units, and remove its files and metrics. Return the actions.
 
-        A backup in progress is not stopped. The backups are kept, as are unit files that another tool has written.
+        A running backup is stopped too, because it would fail without these files. The backups are kept, as are unit
+        files that another tool has written.
         """
         units = [path for path in self._unit_paths if is_managed_unit(path)]
         own = [self._python, self._tool_link, self._started_checksum, self._first_snapshot_due, *self._former]
@@ -245,10 +254,8 @@ class Schedule(InstalledSchedule):
                 self._systemctl("disable", "--now", f"{self._unit}.timer")
             if self._paths["log_service"] in units:
                 self._disable_archiver()
+            self._end_units(units)
             self._remove_metrics("backup", "certificate", "repository", "repository_pruning")
-            if self._paths["service"] in units:
-                # systemd would keep listing a failed backup. The command fails for a unit that is not loaded.
-                self._run(["systemctl", "reset-failed", f"{self._unit}.service"])
             for path in (*units, *files):
                 remove_file(path)
             self._systemctl("daemon-reload")

@@ -230,14 +230,25 @@ class SystemdService(Service):
         """
         if unit == self.unit():
             self._reset_future_modification_time()
-            if self._manager_runs and self._show().get("NeedDaemonReload") == "yes":
+            if self._manager_runs and self._needs_reload():
                 self._systemctl("daemon-reload")
             return False
+        if self._manager_runs and unit is None:
+            self._reset_failure()  # systemd would keep listing a failed unit without its file
         is_new = not os.path.lexists(self.path)
         write_text(self.path, unit)
-        if self._manager_runs and (not is_new or needs_reload([self.path], self._run)):
+        if self._manager_runs and (not is_new or self._needs_reload()):
             self._systemctl("daemon-reload")
         return True
+
+    def _needs_reload(self) -> bool:
+        """Return whether systemd has not loaded the present unit file, or has not noticed its removal."""
+        if os.path.lexists(self.path):
+            return needs_reload([self.path], self._run)
+        return self._show().get("NeedDaemonReload") == "yes"
+
+    def _reset_failure(self) -> None:
+        self._run(["systemctl", "reset-failed", self._unit])  # fails for a unit that has never run
 
     def _reset_future_modification_time(self) -> None:
         """Set the time of the unit file to the present if the clock was set back after the file was written.
@@ -333,7 +344,7 @@ class SystemdService(Service):
         """
         self._require_manager()
         self._cancel_resume()
-        self._run(["systemctl", "reset-failed", self._unit])  # fails for a unit that has never run
+        self._reset_failure()
         if verb == "restart":  # systemd restarts the dependents, but only if the server starts
             self.dependents.record(self._show())
         self._systemctl(verb, "--no-block")

@@ -29,12 +29,13 @@ def show_units(units: t.Sequence[str], names: t.Iterable[str], run: _Run) -> lis
 def needs_reload(paths: t.Sequence[str], run: _Run) -> bool:
     """Return whether systemd would use anything but these unit files, or an outdated version of them.
 
-    systemd loads a unit that it does not know on demand, so a new file usually needs no ``daemon-reload``. It notices a
-    replaced file only by a later modification time, so reload without asking after you have replaced a file.
+    systemd loads a unit that it does not know on demand, so a new file usually needs no ``daemon-reload``. That fails
+    if it remembers a failed unit of the same name. systemd notices a replaced file only by a later modification time,
+    so reload without asking after you have replaced a file.
     """
-    shown = show_units([os.path.basename(path) for path in paths], ["FragmentPath", "NeedDaemonReload"], run)
-    loaded = [(unit.get("FragmentPath"), unit.get("NeedDaemonReload")) for unit in shown]
-    return loaded != [(path, "no") for path in paths]
+    names = ("FragmentPath", "LoadState", "NeedDaemonReload")
+    shown = show_units([os.path.basename(path) for path in paths], names, run)
+    return [tuple(map(unit.get, names)) for unit in shown] != [(path, "loaded", "no") for path in paths]
 
 
 def read_systemd_version(run: _Run) -> int | None:

@@ -274,7 +274,8 @@ def test_a_timer_that_another_tool_has_replaced_is_not_removed(tmp_path: Path) -
     with pytest.raises(Refused, match=r"/etcd-backup\.timer\."):
         schedule.write({**FILES, "config": "d"}, check_mode=False)
     assert schedule.remove()
-    assert (timer.read_text(), systemd.verbs) == ("theirs", ["reset-failed", "daemon-reload"])
+    assert (timer.read_text(), systemd.verbs) == ("theirs", ["stop", "reset-failed", "daemon-reload"])
+    assert "stop etcd-backup.service" in systemd.commands
     assert list((tmp_path / "etcd").iterdir()) == []
     assert schedule.remove() == []
 
@@ -374,6 +375,27 @@ def test_a_removal_disables_both_units_except_in_check_mode(
     assert (installed.exists, systemd.verbs) == (True, [])
     installed.remove()
     assert not list(tmp_path.glob("etc/systemd/system/*.wants/*"))
+
+
+def test_a_removal_ends_a_running_snapshot_before_it_clears_failures(installed: Schedule, systemd: FakeSystemd) -> None:
+    installed.remove()
+    units = "etcd-backup.service etcd-backup.timer etcd-backup-log.service"
+    assert systemd.commands[-3:] == [f"stop {units}", f"reset-failed {units}", "daemon-reload"]
+
+
+def test_a_schedule_that_systemd_has_not_loaded_gets_a_reload_even_if_its_files_are_unchanged(
+    tmp_path: Path, systemd: FakeSystemd
+) -> None:
+    for name, state in (("etcd-backup.service", "error"), ("etcd-backup.timer", "loaded")):
+        path = str(tmp_path / "etc/systemd/system" / name)
+        systemd.units[name] = {"FragmentPath": path, "LoadState": state, "NeedDaemonReload": "no"}
+    schedule = Schedule("etcd", str(tmp_path), systemd, root=str(tmp_path))
+    schedule.write(FILES, check_mode=False)
+    assert systemd.verbs == ["daemon-reload", "reset-failed", "restart", "enable"]
+    systemd.verbs.clear()
+    systemd.stopped.add("etcd-backup.timer")
+    schedule.write(FILES, check_mode=False)
+    assert systemd.verbs == ["daemon-reload", "restart", "enable"], "a failure of its own snapshot stays visible"
 
 
 def test_a_timer_without_its_configuration_is_no_schedule(installed: Schedule) -> None:
@@ -556,7 +578,11 @@ def test_systemd_is_reloaded_only_for_units_that_it_has_loaded_before(
     tmp_path: Path, changed: dict[str, str], is_stale: bool, reloads: bool
 ) -> None:
     units = {
-        name: {"FragmentPath": str(tmp_path / "etc/systemd/system" / name), "NeedDaemonReload": "no"}
+        name: {
+            "FragmentPath": str(tmp_path / "etc/systemd/system" / name),
+            "LoadState": "loaded",
+            "NeedDaemonReload": "no",
+        }
         for name in ("etcd-backup.service", "etcd-backup.timer")
     }
     systemd = FakeSystemd(tmp_path, units=units)

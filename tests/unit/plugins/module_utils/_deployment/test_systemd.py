@@ -183,10 +183,20 @@ def test_write_unit_and_reload(root: Path) -> None:
     assert stat.S_IMODE(os.stat(service.path).st_mode) == 0o644
     assert os.listdir(root / "etc/systemd/system") == ["etcd.service"]
     assert run.commands == ["daemon-reload"]
+    run.shown += f"FragmentPath={service.path}\n"
     assert not service.write_unit(_UNIT)
     assert service.write_unit(None)
     assert service.unit() is None
     assert not service.write_unit(None)
+    assert run.commands == ["daemon-reload", "reset-failed etcd.service", "daemon-reload"]
+
+
+def test_a_unit_that_systemd_has_not_loaded_gets_a_reload_even_if_its_file_is_unchanged(root: Path) -> None:
+    run = FakeSystemd(
+        shown=f"FragmentPath={root}/etc/systemd/system/etcd.service\nLoadState=error\nNeedDaemonReload=no"
+    )
+    assert unit(root, run).write_unit(_UNIT)
+    assert not unit(root, run).write_unit(_UNIT)
     assert run.commands == ["daemon-reload"] * 2
 
 
@@ -197,7 +207,8 @@ def test_write_unit_and_reload(root: Path) -> None:
 def test_a_new_unit_needs_no_reload_if_systemd_loads_it_on_demand(
     root: Path, directory: str, is_stale: str, commands: list[str]
 ) -> None:
-    run = FakeSystemd(shown=f"FragmentPath={root}/{directory}/systemd/system/etcd.service\nNeedDaemonReload={is_stale}")
+    path = f"{root}/{directory}/systemd/system/etcd.service"
+    run = FakeSystemd(shown=f"FragmentPath={path}\nLoadState=loaded\nNeedDaemonReload={is_stale}")
     assert unit(root, run).write_unit(_UNIT)
     assert run.commands == commands
     assert unit(root, run).write_unit(f"{_UNIT}Nice=1\n")

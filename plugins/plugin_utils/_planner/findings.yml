@@ -451,9 +451,11 @@ backup-login-rejected:
 backup-failed:
   page: |
     The member's last scheduled backup failed, and no other member has taken a snapshot since then. Find the cause with
-    `journalctl --unit=etcd-backup` on that host, and run `systemctl start etcd-backup` after the repair.
+    `journalctl --unit=etcd-backup` on that host, and run `systemctl start etcd-backup` after the repair. A run that
+    ends an outage of the member or of the cluster repeats the failed snapshot by itself.
   problem: the last scheduled backup failed
   remedy: Remove the cause, and start that unit again with systemctl.
+  member_changes: [backup-repeat]
 
 backup-damaged:
   page: |

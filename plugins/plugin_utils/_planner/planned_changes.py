@@ -63,6 +63,7 @@ CODES = {
     "backup-metrics": "The directory of the backup metrics changes.",
     "backup-name": "Backups are stored under another cluster name.",
     "backup-units": "The backup units are repaired or updated.",
+    "backup-repeat": "A scheduled snapshot that has failed before the end of an outage is repeated.",
     "restic-install": "restic is installed.",
     # DNS
     "dns-records": "The records or settings of a DNS host change.",

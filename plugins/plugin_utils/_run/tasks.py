@@ -12,6 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .._backups.missed_snapshots import REPEAT_SNAPSHOT, plan_repeated_snapshots
 from .._backups.schedule_changes import (
     can_schedule_with_start,
     forecast_restic,
@@ -118,6 +119,7 @@ TASKS = (
         is_combined=can_schedule_with_start,
         repeats_if_combined=True,
     ),
+    Task(REPEAT_SNAPSHOT, plan_repeated_snapshots, (CONVERGE,), follows_turns=True, result="__etcd_repeated_snapshot"),
     Task("report_undone_work", plan_final_failures, (CONVERGE,), follows_turns=True, result="__etcd_undone"),
 )
 """The tasks in the order in which the role runs them."""

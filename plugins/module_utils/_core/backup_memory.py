@@ -4,8 +4,8 @@
 
 """Estimate the memory that a temporary etcd server needs. This module does no I/O.
 
-etcd keeps an index of all keys and revisions in memory. Values stay in the database file, whose pages the kernel can
-evict. ``tests/integration/backups/test_memory_budget.py`` compares the estimate with real servers.
+etcd keeps an index of all keys, revisions and leases in memory. Values stay in the database file, whose pages the
+kernel can evict. ``tests/integration/backups/test_memory_budget.py`` compares the estimate with real servers.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ _BASE_BYTES = 32 << 20  # an empty server, and a margin for the member
 _KEY_BYTES = 250
 _REVISION_BYTES = 64
 _LEASED_KEY_BYTES = 200
+_LEASE_BYTES = 440
 _BYTES_PER_NAME_BYTE = 2
 _BYTES_PER_WAL_BYTE = 6
 # etcd reads the revisions in batches, with their values. It frees a batch of large values before the batch is complete.
@@ -40,6 +41,7 @@ class IndexSize:
     leased_keys: int = 0
     name_bytes: int = 0
     stored_bytes: int = 0
+    leases: int = 0
 
 
 def estimate_server_bytes(index: IndexSize, wal_bytes: int = 0) -> int:
@@ -51,6 +53,7 @@ def estimate_server_bytes(index: IndexSize, wal_bytes: int = 0) -> int:
         + _KEY_BYTES * index.keys
         + _REVISION_BYTES * index.revisions
         + _LEASED_KEY_BYTES * index.leased_keys
+        + _LEASE_BYTES * index.leases
         + _BYTES_PER_NAME_BYTE * index.name_bytes
         + _BYTES_PER_WAL_BYTE * wal_bytes
     )

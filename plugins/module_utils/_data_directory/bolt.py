@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import itertools
 import os
+import random
 import struct
 import typing as t
 
@@ -102,6 +103,22 @@ class Database:
         root, inline = self._bucket(bucket)
         found = self._entries_below(root, since) if root else _leaf_entries(inline) if inline is not None else iter(())
         yield from itertools.dropwhile(lambda entry: entry.key < since, found)
+
+    def sample_leaves(self, bucket: bytes, share: float) -> t.Iterator[tuple[float, t.Iterator[Entry]]]:
+        """Yield a random sample of a bucket's leaves, each as the number of leaves that it stands for and its entries.
+
+        A leaf's chance is ``share`` for each of its pages, so that a few large entries are not missed. The same file
+        always has the same sample, and a ``share`` of 1 selects all leaves.
+        """
+        root, _inline = self._bucket(bucket)
+        if not root:
+            yield 1, self.entries(bucket)
+            return
+        draw = random.Random(0).random  # noqa: S311 - nothing secret
+        for page, kind, size in self._walk_tree(root):
+            chance = min(size * share, 1)
+            if kind == _LEAF and draw() < chance:
+                yield 1 / chance, self._entries_below(page)
 
     def read_index_and_revision(self) -> tuple[int, int]:
         """Return the raft index of the last applied entry (etcd's consistent index) and the revision of the last write.

@@ -16,7 +16,7 @@ import marshal
 import tempfile
 import typing as t
 
-from .bolt import Database
+from .bolt import Database, Entry
 
 _BUCKET = b"key"
 _TOMBSTONE_KEY_BYTES = 18  # a tombstone's revision key has one more byte than other revision keys
@@ -51,7 +51,18 @@ def revisions(database: Database, prefixes: tuple[bytes, ...] = (b"",), since: i
 
     Entries without a key are skipped. A restore may write such an entry to raise the revision.
     """
-    for name, data, position in database.entries(_BUCKET, since.to_bytes(8, "big") if since else b""):
+    return _decode_revisions(database.entries(_BUCKET, since.to_bytes(8, "big") if since else b""), prefixes)
+
+
+def sample_revisions(database: Database, share: float) -> t.Iterator[tuple[float, KeyRevision]]:
+    """Yield about this share of the revisions, each after the number of revisions that it stands for."""
+    for weight, entries in database.sample_leaves(_BUCKET, share):
+        for revision in _decode_revisions(entries, (b"",)):
+            yield weight, revision
+
+
+def _decode_revisions(entries: t.Iterable[Entry], prefixes: tuple[bytes, ...]) -> t.Iterator[KeyRevision]:
+    for name, data, position in entries:
         key, version, lease, start, size = _decode_key_value(data)
         if key and key.startswith(prefixes):
             revision, sub = int.from_bytes(name[:8], "big"), int.from_bytes(name[9:17], "big")

@@ -13,11 +13,15 @@ from pathlib import PurePosixPath
 
 from .files import read_text
 
-_MEMINFO_LINE = re.compile(r"^Mem(Total|Available): +(\d+) kB$", re.MULTILINE)
+_MEMINFO_LINE = re.compile(r"^(\w+): +(\d+) kB$", re.MULTILINE)
 _ZFS_CACHE = re.compile(r"^(size|c_min) +\d+ +(\d+)$", re.MULTILINE)
 _FILE_PAGES = re.compile(r"^(RssFile|VmLck):\s+(\d+) kB$", re.MULTILINE)
 # In cgroup v1, the lowest limit of all ancestors, including the ancestors that a container cannot see.
 _INHERITED_LIMIT = re.compile(r"^hierarchical_memory_limit (\d+)$", re.MULTILINE)
+_STRICT_OVERCOMMIT = "2"
+# The parts of the commit limit that the kernel keeps for root, and for stopping a process that has grown too much.
+_COMMIT_RESERVES = ("admin_reserve_kbytes", "user_reserve_kbytes")
+_UNTOUCHED_BYTES = 96 << 20  # what a new etcd process maps without using it: 75 to 95 MiB
 
 
 class MemoryUsage(t.NamedTuple):
@@ -63,7 +67,7 @@ def measure_spare_bytes(pid: int, protected_pids: t.Iterable[int], root: str = "
     """Return how much more memory a process and its children can take, or ``None`` if that is unknown.
 
     Swap does not count. Neither do the file pages of ``protected_pids``, although the kernel reports these pages as
-    available.
+    available. With ``vm.overcommit_memory=2``, the commit limit applies too.
     """
     protected_bytes = {each: measure_file_page_bytes(each, root) for each in protected_pids}
     machine = _machine_usage(root)
@@ -71,7 +75,25 @@ def measure_spare_bytes(pid: int, protected_pids: t.Iterable[int], root: str = "
     for directory, usage in _cgroup_usages(pid, root).items():
         inside_bytes = sum(size for each, size in protected_bytes.items() if directory in _list_cgroups(each, root))
         spare.append(usage.limit - usage.used - inside_bytes)
+    uncommitted_bytes = _measure_uncommitted_bytes(root)
+    if uncommitted_bytes is not None:
+        spare.append(uncommitted_bytes - _UNTOUCHED_BYTES)
     return max(min(spare), 0) if spare else None
+
+
+def _measure_uncommitted_bytes(root: str) -> int | None:
+    """Return how much more memory processes can map, or ``None`` unless the kernel enforces its commit limit.
+
+    At that limit, whichever process maps memory next fails, and etcd then exits. In the other modes of overcommitting,
+    healthy machines often exceed the limit.
+    """
+    if _read(root, "proc/sys/vm/overcommit_memory").strip() != _STRICT_OVERCOMMIT:
+        return None
+    sizes = _read_meminfo(root)
+    if "CommitLimit" not in sizes:
+        return None
+    reserved_bytes = sum(1024 * int(_read(root, f"proc/sys/vm/{name}") or 0) for name in _COMMIT_RESERVES)
+    return sizes["CommitLimit"] - sizes.get("Committed_AS", 0) - reserved_bytes
 
 
 def measure_file_page_bytes(pid: int, root: str = "/") -> int:
@@ -88,9 +110,14 @@ def offer_to_oom_killer() -> None:
 
 def _machine_usage(root: str) -> MemoryUsage:
     """Return the machine's used and total memory in bytes."""
-    sizes = {name: 1024 * int(size) for name, size in _MEMINFO_LINE.findall(_read(root, "proc/meminfo"))}
-    total = sizes.get("Total", 0)
-    return MemoryUsage(total - sizes.get("Available", total) - _reclaimable_zfs_bytes(root), total)
+    sizes = _read_meminfo(root)
+    total = sizes.get("MemTotal", 0)
+    return MemoryUsage(total - sizes.get("MemAvailable", total) - _reclaimable_zfs_bytes(root), total)
+
+
+def _read_meminfo(root: str) -> dict[str, int]:
+    """Return the sizes in ``/proc/meminfo`` in bytes, by name."""
+    return {name: 1024 * int(size) for name, size in _MEMINFO_LINE.findall(_read(root, "proc/meminfo"))}
 
 
 def _reclaimable_zfs_bytes(root: str) -> int:

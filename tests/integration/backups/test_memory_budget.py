@@ -46,7 +46,7 @@ verification.take_verified_snapshot(programs, directory, "etcd")
 
 
 class Keys(t.NamedTuple):
-    """The keys of a cluster. Each key is written ``writes`` times."""
+    """The keys of a cluster. Each key is written ``writes`` times, and may have a lease of its own."""
 
     number: int
     name_bytes: int = 70
@@ -56,13 +56,13 @@ class Keys(t.NamedTuple):
 
     def write(self, cluster: Cluster) -> None:
         client = cluster.client()
-        lease = client.lease_grant(3600) if self.has_lease else 0
         step = min(128, MIB // (self.name_bytes + self.value_bytes))
         for first in range(0, self.number, step):
             names = [b"%0*d" % (self.name_bytes, number) for number in range(first, first + step)]
+            leases = {name: client.lease_grant(3600) if self.has_lease else 0 for name in names}
             revision = 0
             for _write in range(self.writes):
-                writes = [Write(name, bytes(self.value_bytes), revision, lease) for name in names]
+                writes = [Write(name, bytes(self.value_bytes), revision, leases[name]) for name in names]
                 revision = client.write_if(writes) or 0
 
 
@@ -91,7 +91,7 @@ def assert_estimate_fits(estimate_bytes: int, samples: list[int]) -> None:
 @pytest.mark.parametrize(
     "keys",
     [
-        Keys(100_000, has_lease=True),
+        Keys(100_000, name_bytes=20, value_bytes=1, has_lease=True),
         Keys(20_000, name_bytes=1000),
         Keys(128, writes=500),
         Keys(30, value_bytes=MIB - 70),

@@ -21,13 +21,14 @@ from ..._core.backup_memory import IndexSize, estimate_max_server_bytes, estimat
 from ..._core.errors import Refused
 from ..._core.model import format_size
 from ..._data_directory.bolt import READ_ERRORS, Database
-from ..._data_directory.revisions import revisions
+from ..._data_directory.revisions import sample_revisions
 from ..._machine.memory import measure_file_page_bytes, measure_spare_bytes
 from ..._machine.process import all_pids, is_etcd
 
 _REMEDY = "Give the host more memory, or stop other programs on it. Then run again."
 # The file pages of a server. etcd maps at least 17 MiB of its own code when it starts.
 _LOADED_BYTES, _EVICTED_BYTES = 12 << 20, 8 << 20
+_SAMPLED_SHARE, _SAMPLE_MARGIN = 1 / 32, 2
 _KILL_SIGNALS = (signal.SIGKILL, signal.SIGTERM)  # earlyoom tries SIGTERM first
 _ALLOCATION_FAILURE = re.compile(r"out of memory|cannot allocate memory")
 
@@ -55,30 +56,34 @@ def require_server_memory(database_path: str, wal_bytes: int = 0) -> None:
     spare_bytes = measure_spare_bytes(os.getpid(), filter(is_etcd, all_pids()))
     database_bytes = os.path.getsize(database_path) if os.path.exists(database_path) else 0
     if spare_bytes is None or spare_bytes >= estimate_max_server_bytes(database_bytes, wal_bytes):
-        return  # without reading all keys, which takes seconds for each million
+        return
+    # Reading all keys takes seconds for each million, but no refusal may rest on a sample.
+    if spare_bytes >= _SAMPLE_MARGIN * estimate_server_bytes(measure_index(database_path, _SAMPLED_SHARE), wal_bytes):
+        return
     needed_bytes = estimate_server_bytes(measure_index(database_path), wal_bytes)
     if spare_bytes < needed_bytes:
         needed, spare = format_size(needed_bytes), format_size(spare_bytes)
         raise MemoryShortage(f"a temporary etcd server needs about {needed}, and can have {spare}", code="memory-short")
 
 
-def measure_index(database_path: str) -> IndexSize:
-    """Count the keys and revisions of a database in bounded memory.
+def measure_index(database_path: str, share: float = 1) -> IndexSize:
+    """Count the keys, revisions and leases of a database in bounded memory, or extrapolate from a share of its pages.
 
     An unreadable database counts as empty, so that etcd is started and reports the damage.
     """
     with contextlib.suppress(*READ_ERRORS), contextlib.closing(Database(database_path)) as database:
         meta = {entry.key: entry.value for entry in database.entries(b"meta")}
         compacted = int.from_bytes(meta.get(b"finishedCompactRev", b"")[:8], "big")
-        keys = revision_count = leased_keys = name_bytes = stored_bytes = 0
-        for each in revisions(database):
-            revision_count += 1
-            stored_bytes += each.stored
+        keys = revisions = leased_keys = name_bytes = stored_bytes = 0.0
+        for weight, each in sample_revisions(database, share):
+            revisions += weight
+            stored_bytes += weight * each.stored
             if each.version == 1 or each.revision <= compacted:  # a compaction keeps one revision of a key
-                keys += 1
-                leased_keys += bool(each.lease)
-                name_bytes += len(each.key) * (2 if each.lease else 1)
-        return IndexSize(keys, revision_count, leased_keys, name_bytes, stored_bytes)
+                keys += weight
+                leased_keys += weight * bool(each.lease)
+                name_bytes += weight * len(each.key) * (2 if each.lease else 1)
+        leases = sum(weight for weight, entries in database.sample_leaves(b"lease", share) for _lease in entries)
+        return IndexSize(*map(round, (keys, revisions, leased_keys, name_bytes, stored_bytes, leases)))
     return IndexSize()
 
 

@@ -124,5 +124,20 @@ def test_the_spare_memory_is_the_least_of_all_limits_of_the_process(
     assert measure_spare_bytes(7, [8], str(tmp_path)) == spare_kib << 10
 
 
+@pytest.mark.parametrize(
+    ("mode", "committed_mib", "spare_mib"),
+    [("0", 4090, 6000), ("1", 9000, 6000), ("2", 4090, 0), ("2", 3096, 1000 - 8 - 128 - 96)],
+)
+def test_the_commit_limit_counts_only_if_the_kernel_enforces_it(
+    tmp_path: Path, mode: str, committed_mib: int, spare_mib: int
+) -> None:
+    sizes_mib = {"MemTotal": 8192, "MemAvailable": 6000, "CommitLimit": 4096, "Committed_AS": committed_mib}
+    settings = {"overcommit_memory": mode, "admin_reserve_kbytes": 8 << 10, "user_reserve_kbytes": 128 << 10}
+    files = {f"proc/sys/vm/{name}": f"{value}\n" for name, value in settings.items()}
+    files["proc/meminfo"] = "".join(f"{name}:   {size << 10} kB\n" for name, size in sizes_mib.items())
+    write(tmp_path, files)
+    assert measure_spare_bytes(7, [], str(tmp_path)) == spare_mib << 20
+
+
 def test_the_spare_memory_is_unknown_without_statistics(tmp_path: Path) -> None:
     assert measure_spare_bytes(7, [8], str(tmp_path)) is None

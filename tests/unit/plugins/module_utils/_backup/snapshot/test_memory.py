@@ -7,9 +7,11 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import errno
 import http.client
 import itertools
+import os
 import subprocess
 import typing as t
 from pathlib import Path
@@ -48,10 +50,20 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_memory im
     estimate_max_server_bytes,
     estimate_server_bytes,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import revisions
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import encode_message
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_etcd import FakeEtcd
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_store import compact, put
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_system import write_script
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._backup.fake_wal import ArchivedMember
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.bolt_pages import (
+    SIZE,
+    leaf,
+    meta,
+    pack,
+    page,
+)
+from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import bolt
 
 MIB = 1 << 20
 LARGE_BYTES = 33 * MIB
@@ -94,8 +106,59 @@ def test_a_key_is_counted_once_for_all_its_revisions(archived: ArchivedMember, t
 @pytest.mark.parametrize(("name_bytes", "stored_bytes"), [(1, 28), (1000, 1027)])
 @pytest.mark.parametrize("keys", [1, 10_000, 10_000_000])
 def test_the_size_of_a_database_bounds_the_estimate(keys: int, name_bytes: int, stored_bytes: int) -> None:
-    index = IndexSize(keys, keys, keys, 2 * name_bytes * keys, stored_bytes * keys)
-    assert estimate_server_bytes(index) <= estimate_max_server_bytes((stored_bytes + 16) * keys)  # with the headers
+    index = IndexSize(keys, keys, keys, 2 * name_bytes * keys, stored_bytes * keys, leases=keys)
+    file_bytes = (stored_bytes + 16 + 28) * keys  # with the header of an entry, and the smallest entry of a lease
+    assert estimate_server_bytes(index) <= estimate_max_server_bytes(file_bytes)
+
+
+def test_each_lease_needs_memory(tmp_path: Path) -> None:
+    (tmp_path / "db").write_bytes(bolt({b"lease": {bytes([number]): b"" for number in range(50)}}, 4096))
+    index = measure_index(str(tmp_path / "db"))
+    assert index.leases == 50
+    assert estimate_server_bytes(index) >= estimate_server_bytes(dataclasses.replace(index, leases=0)) + 50 * 400
+
+
+def write_database(path: Path, names: t.Sequence[bytes]) -> str:
+    """Write a database with one leaf for each key."""
+    first_leaf = 4 + 16 * (len(names) + 1) // SIZE
+    leaves, children = bytearray(), bytearray()
+    for revision, name in enumerate(names, 2):
+        number = first_leaf + len(leaves) // SIZE
+        content = page(number, 2, 1, leaf((revision.to_bytes(8, "big") + bytes(9), encode_message({1: name, 4: 1}))))
+        leaves += content + bytes(SIZE - len(content) % SIZE)
+        children += pack("IIQ", 0, 0, number)
+    heads = [meta(0, 2, 1), meta(1, 2, 2), page(2, 2, 1, leaf((b"key", pack("QQ", 3, 0))))]
+    tree = b"".join(head.ljust(SIZE, b"\0") for head in heads) + page(3, 1, len(names), bytes(children))
+    path.write_bytes(tree.ljust(first_leaf * SIZE, b"\0") + leaves)
+    return str(path)
+
+
+@pytest.mark.parametrize(
+    "names",
+    [[b"a"] * 3200, [b"a" * 200, *[b"a"] * 31] * 400, [*[b"a"] * 3200, b"a" * 100_000]],
+    ids=["even", "periodic", "one large key"],
+)
+def test_twice_a_sample_covers_the_whole_index(tmp_path: Path, names: list[bytes]) -> None:
+    path = write_database(tmp_path / "db", names)
+    whole, sample = measure_index(path), measure_index(path, 1 / 32)
+    assert (whole.keys, whole.name_bytes) == (len(names), sum(map(len, names)))
+    assert whole.keys / 2 < sample.keys < whole.keys * 2
+    assert whole.name_bytes / 2 < sample.name_bytes < whole.name_bytes * 2
+
+
+@pytest.mark.parametrize(
+    ("spare_mib", "is_fully_read", "fits"), [(90, False, True), (40, True, True), (32, True, False)]
+)
+def test_only_a_close_decision_reads_all_keys(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, spare_mib: int, is_fully_read: bool, fits: bool
+) -> None:
+    path = write_database(tmp_path / "db", [b"a"] * 1000)
+    os.truncate(path, 8 * MIB)
+    leave_spare(monkeypatch, spare_mib * MIB)
+    with mock.patch.object(revisions, "_decode_key_value", wraps=revisions._decode_key_value) as decode:
+        with contextlib.nullcontext() if fits else pytest.raises(MemoryShortage):
+            require_server_memory(path)
+        assert (decode.call_count > 100) == is_fully_read
 
 
 def test_a_large_file_with_few_keys_needs_little_memory(

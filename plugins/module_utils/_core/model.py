@@ -735,6 +735,7 @@ class InternalObservations:
     lacks_spal: bool = False  # the host runs Amazon Linux 2023 without the repository that has Podman
     confines_crun: bool = False  # AppArmor has a profile for Podman's runtime
     missing_engine_part: str = ""  # the program or service that the desired engine is installed without
+    has_live_restore: bool = False  # whether Docker is set to keep containers running while its daemon is down
     is_installing_packages: t.Optional[bool] = None  # None if the package manager's locks cannot be read
     runs_dnsmasq: t.Optional[bool] = None  # only observed for the status
     host_tool_fault: str = ""  # why the host tool cannot run; only observed with fencing

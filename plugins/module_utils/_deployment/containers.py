@@ -20,13 +20,19 @@ from .._core.errors import ServiceError
 from .._core.image_name import ImageName
 from .._core.model import RunCommand
 from .._core.settings.container_mappings import container_labels
+from .._machine.files import read_text
+from .._machine.process import arguments
 from .._machine.systemd.properties import show_unit
 from .._machine.trust import privilege_drop_prefix
 
 LABEL = "quorum.etcd.service"
 STOP_GRACE_SECONDS = 30  # how long etcd may take to stop before it is killed
 CALL_TIMEOUT_SECONDS = 30.0
+DOCKER_CONFIGURATION = "etc/docker/daemon.json"
 
+_CONFIG_FILE_OPTION = re.compile(r" --config-file[= ]/*(\S+)")
+_LIVE_RESTORE_OPTION = re.compile(r" --live-restore(=true)?( |\Z)")
+_LIVE_RESTORE_SETTING = re.compile(r'"live-restore"\s*:\s*true')
 _RUN_COMMAND = re.compile(r"(?:^|[\s/;'\"])(docker|podman)\s+run\s")
 _ALLOW_ARM64 = "ETCD_UNSUPPORTED_ARCH=arm64"  # without it, etcd 3.4 does not even report its version on arm64
 _TIMEOUT_EXIT_CODES = (124, -9)  # exit codes of timeout(1) after SIGTERM and SIGKILL
@@ -80,6 +86,19 @@ class Engine:
             return ""
         is_missing = show_unit("docker.service", ["LoadState"], self._run).get("LoadState") == "not-found"
         return "docker.service" if is_missing else ""
+
+    def has_live_restore(self, *, root: str = "/") -> bool:
+        """Return whether Docker's daemon has the option ``live-restore``. ``root`` is for tests.
+
+        The option is read from the daemon's command line and file, because ``docker info`` would slow down every run.
+        """
+        if self.name != "docker":
+            return False
+        pid = read_text(os.path.join(root, "run/docker.pid")).strip()
+        command = " ".join(arguments(int(pid), root=os.path.join(root, "proc"))) if pid.isdigit() else ""
+        named_file = _CONFIG_FILE_OPTION.search(command)
+        configuration = read_text(os.path.join(root, named_file[1] if named_file else DOCKER_CONFIGURATION))
+        return bool(_LIVE_RESTORE_OPTION.search(command) or _LIVE_RESTORE_SETTING.search(configuration))
 
     @property
     def repair_advice(self) -> str:

@@ -428,6 +428,7 @@ def _observe_internal_facts(
         lacks_spal=_system.lacks_spal("/"),
         confines_crun=_system.confines_crun("/"),
         missing_engine_part=engine.find_missing_part() if engine else "",
+        has_live_restore=engine is not None and engine.has_live_restore(),
         is_installing_packages=is_installing_packages(),
         nonlocal_bind_versions=_system.read_nonlocal_bind_versions("/"),
         missing_hosts_entries=(

@@ -56,6 +56,7 @@ def list_notes(given: ClusterInput, planned: PlannedCluster, secured: Secured) -
         *plan.warnings,
         *plan.finding_notes,
         *note_kept_nameservers(common, plan),
+        *_note_live_restore(planned),
         *note_unread_users(cluster, plan),
         *note_unreached_watches(cluster),
         *note_hosts_without_address(cluster.discovery_sources),
@@ -97,6 +98,17 @@ def _note_compaction(cluster: Cluster, plan: Plan) -> t.Iterator[str | FindingNo
         yield from note_new_compaction(members)
     if not cluster.round or any(spec.compaction is None and spec.host in starting for spec in members):
         yield from note_missing_compaction(members)
+
+
+def _note_live_restore(planned: PlannedCluster) -> t.Iterator[str]:
+    """Yield a note if a member stops with Docker, although the host's other containers keep running."""
+    cluster = planned.cluster
+    hosts = [spec.host for spec in planned.staying if cluster.observed[spec.host].internal.has_live_restore]
+    if hosts and not cluster.round:
+        yield (
+            f"a restart of Docker stops the member on {', '.join(hosts)} despite live-restore, so restart or upgrade "
+            "Docker on one host at a time (docs/guides/containers.md)"
+        )
 
 
 def _note_postponed_changes(cluster: Cluster, secured: Secured, *, install_only: bool) -> t.Iterator[str]:

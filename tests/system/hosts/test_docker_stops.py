@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import typing as t
 
@@ -107,6 +108,19 @@ def test_a_drained_member_stays_down(host: Host) -> None:
     assert_stays_down(host)
     host.run("etcd-away --back")
     wait_until_healthy(host)
+
+
+def test_the_plan_and_the_guide_cover_live_restore(cluster: Cluster, host: Host) -> None:
+    host.write("/etc/docker/daemon.json", '{"live-restore": true}')
+    host.run("systemctl reload docker")
+    assert "live-restore" in cluster.site().output
+    (command,) = re.findall(r"(?m)^# (.*systemctl restart docker.*)$", (ROOT / "docs/guides/containers.md").read_text())
+    before = cluster.servers()
+    host.run(command)
+    wait_until_healthy(host)
+    assert restarted(before, cluster.servers()) == ["etcd1"]
+    host.write("/etc/docker/daemon.json", '{"live-restore": false}')
+    host.run("systemctl reload docker; systemctl reset-failed docker")
 
 
 def test_a_member_stays_down_after_the_command_with_which_fencing_stops_it(host: Host) -> None:

@@ -14,7 +14,7 @@ import typing as t
 from ..._core.errors import Problem, ServiceError, host_problem
 from ..._core.model import RunCommand
 from ..._core.settings.certificate_names import TLS
-from ..._deployment.containers import Engine, ReleaseBinaries, engine_in_command
+from ..._deployment.containers import DOCKER_CONFIGURATION, Engine, ReleaseBinaries, engine_in_command
 from ..._machine.files import read_text
 from ..._machine.mounts import is_below
 from ..._machine.systemd.properties import show_unit
@@ -23,7 +23,6 @@ from .paths import is_missing, is_prepared_by_update, list_volumes, may_change_a
 
 _NETWORK = re.compile(r"--network=(\S+)")
 _HOST_USER_NAMESPACE = re.compile(r"--userns[= ]host\b")
-_DOCKER_CONFIGURATION = "etc/docker/daemon.json"
 
 
 def find_engine_obstacles(launch: Launch, run: RunCommand, *, root: str = "/") -> t.Iterator[Problem]:
@@ -35,7 +34,7 @@ def find_engine_obstacles(launch: Launch, run: RunCommand, *, root: str = "/") -
     if engine.name == "podman":  # Docker creates a missing source
         yield from _check_mount_sources(launch)
     elif start.after_reboot:
-        yield from _check_docker_configuration(os.path.join(root, _DOCKER_CONFIGURATION), run)
+        yield from _check_docker_configuration(os.path.join(root, DOCKER_CONFIGURATION), run)
     if start.is_dry_run and not start.after_reboot:
         return  # the run would install and start the engine, and get the image
     if not engine.present:

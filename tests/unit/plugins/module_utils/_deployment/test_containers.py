@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import shutil
 import typing as t
+from pathlib import Path
 
 import pytest
 
@@ -17,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.containers
     ReleaseBinaries,
     engine_in_command,
 )
+from ansible_collections.quorum.etcd.tests.unit.support.fake_service import no_command
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
 OLD = "sha256:" + "5f" * 32
@@ -217,3 +219,25 @@ def test_directories_and_images_resolve_to_their_binaries() -> None:
     assert programs.exist("quay.io/coreos/etcd:v3.6.16")
     assert not ReleaseBinaries(Engine("docker", Answers()), Answers()).exist("quay.io/coreos/etcd:v3.6.16")
     assert not programs.exist("/no/such/directory")
+
+
+@pytest.mark.parametrize(
+    ("options", "files", "is_enabled"),
+    [
+        ([], {}, False),
+        ([], {"etc/docker/daemon.json": '{\n  "live-restore" : true\n}'}, True),
+        ([], {"etc/docker/daemon.json": '{"live-restore": false, "debug": true}'}, False),
+        (["--live-restore"], {}, True),
+        (["--live-restore=false"], {}, False),
+        (["--config-file", "/etc/own.json"], {"etc/own.json": '{"live-restore":true}'}, True),
+        (["--config-file=/etc/own.json"], {"etc/docker/daemon.json": '{"live-restore":true}'}, False),
+    ],
+)
+def test_live_restore_is_found_without_a_command(
+    tmp_path: Path, options: list[str], files: dict[str, str], is_enabled: bool
+) -> None:
+    for name, text in {"run/docker.pid": "7", "proc/7/cmdline": "\0".join(["dockerd", *options]), **files}.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+    assert Engine("docker", no_command).has_live_restore(root=str(tmp_path)) == is_enabled
+    assert not Engine("podman", no_command).has_live_restore(root=str(tmp_path))

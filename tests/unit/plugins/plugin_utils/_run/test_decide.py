@@ -18,6 +18,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import InvalidInput
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import InternalObservations
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.decide import decide
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.plan_cluster import plan_cluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._run.read import Run, read_cluster, read_input
@@ -79,3 +80,12 @@ def test_an_unreadable_file_of_the_ca_directory_only_matters_once_it_is_used(tmp
         content.read("ca.key")
     with pytest.raises(TypeError):
         content.write("etcdctl.env", "changed")
+
+
+def test_a_plan_names_the_members_that_live_restore_does_not_protect() -> None:
+    observed = planning.observe(planning.world(formed=True))
+    assert "live-restore" not in plan_cluster("etcd", planning.run_in_check_mode(observed, {})).text
+    observed["etcd2"] = dataclasses.replace(observed["etcd2"], internal=InternalObservations(has_live_restore=True))
+    lines = plan_cluster("etcd", planning.run_in_check_mode(observed, {})).text.splitlines()
+    (note,) = (line for line in lines if "live-restore" in line)
+    assert [host for host in planning.HOSTS if host in note] == ["etcd2"]

@@ -240,6 +240,18 @@ class UnsafePath:
 
 
 @dataclasses.dataclass(frozen=True)
+class NestedDirectory:
+    """A directory that must belong to root, but is inside the directory ``parent``, to which etcd writes.
+
+    :ivar option: the option of the module ``server_info`` that has ``path``.
+    """
+
+    option: str
+    path: str
+    parent: str
+
+
+@dataclasses.dataclass(frozen=True)
 class ObservedRelease:
     """A directory that contains the ``etcd`` binary, or a container image."""
 
@@ -736,6 +748,7 @@ class InternalObservations:
     confines_crun: bool = False  # AppArmor has a profile for Podman's runtime
     missing_engine_part: str = ""  # the program or service that the desired engine is installed without
     has_live_restore: bool = False  # whether Docker is set to keep containers running while its daemon is down
+    nested_directories: t.Tuple[NestedDirectory, ...] = ()
     is_installing_packages: t.Optional[bool] = None  # None if the package manager's locks cannot be read
     runs_dnsmasq: t.Optional[bool] = None  # only observed for the status
     host_tool_fault: str = ""  # why the host tool cannot run; only observed with fencing

@@ -18,10 +18,18 @@ import tempfile
 import typing as t
 
 from .._core.errors import DataError, Refused
-from .._core.model import UnsafePath
+from .._core.model import NestedDirectory, UnsafePath
 from .._core.version import Version
 from .._machine.files import list_directory, reporting_os_errors, sync
-from .._machine.trust import UntrustedPath, give_to_root, is_changeable_by_others, iter_untrusted
+from .._machine.mounts import is_below
+from .._machine.trust import (
+    UntrustedPath,
+    advise_on_untrusted,
+    give_to_root,
+    holds_etcd_data,
+    is_changeable_by_others,
+    iter_untrusted,
+)
 from .files import COMMAND, CONTAINER, ENVIRONMENT, ETCDCTL, RECORDS, RELEASE, is_untrusted_record
 
 GIVE_TO_ROOT, REWRITE, REINSTALL, MOVE_ASIDE, REFUSE = "take-over", "rewrite", "reinstall", "move-aside", "refuse"
@@ -79,6 +87,46 @@ def find_unsafe_paths(paths: InstancePaths) -> tuple[UnsafePath, ...]:
     return tuple(found.values())
 
 
+def find_nested_directories(paths: InstancePaths, backup_dir: str) -> tuple[NestedDirectory, ...]:
+    """Return the directories of root that are inside a directory of the server, even if neither exists yet."""
+    if os.geteuid() != 0 or paths.service_user == "root":
+        return ()
+    directories_of_root = {
+        "backup_dir": backup_dir,
+        "config_dir": paths.config_dir,
+        "release_dir": paths.release_dir,
+        "release_path": "" if is_below(paths.release, paths.release_dir) else paths.release,
+    }
+    directories_of_server = _list_directories_of_server(paths.writable)
+    nested = []
+    for option, path in directories_of_root.items():
+        parents = [directory for directory in directories_of_server if _leads_through(path, directory)]
+        if parents:
+            nested.append(NestedDirectory(option, path, min(parents, key=len)))
+    return tuple(nested)
+
+
+def _list_directories_of_server(writable: t.Sequence[str]) -> list[str]:
+    """Return the result of ``writable_directories`` without the WAL's parent if root can trust that parent.
+
+    An existing parent keeps its owner, whereas a missing parent is created for the server's user.
+    """
+    directories = list(writable[:2])
+    for parent in writable[2:]:
+        with contextlib.suppress(OSError):
+            is_shared = os.path.exists(parent) and os.stat(parent).st_mode & stat.S_ISVTX
+            if not os.path.exists(parent) or (is_changeable_by_others(os.path.realpath(parent)) and not is_shared):
+                directories.append(parent)
+    return directories
+
+
+def _leads_through(path: str, directory: str) -> bool:
+    """Return whether an absolute path is inside a directory, as it is written or after its links are resolved."""
+    return os.path.isabs(path) and any(
+        is_below(resolve(path), resolve(directory)) for resolve in (os.path.normpath, os.path.realpath)
+    )
+
+
 def correct_unsafe_paths(paths: InstancePaths, *, check_mode: bool) -> list[str]:
     """Give unsafe directories and binaries to root, and move untrusted records aside. Return the actions as phrases.
 
@@ -113,10 +161,10 @@ def _refuse_uncorrectable(found: t.Iterable[UnsafePath], *, check_mode: bool) ->
 
 
 def _refusal(unsafe: UnsafePath) -> Refused:
-    """Build the error for a path that another user can change, with a remedy that gives the path to root."""
+    """Build the error for a path that another user can change."""
     return Refused(
         f"{unsafe.path} {unsafe.reason}, so another user could replace what root reads or runs.",
-        remedy=f"Verify its content, then run `chown -h root: {unsafe.path}` and `chmod go-w {unsafe.path}`.",
+        remedy=advise_on_untrusted(unsafe.path),
     )
 
 
@@ -169,7 +217,7 @@ def _classify(untrusted: UntrustedPath, destination: str, paths: InstancePaths, 
     """Choose the correction for an untrusted component of the path to ``destination``."""
     mode = os.lstat(untrusted.path).st_mode
     is_destination = untrusted.path == os.path.realpath(destination)
-    is_needed_by_server = untrusted.path in map(os.path.realpath, paths.writable)
+    is_needed_by_server = untrusted.path in map(os.path.realpath, paths.writable) or holds_etcd_data(untrusted.path)
     # Root may have opened a parent directory to others on purpose, and a link may lead anywhere.
     is_ours = untrusted.owner == paths.service_user != "root" or (untrusted.owner == "root" and is_destination)
     if is_destination and correction == REINSTALL:

@@ -42,6 +42,7 @@ from .._core.model import (
     FenceRecord,
     InternalObservations,
     Member,
+    NestedDirectory,
     ObservedBackup,
     ObservedData,
     ObservedDisk,
@@ -82,7 +83,13 @@ from .._deployment.files import BOOTSTRAP, ENVIRONMENT, PREVIOUS, Files, release
 from .._deployment.service import Service
 from .._deployment.startup_files import find_changed_files
 from .._deployment.systemd import SystemdService
-from .._deployment.unsafe_paths import InstancePaths, find_unsafe_paths, has_trusted_files, writable_directories
+from .._deployment.unsafe_paths import (
+    InstancePaths,
+    find_nested_directories,
+    find_unsafe_paths,
+    has_trusted_files,
+    writable_directories,
+)
 from .._machine import policy as _policy
 from .._machine import process as _process
 from .._machine import system as _system
@@ -429,6 +436,7 @@ def _observe_internal_facts(
         confines_crun=_system.confines_crun("/"),
         missing_engine_part=engine.find_missing_part() if engine else "",
         has_live_restore=engine is not None and engine.has_live_restore(),
+        nested_directories=_find_nested_directories(instance, query, files, backups),
         is_installing_packages=is_installing_packages(),
         nonlocal_bind_versions=_system.read_nonlocal_bind_versions("/"),
         missing_hosts_entries=(
@@ -615,6 +623,17 @@ def _paths_to_verify(instance: Instance, query: Query, files: ObservedFiles) -> 
         release = release_path if release_path and _has_etcd(release_path) else files.release or ""
     writable = writable_directories(instance.data_dir, query.wal_dir)
     return InstancePaths(instance.config_dir, instance.owner, instance.tool.directory, release, writable)
+
+
+def _find_nested_directories(
+    instance: Instance, query: Query, files: ObservedFiles, backups: _Backups
+) -> tuple[NestedDirectory, ...]:
+    """Return the directories of root that are inside a directory of the server."""
+    if instance.deployment == "procfile":
+        return ()
+    # A backup directory with a problem may be on a network share that hangs.
+    backup_dir = query.backup.directory if query.backup and not backups.problem else ""
+    return find_nested_directories(_paths_to_verify(instance, query, files), backup_dir)
 
 
 def _list_foreign_entries_beside_wal(instance: Instance, wal_dir: str, owner: Reader | None) -> tuple[str, ...]:

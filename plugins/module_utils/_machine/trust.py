@@ -124,9 +124,18 @@ def require_trusted(path: str) -> None:
     if untrusted is not None:
         raise Refused(
             f"{untrusted.path} {untrusted.reason}, so another user could replace what root uses in {path}.",
-            remedy=f"Run `chown root: {untrusted.path}` and `chmod go-w {untrusted.path}`, or choose another "
-            "directory.",
+            remedy=advise_on_untrusted(untrusted.path),
         )
+
+
+def advise_on_untrusted(path: str) -> str:
+    """Return the remedy for a component of a path that another user can change.
+
+    The remedy never gives a directory to root, because a service may need to write there.
+    """
+    if os.path.isdir(path):
+        return f"Choose a directory outside {path}. Only root may be able to change that directory and its parents."
+    return f"Verify its content, then run `chown -h root: {path}` and `chmod go-w {path}`."
 
 
 def privilege_drop_prefix(binary: str) -> list[str]:
@@ -160,7 +169,7 @@ def reclaim_directory(path: str, service_user: str) -> None:
     untrusted = find_untrusted(path)
     is_own = untrusted is not None and untrusted.owner in (service_user, user_name(os.geteuid()))
     if untrusted is not None and is_own and untrusted.path == os.path.realpath(path):
-        if _holds_etcd_data(untrusted.path):
+        if holds_etcd_data(untrusted.path):
             raise Refused(
                 f"{path} holds the data of an etcd server, which could not start again if root owned the directory.",
                 remedy="Choose another directory.",
@@ -172,10 +181,10 @@ def reclaim_directory(path: str, service_user: str) -> None:
     require_trusted(path)
 
 
-def _holds_etcd_data(directory: str) -> bool:
-    """Return whether a directory is a data directory or a WAL directory."""
-    names = os.listdir(directory)
-    return os.path.isdir(DataDirectories.of(directory).snap) or any(_WAL_FILE.fullmatch(name) for name in names)
+def holds_etcd_data(path: str) -> bool:
+    """Return whether a path is a data directory or a WAL directory."""
+    names = os.listdir(path) if os.path.isdir(path) else []
+    return os.path.isdir(DataDirectories.of(path).snap) or any(_WAL_FILE.fullmatch(name) for name in names)
 
 
 def give_to_root(path: str) -> None:

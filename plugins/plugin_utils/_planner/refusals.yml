@@ -183,9 +183,10 @@ Backups and restores:
       [memory that a member on the host needs](../guides/backup.md#memory).
 
       The server must fit into the machine's available memory without swap, and below the limit of each cgroup that
-      contains the backup. The limit of the member's own unit or container does not matter. If the host reports no
-      memory statistics, the server starts. Other programs can grow meanwhile, so the host stops the server as soon as
-      the kernel evicts that server's code.
+      contains the backup. The limit of the member's own unit or container does not matter. With
+      `vm.overcommit_memory=2`, the server must also fit below the kernel's `CommitLimit`, because the member would exit
+      at that limit. If the host reports no memory statistics, the server starts. Other programs can grow meanwhile, so
+      the host stops the server as soon as the kernel evicts that server's code.
 
   no-healthy-member:
     page: |
@@ -621,11 +622,24 @@ Data:
   path-untrusted:
     page: |
       A user other than root can modify etcd's configuration or binaries, and
-      [could become root](files.md#file-ownership).
-    reason: "{path} on {subject} {problem}, so another user could replace what root reads or runs"
-    remedy: >-
-      Verify its content, then run `chown -h root: {path}` and `chmod go-w {path}` on that host. If etcd or other users
-      must write to it, choose other directories for the configuration and the binaries.
+      [could become root](files.md#file-ownership). For the same reason, neither these files nor `etcd_backup_dir` may
+      be inside a directory that etcd writes to: the data directory, `wal-dir`, or the parent of `wal-dir`.
+    binary:
+      reason: &untrusted "{path} on {subject} {problem}, so another user could replace what root reads or runs"
+      remedy: "Verify its content, then run `chown -h root: {path}` and `chmod go-w {path}` on that host."
+    configuration:
+      reason: *untrusted
+      remedy: >-
+        A member cannot change its etcd_config_dir. Move everything that other users or services need out of {path}, and
+        verify the rest. Then run `chown -h root: {path}` and `chmod go-w {path}` on that host.
+    directory:
+      reason: *untrusted
+      remedy: >-
+        Keep the configuration and the binaries outside {path}, in directories that only root can change. Their
+        variables are etcd_config_dir, etcd_release_dir and etcd_release_path.
+    nested:
+      reason: "{variable} on {subject} must belong to root, but {path} is inside {parent}, which etcd writes to"
+      remedy: Set {variable} to a directory outside {parent}, or give etcd another directory for its data or WAL.
 
   mount-missing:
     page: |

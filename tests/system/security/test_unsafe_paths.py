@@ -38,6 +38,25 @@ def test_the_configuration_is_taken_over_without_a_restart(cluster: Cluster) -> 
 
 
 @pytest.mark.soak
+def test_only_site_refuses_a_backup_directory_inside_the_data_directory(cluster: Cluster) -> None:
+    nested: dict[str, t.Any] = {"etcd_backup_dir": "/var/lib/etcd/backups"}
+    refused = cluster.site(fails=True, **nested)
+    assert "[path-untrusted]" in refused.messages
+    assert "etcd_backup_dir" in refused.messages
+    assert "chown" not in refused.output
+    assert not refused.changes
+
+    cluster.etcdctl("put kept 1")
+    cluster.site(etcd_backup_every="off")
+    cluster.play("quorum.etcd.status", **nested)
+    cluster.play("quorum.etcd.restore", etcd_restore="survivors", etcd_allow_data_loss=True, **nested)
+    assert cluster.etcdctl("get kept")[0]["count"] == 1
+    cluster.play("quorum.etcd.destroy", etcd_destroy="etcd", etcd_destroy_data=True, **nested)
+    assert "[path-untrusted]" in cluster.site(fails=True, **nested).messages
+    cluster.site()
+
+
+@pytest.mark.soak
 def test_a_changeable_release_is_installed_again(cluster: Cluster) -> None:
     host = cluster.host("etcd1")
     host.run("echo changed > /etc/etcd/release/etcdutl && chown -R etcd: /opt/etcd")

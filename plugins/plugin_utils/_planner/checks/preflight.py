@@ -11,7 +11,7 @@ import typing as t
 from ....module_utils._client.gateway_failures import needs_grpc
 from ....module_utils._core.address import url_host
 from ....module_utils._core.errors import Problem
-from ....module_utils._core.model import Desired, ObservedHost
+from ....module_utils._core.model import Desired, NestedDirectory, ObservedHost
 from ..._desired.machines import name_machines
 from ..hosts.adoption import start_hint
 from ..hosts.damaged_data import is_damaged, refuse_damaged_member
@@ -81,9 +81,9 @@ def check_paths(view: ClusterView) -> t.Iterator[Message]:
         if desired.host in view.targets.hosts:
             continue
         observed = view.observed[desired.host]
-        for unsafe in observed.unsafe_paths:
-            if unsafe.correction == "refuse" or (unsafe.correction == "reinstall" and not desired.managed_release):
-                yield make_refusal("path-untrusted", desired.host, path=unsafe.path, problem=unsafe.reason)
+        # A restore or a failover must finish, although its last plan converges the cluster.
+        is_site = not (view.options.again or view.options.failover_to)
+        yield from _refuse_paths(desired, observed, observed.internal.nested_directories if is_site else ())
         places = desired.places
         if places.is_wal_outside and observed.wal_neighbours:
             yield PlanWarning(
@@ -91,6 +91,29 @@ def check_paths(view: ClusterView) -> t.Iterator[Message]:
                 f"wal-dir, which also contains {', '.join(observed.wal_neighbours)}. "
                 f"Set wal-dir to {places.suggest_wal_directory()}"
             )
+
+
+def _refuse_paths(desired: Desired, observed: ObservedHost, nested: t.Sequence[NestedDirectory]) -> t.Iterator[Problem]:
+    """Refuse the ``nested`` directories, and the other unsafe paths that the run cannot correct."""
+    for directory in nested:
+        yield make_refusal(
+            "path-untrusted/nested",
+            desired.host,
+            variable=f"etcd_{directory.option}",
+            path=directory.path,
+            parent=directory.parent,
+        )
+    for unsafe in observed.unsafe_paths:
+        is_refused = unsafe.correction == "refuse" or (unsafe.correction == "reinstall" and not desired.managed_release)
+        if not is_refused or any(unsafe.path == directory.parent for directory in nested):
+            continue
+        if unsafe.path.rpartition("/")[0] == desired.release.rstrip("/"):
+            code = "path-untrusted/binary"
+        elif observed.files.environment is not None and f"{desired.config_dir}/".startswith(f"{unsafe.path}/"):
+            code = "path-untrusted/configuration"
+        else:
+            code = "path-untrusted/directory"
+        yield make_refusal(code, desired.host, path=unsafe.path, problem=unsafe.reason)
 
 
 def check_data(view: ClusterView, *, exempt: t.Collection[str] = ()) -> t.Iterator[Problem]:

@@ -126,7 +126,7 @@ def test_check_mode_reports_what_prevents_a_backup(
     with pytest.raises(NotMounted):
         check()
     os.chmod(os.path.dirname(asked.path), 0o777)
-    with pytest.raises(Refused, match="chmod go-w"):
+    with pytest.raises(Refused, match="writable by all users"):
         check(moment="115")
 
 

@@ -22,8 +22,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files impo
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.unsafe_paths import (
     InstancePaths,
     correct_unsafe_paths,
+    find_nested_directories,
     find_unsafe_paths,
     has_trusted_files,
+    writable_directories,
 )
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
@@ -74,23 +76,54 @@ def test_a_path_of_someone_else_is_refused_before_anything_changes(root: Path) -
     shutil.chown("etc", "nobody")
     shutil.chown("opt", "daemon")
 
-    def correct() -> dict[str, t.Any]:
-        try:
-            correct_unsafe_paths(paths_in(root), check_mode=False)
-        except Refused as refused:
-            return {"failed": True, "remedy": refused.remedy.replace(str(root), "")}
-        return {}
-
-    def give_to_root() -> dict[str, t.Any]:
+    def use_other_directories() -> None:
         assert Path("etc").owner() == "nobody"
-        shutil.chown("opt", "root")
-        return correct()
+        correct_unsafe_paths(dataclasses.replace(paths_in(root, "bin"), release_dir=f"{root}/other"), check_mode=False)
 
     tried(
-        correct,
-        give_to_root,
-        mentions=["chown -h root: /opt", "chmod go-w /opt"],
+        lambda: correct_unsafe_paths(paths_in(root), check_mode=False), use_other_directories, mentions=[f"{root}/opt"]
     )
+
+
+def test_the_data_directory_of_another_server_is_not_taken_over(root: Path) -> None:
+    Path("opt/member/snap").mkdir(parents=True)
+    shutil.chown("opt", "nobody")
+    assert corrections(paths_in(root)) == {"opt": "refuse"}
+
+
+def find_nested(root: Path, backup_dir: str, wal_dir: str = "data/member/wal", **fields: str) -> dict[str, str]:
+    """Return the server's directory that each option's directory is inside."""
+    paths = dataclasses.replace(paths_in(root), writable=writable_directories(f"{root}/data", f"{root}/{wal_dir}"))
+    nested = find_nested_directories(dataclasses.replace(paths, **t.cast("t.Any", fields)), f"{root}/{backup_dir}")
+    return {directory.option: os.path.relpath(directory.parent) for directory in nested}
+
+
+def test_a_directory_of_root_inside_the_data_directory_is_found_before_either_exists(root: Path) -> None:
+    assert find_nested(root, "data/member/backups/") == {"backup_dir": "data"}
+    assert find_nested(root, "data-backups", release=f"{root}/data/bin") == {"release_path": "data"}
+    releases = {"release_dir": f"{root}/data/opt", "release": f"{root}/data/opt/3.6.16"}
+    assert find_nested(root, "backups", **releases) == {"release_dir": "data"}
+    assert find_nested(root, "data/backups", service_user="root") == {}
+
+
+def test_a_link_does_not_hide_a_directory_inside_the_data_directory(root: Path) -> None:
+    Path("data").symlink_to("disk")
+    assert find_nested(root, "disk/backups") == {"backup_dir": "data"}
+
+
+@pytest.mark.parametrize(
+    ("owner", "mode", "is_nested"),
+    [("", 0, True), ("nobody", 0o755, True), ("root", 0o755, False), ("root", 0o1777, False)],
+    ids=["created for etcd", "of etcd", "of root", "shared"],
+)
+def test_a_directory_beside_the_wal_is_nested_unless_root_can_trust_the_parent(
+    root: Path, owner: str, mode: int, is_nested: bool
+) -> None:
+    if owner:
+        Path("disk").mkdir()
+        Path("disk").chmod(mode)
+        shutil.chown("disk", owner)
+    assert find_nested(root, "disk/backups", "disk/wal") == ({"backup_dir": "disk"} if is_nested else {})
 
 
 def test_a_directory_that_etcd_writes_or_that_is_shared_is_not_taken_over(root: Path) -> None:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import os
 import pwd
+import re
 from pathlib import Path
 
 import pytest
@@ -17,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.trust import 
     reclaim_directory,
     require_trusted,
 )
-from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
+from ansible_collections.quorum.etcd.tests.unit.support.remedies import printed_by, tried
 
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files to other users")
 NOBODY = pwd.getpwnam("nobody")
@@ -81,9 +82,9 @@ def test_a_directory_of_the_service_user_is_given_to_root(tmp_path: Path) -> Non
     directory = tmp_path / "etcd"
     directory.mkdir(mode=0o700)
     os.chown(directory, NOBODY.pw_uid, 0)
-    with pytest.raises(Refused, match=f"nobody.*chown root: {directory}`"):
+    with pytest.raises(Refused, match="nobody"):
         reclaim_directory(str(directory), "etcd")
-    with pytest.raises(Refused, match=f"nobody.*chown root: {directory}`"):
+    with pytest.raises(Refused, match="nobody"):
         reclaim_directory(str(directory / "below"), "nobody")
     reclaim_directory(str(directory), "nobody")
     status = directory.stat()
@@ -103,26 +104,29 @@ def test_a_directory_with_the_data_of_a_server_keeps_its_owner(tmp_path: Path, c
     assert (tmp_path / "data").stat().st_uid == NOBODY.pw_uid
 
 
-def test_the_remedy_makes_a_path_trusted(tmp_path: Path) -> None:
-    (tmp_path / "open").mkdir()
-    (tmp_path / "open").chmod(0o777)
+@pytest.mark.parametrize("name", ["service", "service/backups", "link/backups"])
+def test_no_remedy_takes_a_directory_from_its_users(tmp_path: Path, name: str) -> None:
+    (tmp_path / "service").mkdir()
+    (tmp_path / "service").chmod(0o777)
+    (tmp_path / "link").symlink_to("service")
 
-    def check(name: str) -> None:
-        try:
-            require_trusted(str(tmp_path / name))
-        except Refused as error:
-            raise Refused(error.message, remedy=error.remedy.replace(str(tmp_path), "")) from None
+    def check() -> None:
+        require_trusted(str(tmp_path / name))
+
+    tried(check, lambda: require_trusted(str(tmp_path / "other/backups")), mentions=[str(tmp_path / "service")])
+    assert not re.search("chown|chmod", printed_by(check) or "")
+
+
+def test_the_remedy_makes_a_binary_trusted(tmp_path: Path) -> None:
+    binary = tmp_path / "etcdctl"
+    binary.touch()
+    binary.chmod(0o777)
 
     def correct() -> None:
-        (tmp_path / "open").chmod(0o755)
-        check("open/etcd")
+        binary.chmod(0o755)
+        require_trusted(str(binary))
 
-    tried(
-        lambda: check("open/etcd"),
-        lambda: check("other/etcd"),
-        correct,
-        mentions=["chown root: /open", "chmod go-w /open"],
-    )
+    tried(lambda: require_trusted(str(binary)), correct, mentions=[f"chown -h root: {binary}", f"chmod go-w {binary}"])
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root")

@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     DataMove,
     Listener,
     Member,
+    NestedDirectory,
     ObservedBackup,
     ObservedEndpoint,
     ObservedFence,
@@ -1210,12 +1211,21 @@ CASES: dict[str, Case] = {
             "stop them": shows(2, clients=ObservedClients()),
         },
     ),
-    "path-untrusted": Case(
-        lambda: Scene().change(2, unsafe_paths=(UnsafePath("/etc/etcd", "belongs to the user app", "refuse"),)),
-        {
-            "run `chown -h root: /etc/etcd`": shows(2, unsafe_paths=()),
-            "choose other directories": shows(2, unsafe_paths=()),
-        },
+    "path-untrusted/binary": Case(
+        lambda: Scene().change(2, unsafe_paths=(UnsafePath("/opt/etcd/3.6.16/etcd", "belongs to app", "refuse"),)),
+        {"run `chown -h root: /opt/etcd/3.6.16/etcd`": shows(2, unsafe_paths=())},
+    ),
+    "path-untrusted/configuration": Case(
+        lambda: Scene().change(2, unsafe_paths=(UnsafePath("/etc/etcd", "belongs to app", "refuse"),)),
+        {"run `chown -h root: /etc/etcd`": shows(2, unsafe_paths=())},
+    ),
+    "path-untrusted/directory": Case(
+        lambda: Scene().change(2, unsafe_paths=(UnsafePath("/opt", "belongs to app", "refuse"),)),
+        {"set `etcd_release_dir` outside `/opt`": shows(2, unsafe_paths=())},
+    ),
+    "path-untrusted/nested": Case(
+        lambda: Scene().change(2, "internal", nested_directories=(NestedDirectory("backup_dir", "/data/b", "/data"),)),
+        {"set `etcd_backup_dir` outside `/data`": shows(2, "internal", nested_directories=())},
     ),
     "config-dir-taken": Case(
         lambda: unmanaged(Scene()).change(2, "files", unmanaged=True),

@@ -139,7 +139,7 @@ def test_root_runs_no_etcdctl_that_another_user_can_change(tmp_path: Path) -> No
     etcdctl.write_text(f"#!/bin/sh\ntouch {tmp_path}/ran; echo 1\n")
     etcdctl.chmod(0o755)
     os.chown(etcdctl, 65534, 0)
-    with pytest.raises(SnapshotError, match=f"`chown root: {etcdctl}`"):
+    with pytest.raises(SnapshotError, match=f"`chown -h root: {etcdctl}`"):
         Binaries(str(tmp_path)).run_etcdctl("member", "list")
     assert not (tmp_path / "ran").exists()
     os.chown(etcdctl, 0, 0)

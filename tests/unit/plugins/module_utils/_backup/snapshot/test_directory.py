@@ -52,7 +52,7 @@ def test_the_wait_for_the_lock_has_a_limit(tmp_path: Path, monkeypatch: pytest.M
 
 def test_no_directory_is_created_in_a_parent_that_all_users_can_write(tmp_path: Path) -> None:
     tmp_path.chmod(0o777)
-    with pytest.raises(SnapshotError, match=f"`chmod go-w {tmp_path}`"):
+    with pytest.raises(SnapshotError, match=f"^{tmp_path} "):
         directory.make_directory(str(tmp_path / "backups"))
     assert not list(tmp_path.iterdir())
 
@@ -63,7 +63,7 @@ def test_only_a_directory_of_the_service_user_is_given_to_root(tmp_path: Path) -
     for path in paths:
         path.mkdir()
         os.chown(path, NOBODY, -1)
-    with pytest.raises(SnapshotError, match=f"nobody.*`chown root: {paths[0]}`"):
+    with pytest.raises(SnapshotError, match=f"{paths[0]} .*nobody"):
         directory.make_directory(str(paths[0]), "etcd")
     with pytest.raises(Refused, match="nobody"):
         directory.verify_directory(str(paths[0]), "etcd")
@@ -130,7 +130,7 @@ def test_a_link_that_another_user_can_replace_does_not_lead_to_a_safe_directory(
 
 def test_a_directory_that_all_users_share_is_not_taken_over(tmp_path: Path) -> None:
     tmp_path.chmod(0o1777)
-    with pytest.raises(Refused, match="chmod go-w"):
+    with pytest.raises(Refused, match="writable by all users"):
         directory.verify_directory(str(tmp_path))
 
 
@@ -142,7 +142,7 @@ def test_a_directory_that_another_user_creates_first_is_not_used(
         os.chmod(path, 0o1777)
 
     monkeypatch.setattr(os, "makedirs", create_for_all)
-    with pytest.raises(SnapshotError, match="chmod go-w"):
+    with pytest.raises(SnapshotError, match="writable by all users"):
         directory.make_directory(str(tmp_path / "backups"))
 
 
@@ -150,7 +150,7 @@ def test_locking_creates_no_directory_and_verifies_an_existing_directory(tmp_pat
     with pytest.raises(SnapshotError, match="backups"), directory.lock_backup_directory(str(tmp_path / "backups")):
         pass
     tmp_path.chmod(0o1777)
-    with pytest.raises(SnapshotError, match="chmod go-w"), directory.lock_backup_directory(str(tmp_path)):
+    with pytest.raises(SnapshotError, match="writable by all users"), directory.lock_backup_directory(str(tmp_path)):
         pass
     assert os.listdir(tmp_path) == []
 

@@ -1222,9 +1222,9 @@ def test_nothing_is_written_or_removed_once_all_users_share_the_backup_directory
     member: Member, tmp_path: Path, clock: FakeClock
 ) -> None:
     configured = config(member, tmp_path)
-    with pytest.raises(SnapshotError, match="chmod go-w"):
+    with pytest.raises(SnapshotError, match="writable by all users"):
         run_archiver(configured, clock, idle, lambda: member.backups.chmod(0o1777))
-    with pytest.raises(SnapshotError, match="chmod go-w"):
+    with pytest.raises(SnapshotError, match="writable by all users"):
         maintain_archive(configured, "another member")
 
 

@@ -841,7 +841,7 @@ def test_a_release_that_another_user_can_change_is_installed_again(place: Place)
     place.ensure(fetcher)
     shutil.chown(place.dest / "etcdctl", "nobody")
     shutil.chown(place.dest.parent, "nobody")
-    with pytest.raises(Refused, match=f"nobody.*chown root: {place.dest.parent}`"):
+    with pytest.raises(Refused, match=f"{place.dest.parent} .*nobody"):
         place.ensure(fetcher)
     shutil.chown(place.dest.parent, "root")
     assert place.ensure(fetcher).changed

@@ -6,7 +6,11 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedRelease, UnsafePath
+from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
+    NestedDirectory,
+    ObservedRelease,
+    UnsafePath,
+)
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, Source
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
     CHANGED,
@@ -48,6 +52,25 @@ def test_a_first_start_shows_its_corrections() -> None:
 @pytest.mark.parametrize("formed", [False, True])
 def test_a_path_of_someone_else_is_refused(*, formed: bool) -> None:
     assert list(with_path(Scene(formed=formed), "refuse").refusal()) == ["path-untrusted"]
+
+
+def with_nested(scene: Scene, option: str) -> Scene:
+    return scene.change(2, "internal", nested_directories=(NestedDirectory(option, "/some/path/own", "/some/path"),))
+
+
+@pytest.mark.parametrize("formed", [False, True])
+@pytest.mark.parametrize("option", ["backup_dir", "release_dir"])
+def test_a_directory_of_root_inside_a_directory_of_etcd_is_refused_once(option: str, formed: bool) -> None:
+    (refusal,) = with_nested(with_path(Scene(formed=formed), "refuse"), option).refused().refusals
+    assert (refusal.code, refusal.subject) == ("path-untrusted", "etcd2")
+    assert f"etcd_{option}" in refusal.remedy
+    assert "chown" not in refusal.remedy
+
+
+def test_a_restore_finishes_with_a_directory_of_root_inside_a_directory_of_etcd() -> None:
+    source = Source("controller", "a snapshot", "/srv/etcd.db")
+    assert with_nested(Scene(formed=False), "backup_dir").plan(operation=RESTORE, source=source).turns
+    assert with_nested(Scene(), "backup_dir").plan(again=True).kind == "nothing"
 
 
 def test_a_wal_next_to_files_of_others_gets_a_warning() -> None:

@@ -35,7 +35,7 @@ jobs:
           apt-get install --yes --no-install-recommends ca-certificates git make python3 python3-venv
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
           git config --system --add safe.directory "$GITHUB_WORKSPACE/.git"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # some tests run earlier releases of the collection
           persist-credentials: false
@@ -47,7 +47,7 @@ jobs:
           SEED: ${{ github.run_id }} # the parts that share a folder need the same seed
       - name: Save the logs
         if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs-${{ inputs.target }}-${{ inputs.part }}
           path: .cache/logs

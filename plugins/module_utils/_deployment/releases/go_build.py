@@ -38,10 +38,10 @@ PACKAGES = {
     "etcdutl": "go.etcd.io/etcd/etcdutl/v3",
 }
 
-TOOLCHAIN = Version(1, 26, 10)
+TOOLCHAIN = Version(1, 26, 12)
 TOOLCHAIN_HASHES = {
-    "amd64": "h1:5VAGHlY8yl8pTPVSNIez3SNMy6fWabs+QMR25f3oMT0=",
-    "arm64": "h1:TuAzKmE5TqYnXpnhgY3GtBJCVg4AfNDA/K1gLyX5Hig=",
+    "amd64": "h1:DGj9VgRtxSoBNckjJQmoctYbmusXkz8GuaKZn0ZfnNo=",
+    "arm64": "h1:DIDTFwAR4kL7baUTQREhcsf1QBeQIqe74G0Y21WEph0=",
 }
 """Hashes from Go's checksum database. They cover the files in the zip archive, not the archive itself."""
 

@@ -255,7 +255,7 @@ def test_failed_build_reports_the_reason(tmp_path: Path, installed: t.Callable[[
 
 # --- without a Go that will do --------------------------------------------------------------------------------------
 
-NAME = "v0.0.1-go1.26.10.linux-amd64"
+NAME = f"v0.0.1-go{release_go.TOOLCHAIN}.linux-amd64"
 PREFIX = f"golang.org/toolchain@{NAME}/"
 ZIP = f"{PROXY}/golang.org/toolchain/@v/{NAME}.zip"
 FILES = {"bin/go": b"go", "pkg/tool/linux_amd64/compile": b"compile", "src/_go.mod": b"module std\n", "VERSION": b"1"}
@@ -360,6 +360,7 @@ def test_an_old_go_may_download_its_own_toolchain(tmp_path: Path, installed: t.C
 
 def test_a_failed_download_of_the_toolchain_is_reported(tmp_path: Path) -> None:
     with pytest.raises(
-        ReleaseError, match=r"Go 1\.26\.10 cannot be downloaded: https://proxy.example.com answered HTTP 404"
+        ReleaseError,
+        match=rf"Go {release_go.TOOLCHAIN} cannot be downloaded: https://proxy.example.com answered HTTP 404",
     ):
         build(tmp_path / "work", Network(mod()), Machine({}))

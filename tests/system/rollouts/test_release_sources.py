@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Test runs whose mirror lacks the default release, or serves an unpinned release over plain HTTP."""
+"""Test runs whose mirror lacks the default release, or serves an archive that no pinned checksum confirms."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorum.etcd.tests.system.harness import ROOT, VERSION, Cluster, MakeCluster, role_play
-from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_7
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_4, ETCD_3_7
 
 pytestmark = pytest.mark.soak
 
@@ -23,13 +23,25 @@ def running_versions(cluster: Cluster) -> set[str]:
 
 
 def test_a_release_over_plain_http_is_installed_only_with_the_printed_pin(make_cluster: MakeCluster) -> None:
-    cluster = make_cluster(members=1, rolled_out=False, etcd_version="")
+    cluster = make_cluster(members=1, rolled_out=False, etcd_version=ETCD_3_4)
 
     run = cluster.site(fails=True, etcd_release_checksums={})
 
     assert not cluster.hosts["etcd1"].run("find /opt -type f -name 'etcd*'")
     pin = re.findall(r"etcd_release_checksums: {.*?}}", run.output)[0]
     cluster.site(**yaml.safe_load(pin))
+    assert running_versions(cluster) == {ETCD_3_4}
+    assert not cluster.site(etcd_release_checksums={}).changes
+
+
+def test_another_build_of_the_default_release_is_installed_only_with_its_checksum(make_cluster: MakeCluster) -> None:
+    sources = [f"controller://{ROOT}/.cache/mirror"]
+    cluster = make_cluster(members=1, rolled_out=False, etcd_version="", etcd_release_sources=sources)
+
+    assert "etcd_release_checksums" in cluster.site(fails=True, etcd_release_checksums={}).messages
+    assert not cluster.hosts["etcd1"].run("find /opt -type f -name 'etcd*'")
+
+    cluster.site()  # the lab pins the checksums of its builds
     assert running_versions(cluster) == {ETCD_3_7}
     assert not cluster.site(etcd_release_checksums={}).changes
 

@@ -17,6 +17,7 @@ from ansible.template import Templar
 from ansible_collections.quorum.etcd.plugins.action import release
 from ansible_collections.quorum.etcd.plugins.module_utils._core.version import Version
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.releases.desired import Attempt, desired_release
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import NEWEST_VERSION
 
 AMD64 = "ffe840ff9295808e88cce2794a18a5ac87f12a5203c8314d0bf6aa119b41bac5"
 OWN = "0" * 64
@@ -26,10 +27,14 @@ def test_the_table_holds_checksums() -> None:
     table = json.loads(Path(release._CHECKSUMS).read_text())
     for version, archives in table.items():
         assert str(Version.parse(version)) == version
-        assert set(archives) in ({"amd64", "arm64", "ppc64le"}, {"amd64"})
+        assert set(archives) == {"amd64", "arm64", "ppc64le"}
         assert all(len(checksum) == 64 and int(checksum, 16) for checksum in archives.values())
     every = [checksum for archives in table.values() for checksum in archives.values()]
     assert len(set(every)) == len(every)
+
+
+def test_the_default_download_has_a_pinned_checksum() -> None:
+    assert release.with_checksums({"version": NEWEST_VERSION})["checksums"][NEWEST_VERSION]["amd64"]
 
 
 @pytest.mark.parametrize(

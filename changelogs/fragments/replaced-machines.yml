@@ -16,3 +16,7 @@ bugfixes:
     fencing - a start check that has run out of time gets a last, fresh attempt of 15 seconds, so that a left-behind
     member does not start unchecked after a stalled disk has recovered. ``quorum.etcd.site`` updates existing members
     without a restart.
+  - >-
+    documentation - the cloud example accepts the tag ``Leaving: true`` as a YAML boolean, and machines without tags. If
+    you have copied ``examples/cloud/inventory/2-groups.yml``, copy the file again. The guide shows a complete file for
+    the inventory plugin ``aws_ec2``, and the file names that other plugins require.

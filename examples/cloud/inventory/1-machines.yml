@@ -2,7 +2,8 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 ---
-# Replace this file with the configuration of your cloud's inventory plugin, or let Terraform write it.
+# Let Terraform write this file, or replace it with the file of your cloud's inventory plugin, whose name must have the
+# plugin's suffix. docs/guides/cloud.md shows 1-machines.aws_ec2.yml.
 all:
   hosts:
     ip-192-0-2-11: {ansible_host: 192.0.2.11, cloud_tags: {Role: etcd}}

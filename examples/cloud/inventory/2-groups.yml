@@ -6,6 +6,6 @@
 plugin: ansible.builtin.constructed
 strict: true
 groups:
-  etcd: cloud_tags.get('Role') == 'etcd'
-  etcd_leaving: cloud_tags.get('Leaving') == 'true'
-  app: cloud_tags.get('Role') == 'app'
+  etcd: cloud_tags.Role | default('') == 'etcd'
+  etcd_leaving: cloud_tags.Leaving | default('') | string | lower == 'true'
+  app: cloud_tags.Role | default('') == 'app'

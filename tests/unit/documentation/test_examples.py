@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import re
+import shutil
 from pathlib import Path
 
 import pytest
@@ -40,6 +41,30 @@ def test_the_guide_to_cloud_machines_shows_the_files_of_its_example(name: str) -
 def test_the_cloud_example_builds_the_group_from_tags() -> None:
     hosts, _variables = load_inventory(str(EXAMPLES / "cloud/inventory"), DataLoader(), "etcd")
     assert list(hosts) == ["ip-192-0-2-11", "ip-192-0-2-12", "ip-192-0-2-13"]
+
+
+@pytest.mark.parametrize(
+    ("variables", "is_leaving"),
+    [
+        ({"cloud_tags": {"Role": "etcd", "Leaving": True}}, True),
+        ({"cloud_tags": {"Role": "etcd", "Leaving": "true"}}, True),
+        ({"cloud_tags": {"Role": "etcd", "Leaving": "True"}}, True),
+        ({"cloud_tags": {"Role": "etcd", "Leaving": False}}, False),
+        ({"cloud_tags": {"Role": "etcd", "Leaving": "false"}}, False),
+        ({"cloud_tags": None}, False),
+        ({}, False),
+    ],
+    ids=str,
+)
+def test_the_cloud_example_reads_tags_of_any_type(
+    tmp_path: Path, variables: dict[str, object], *, is_leaving: bool
+) -> None:
+    """The last machine only gets its group if the first machine has caused no error."""
+    hosts = {"first": variables, "last": {"cloud_tags": {"Role": "etcd", "Leaving": "true"}}}
+    (tmp_path / "1-machines.yml").write_text(yaml.safe_dump({"all": {"hosts": hosts}}))
+    shutil.copy(EXAMPLES / "cloud/inventory/2-groups.yml", tmp_path)
+    leaving, _variables = load_inventory(str(tmp_path), DataLoader(), "etcd_leaving")
+    assert list(leaving) == (["first", "last"] if is_leaving else ["last"])
 
 
 def test_the_tutorial_uses_one_etcd_version() -> None:

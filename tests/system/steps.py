@@ -44,12 +44,14 @@ FILL = "head -c 1000000 /dev/zero | tr '\\0' x >/tmp/v; for n in $(seq {count});
 FAILOVER = "quorum.etcd.failover"
 
 
-def play(cluster: Cluster, directory: Path, *arguments: str, uses_caches: bool = False) -> Run:
+def play(
+    cluster: Cluster, directory: Path, *arguments: str, uses_caches: bool = False, python: str = sys.executable
+) -> Run:
     """Run ansible-playbook in a directory, as a user does, or faster with the caches that the tests share."""
     directory.mkdir(exist_ok=True)
     (directory / "results").unlink(missing_ok=True)
     program = (LAB / "bin" if uses_caches else Path(sys.executable).parent) / "ansible-playbook"
-    with Playbook([sys.executable, str(program), *arguments], cluster._environment, directory) as started:
+    with Playbook([python, str(program), *arguments], cluster._environment, directory) as started:
         return started.wait()
 
 

@@ -64,6 +64,7 @@ PUBLISH = Environment(CACHE / "venv-publish", "tests/requirements/publish.txt", 
 OLDEST = Environment(CACHE / "venv-3.8", "tests/requirements/python-3.8.txt", ("3.8",), optional=True)
 # ansible-rulebook requires its own version of ansible-core.
 RULEBOOK = Environment(CACHE / "venv-rulebook", "tests/requirements/rulebook.txt", _PYTHONS_OF_CORE_2_19, optional=True)
+CLOUD = Environment(CACHE / "venv-cloud", "tests/requirements/cloud.txt", MAIN.pythons, optional=True)
 # The environments for each minor version of ansible-core.
 CORES = {
     "2.16": _core_environment("2.16", "3.11", "3.12", "3.10"),

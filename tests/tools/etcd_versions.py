@@ -32,6 +32,8 @@ OLDEST_VERSION, NEWEST_VERSION = ALL_VERSIONS[0], ALL_VERSIONS[-1]
 
 # Tests that change the patch release only need another version number, so this release is a renumbered ETCD_3_6.
 EARLIER_ETCD_3_6 = "3.6.14"
+# This release counts a machine that has vanished without closing its connections as connected for minutes.
+ETCD_WITHOUT_PEER_TIMEOUT = "3.6.16"
 
 
 def versions_since(first: str) -> tuple[str, ...]:

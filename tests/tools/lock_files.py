@@ -17,10 +17,10 @@ import sys
 import typing as t
 from pathlib import Path
 
-from .environment import CORES, MAIN, OLDEST, PLAIN, PUBLISH, ROOT, RULEBOOK, TOO_OLD, Environment
+from .environment import CLOUD, CORES, MAIN, OLDEST, PLAIN, PUBLISH, ROOT, RULEBOOK, TOO_OLD, Environment
 
 # The lock file of the demo comes first, because other requirements include it.
-LOCKED_ENVIRONMENTS = (PLAIN, MAIN, PUBLISH, RULEBOOK, OLDEST, TOO_OLD, *CORES.values())
+LOCKED_ENVIRONMENTS = (PLAIN, MAIN, PUBLISH, RULEBOOK, CLOUD, OLDEST, TOO_OLD, *CORES.values())
 
 
 def write_lock_file(environment: Environment, options: t.Sequence[str]) -> None:

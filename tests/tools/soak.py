@@ -31,7 +31,8 @@ import typing as t
 from pathlib import Path
 
 from . import environment, runner
-from .environment import CACHE, MAIN, ROOT, RULEBOOK
+from .environment import CACHE, CLOUD, MAIN, ROOT, RULEBOOK
+from .etcd_versions import ETCD_WITHOUT_PEER_TIMEOUT
 from .runner import FAILED, PASSED, Command, Outcome, Stage
 from .stages import OTHER_SANITY_STAGES, OTHER_UNIT_CORES, PREPARE_MACHINES, PYTEST, RELEASES, TEST_HOSTS, select_stages
 
@@ -54,8 +55,11 @@ _RANDOM_FAILURES = "tests/integration/random_failures"
 _SYSTEM_FOLDERS = sorted({path.parent.name for path in ROOT.glob("tests/system/*/test_*.py")})
 _SLICES_BY_FOLDER = {"life_cycle": 5, "mistakes": 4}
 _FURTHER_IMAGES = ("ubuntu-like", "bullseye", "minimal-bullseye", "minimal-bookworm", "minimal-trixie")
-_PREPARATIONS_BY_FOLDER = {"distributions": tuple(("tests/lab/up", image) for image in _FURTHER_IMAGES)}
-_ENVIRONMENT_BY_FOLDER = {"alerts": RULEBOOK}
+_PREPARATIONS_BY_FOLDER = {
+    "cloud": (("tests/lab/build-release", ETCD_WITHOUT_PEER_TIMEOUT),),
+    "distributions": tuple(("tests/lab/up", image) for image in _FURTHER_IMAGES),
+}
+_ENVIRONMENT_BY_FOLDER = {"alerts": RULEBOOK, "cloud": CLOUD}
 # The tests in these folders are independent, so both workers can run tests of the same long file.
 _DISTRIBUTION_BY_FOLDER = {"compatibility": "load"}
 

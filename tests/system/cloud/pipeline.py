@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import re
 import shutil
 import subprocess
 import sys
@@ -31,6 +32,7 @@ from ansible_collections.quorum.etcd.tests.system.life_cycle.repository import R
 
 STABLE_NAME = "etcd.example.com"
 
+_GUIDE = ROOT / "docs" / "guides" / "cloud.md"
 _LOGIN = "admin"
 _ROOT_PASSWORD = "a root password"
 _MACHINES_FILE = "inventory/1-machines.yml"
@@ -82,6 +84,11 @@ class Cloud:
             subprocess.run(["ssh", f"-oControlPath={control}", "-Oexit", "host"], capture_output=True, check=False)
         del self.machines[machine.name], self.tags[machine.name]
         return self._disks.pop(machine.name)
+
+    def vanish(self, machine: Host) -> None:
+        """Destroy a machine after its network has gone, so that its peers see no connection end."""
+        steps.podman(machine, "exec", "ip", "link", "set", "eth0", "down")
+        self.destroy(machine)
 
     def _start(self, role: str, address: str, volumes: t.Sequence[str]) -> Host:
         address = address or f"{self._network.prefix}.{next(self._numbers)}"
@@ -154,17 +161,27 @@ class Pipeline:
         """Run a job, which discards its changes of ``.etcd`` unless it ``pushes``."""
         clone = self._directory / f"job{next(self._jobs)}"
         _git(self._directory, "clone", str(self.origin), str(clone))
-        hosts = {
-            name: {"ansible_host": machine.address, "cloud_tags": self._cloud.tags[name]}
-            for name, machine in reversed(self._cloud.machines.items())
-        }
-        (clone / _MACHINES_FILE).write_text(json.dumps({"all": {"hosts": hosts}}))
-        run = steps.play(self.cluster, clone, "--inventory=inventory", playbook, *options, uses_caches=True)
+        self._list_machines(clone)
+        cluster, arguments = self.cluster, ("--inventory=inventory", playbook, *options)
+        run = steps.play(cluster, clone, *arguments, uses_caches=True, python=cluster.python)
         assert (run.code != 0) == fails, run.messages
         if pushes:
             _commit(clone)
             _git(clone, "push")
         return run
+
+    def _list_machines(self, clone: Path) -> None:
+        """Write the machines into the inventory, as Terraform would."""
+        hosts = {
+            name: {"ansible_host": machine.address, "cloud_tags": self._cloud.tags[name]}
+            for name, machine in reversed(self._cloud.machines.items())
+        }
+        (clone / _MACHINES_FILE).write_text(json.dumps({"all": {"hosts": hosts}}))
+
+
+def read_file_of_guide(name: str) -> str:
+    (content,) = re.findall(rf"(?ms)^# {re.escape(name)}\n(.*?)^```$", _GUIDE.read_text())
+    return str(content)
 
 
 def _commit(checkout: Path) -> None:

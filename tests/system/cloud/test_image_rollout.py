@@ -7,19 +7,19 @@
 from __future__ import annotations
 
 import contextlib
-import re
 import shutil
 import typing as t
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.system.cloud.pipeline import STABLE_NAME, Cloud, Pipeline
-from ansible_collections.quorum.etcd.tests.system.harness import APT, ROOT, Host, Run, Writer, lab_network
+from ansible_collections.quorum.etcd.tests.integration.support import release
+from ansible_collections.quorum.etcd.tests.system.cloud.pipeline import STABLE_NAME, Cloud, Pipeline, read_file_of_guide
+from ansible_collections.quorum.etcd.tests.system.harness import APT, ROOT, SITE, Host, Run, Writer, lab_network
+from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_WITHOUT_PEER_TIMEOUT
 
 pytestmark = pytest.mark.soak
 
-GUIDE = ROOT / "docs" / "guides" / "cloud.md"
 # The cloud cuts the power of a machine, so the cluster may have to elect a leader, and the client has to log in again.
 MAX_WRITE_GAP_SECONDS = 8.0
 
@@ -121,11 +121,6 @@ def read_status(run: Run) -> dict[str, t.Any]:
     return dict(next(status for result in run.results for status in result.result.get("clusters", ())))
 
 
-def read_file_of_guide(name: str) -> str:
-    (content,) = re.findall(rf"(?ms)^# {re.escape(name)}\n(.*?)^```$", GUIDE.read_text())
-    return str(content)
-
-
 @pytest.fixture
 def rollout(request: pytest.FixtureRequest) -> t.Iterator[Rollout]:
     directory = ROOT / ".cache" / "logs" / "system" / request.path.stem / request.node.name
@@ -166,6 +161,38 @@ def test_a_tag_a_reused_address_and_all_disks_at_once(rollout: Rollout) -> None:
     assert rollout.read_member_ids() == member_ids
     rollout.check_cluster()
     rollout.check_protection()
+
+
+def test_a_machine_that_vanishes_with_open_connections_is_replaced(rollout: Rollout) -> None:
+    release(ETCD_WITHOUT_PEER_TIMEOUT)
+    rollout.pipeline.commit("inventory/4-version.yml", f"etcd: {{vars: {{etcd_version: {ETCD_WITHOUT_PEER_TIMEOUT}}}}}")
+    rollout.create_cluster()
+    cluster = rollout.pipeline.cluster
+    leader, old = cluster.host(cluster.leader), cluster.host(cluster.followers[0])
+    rollout.cloud.create()
+
+    rollout.cloud.vanish(old)
+    assert leader.run(f"ss --no-header --tcp state established dst {old.address}:2380")
+    rollout.pipeline.run()
+
+    rollout.check_cluster()
+
+
+def test_a_restarted_survivor_of_a_lost_majority_leads_to_the_restore(rollout: Rollout) -> None:
+    rollout.create_cluster()
+    rollout.pipeline.cluster.etcdctl("put color green")
+    survivor, *lost = rollout.cloud.etcd_machines
+    for machine in lost:
+        rollout.cloud.destroy(machine)
+        rollout.cloud.create()
+    survivor.run("systemctl restart --no-block etcd")
+
+    failed = rollout.pipeline.run(SITE, "--extra-vars=etcd_start_timeout=20", fails=True)
+    assert "-e etcd_restore=survivors" in failed.output.rpartition("summary of cluster")[2]
+    rollout.pipeline.run("quorum.etcd.restore", "--extra-vars=etcd_restore=survivors")
+
+    rollout.check_cluster()
+    assert rollout.pipeline.cluster.etcdctl("get color")[0]["count"] == 1
 
 
 def test_a_cluster_with_dns_bootstrap_outlives_its_dns_hosts(rollout: Rollout) -> None:

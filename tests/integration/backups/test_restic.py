@@ -25,7 +25,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files
     SnapshotError,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic import Restic
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_entries import stored_numbers
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.restic_entries import (
+    stored_numbers,
+    tagged_cluster_ids,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.own_backups import OwnBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.tests.integration.restic_repository import create_repository
@@ -102,10 +105,12 @@ def run_manual(where: dict[str, str], beginning: str, cluster: str = "") -> None
     manual = Path(__file__).parents[3].joinpath("docs", "reference", "restic-repository.md").read_text()
     commands = [line[2:] for line in manual.splitlines() if line.startswith(beginning)]
     assert commands
-    path = f"{os.path.dirname(debian_program('restic'))}:{os.environ['PATH']}"
+    jq = Path(debian_program("jq", library="libjq1 libonig5"))
+    path = f"{os.path.dirname(debian_program('restic'))}:{jq.parent}:{os.environ['PATH']}"
+    libraries = ":".join(map(str, jq.parents[1].glob("lib/*-linux-gnu")))
     subprocess.run(
         ["bash", "-ec", "\n".join(commands).replace("2ae5f1c40c3ad4e5", cluster)],
-        env={**os.environ, **where, "PATH": path},
+        env={**os.environ, **where, "PATH": path, "LD_LIBRARY_PATH": libraries},
         check=True,
     )
 
@@ -128,18 +133,17 @@ def test_a_trusted_machine_removes_what_members_may_not(
 def test_the_backups_of_a_destroyed_cluster_are_removed(
     tmp_path: Path, where: dict[str, str], repository: OwnBackups
 ) -> None:
-    """The test uses the command in the manual. Backups of other clusters stay, even if they have the same name."""
-    for number, (cluster, cluster_id) in enumerate([("etcd", "c1"), ("etcd", "c2"), ("events", "c1")]):
+    """The test uses the command in the manual. The backups of a predecessor, a successor and a namesake stay."""
+    kept = [("etcd", ("c1",)), ("etcd", ("c3", "c2", "c1")), ("events", ("c2",))]
+    for number, (cluster, ids) in enumerate([*kept, ("etcd", ("c2", "c1"))]):
         snapshot = snapshot_of(tmp_path / str(number), cluster, time.time())
         own = Restic(cluster, where, debian_program("restic"))
-        own.store(dataclasses.replace(snapshot, cluster_id=cluster_id), 0)
-        own.store_log(str(tmp_path / str(number)), "m1", [cluster_id])
+        own.store(dataclasses.replace(snapshot, cluster_id=ids[0], former_ids=ids[1:]), 0)
+        own.store_log(str(tmp_path / str(number)), "m1", ids)
+    repository._run_with_lock_retries("backup", "--host", "etcd", str(tmp_path / "0"))  # an entry without tags
     run_manual(where, "$ restic forget --prune", cluster="c2")
     left = json.loads(repository._run_with_lock_retries("snapshots", "--json"))
-    assert sorted((entry["hostname"], entry["tags"][-1]) for entry in left) == [
-        *[("etcd", "cluster=c1")] * 2,
-        *[("events", "cluster=c1")] * 2,
-    ]
+    assert sorted((entry["hostname"], tagged_cluster_ids(entry)) for entry in left) == sorted([*kept * 2, ("etcd", ())])
 
 
 def test_an_unusable_repository_is_reported_with_restics_reason(

@@ -86,6 +86,13 @@ options:
         type: list
         elements: str
         default: []
+  require_client_records:
+    description:
+      - Whether it is a problem if the records for clients differ from O(expected). If V(false), the differences only
+        cause a warning, because the members do not read these records.
+    type: bool
+    default: true
+    version_added: 4.0.0
   own_url:
     description:
       - The C(initial-advertise-peer-urls) of the member on this host.
@@ -360,6 +367,7 @@ def main() -> None:
                 "addresses": {"type": "list", "elements": "str", "default": []},
             },
         },
+        "require_client_records": {"type": "bool", "default": True},
         "own_url": {"type": "str"},
         "timeout": {"type": "float", "default": 5.0},
         "wait": {"type": "bool", "default": False},

@@ -60,6 +60,7 @@ class PlayHost:
 
     :param spec: the evaluated variables, keyed by the fields of ``MemberSpec``.
     :param failed: whether the host was reached, but its observation or an earlier task has failed.
+    :param was_in_earlier_play: whether the collection's play for DNS or discovery has observed an absent host.
     :param version: the version of the host's member.
     :param address: the host's default address.
     :param follows: whether the host's variables depend on the version of its cluster.
@@ -80,6 +81,7 @@ class PlayHost:
     performance: ObservedPerformance | None = None
     inventory_file: str = ""
     has_foreign_variables: bool = False
+    was_in_earlier_play: bool = False
 
     @functools.cached_property
     def parsed_spec(self) -> tuple[MemberSpec | None, tuple[ValidationError, ...]]:
@@ -130,7 +132,8 @@ def play_hosts(
         if known.host in active:
             return PlayHost(known, absent=IS_IN_OTHER_BATCH)
         absence = describe_failed_observation(record.result) or HAS_FAILED_EARLIER
-        return PlayHost(known, absent=absence, failed=absence != IS_UNREACHABLE)
+        is_preliminary = bool(record.result.get("preliminary"))
+        return PlayHost(known, absent=absence, failed=absence != IS_UNREACHABLE, was_in_earlier_play=is_preliminary)
 
     return tuple(map(play_host, _identify(records, variables, variables_of)))
 

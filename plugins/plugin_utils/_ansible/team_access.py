@@ -53,7 +53,7 @@ def access_error(path: str) -> InvalidInput:
         obstacle = os.path.dirname(obstacle)
     owner = user_name(os.lstat(obstacle).st_uid)
     return InvalidInput(
-        f"Permission denied for {obstacle}, which belongs to the user {owner}.",
+        f"Permission denied for {obstacle} on the controller, which belongs to the user {owner}.",
         remedy="If a colleague owns that path, let them run `chmod -R g+rwX` on it, and read about teams in "
         "docs/guides/teams.md. If a run with sudo has created the path, change its owner with `chown -R`.",
     )

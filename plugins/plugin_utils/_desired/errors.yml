@@ -218,6 +218,12 @@ etcd_discovery_size:
   problem: "{discovery_size} is not a valid number of members."
   remedy: Use 0 for all hosts.
 
+etcd_discovery_token:
+  problem: is a discovery URL, but the protocol v3, which is the default from etcd 3.6 on, needs a token.
+  remedy: >-
+    Set etcd_discovery_protocol to public, and etcd_version to a release before 3.7, which has no discovery URLs. Or
+    use a service for the protocol v3, and leave the token unset.
+
 etcd_dns_addresses:
   problem: "{listed_address!r} is not an IP address."
   remedy: List the addresses of the host.
@@ -258,6 +264,9 @@ etcd_hosts:
     remedy: >-
       Check the error of the failed task, fix the cause and run again. To continue without a machine that is down, set
       gather_facts: false in the play, and do not run any task before the role.
+  failed-in-playbook:
+    problem: "{headline}, since {failed} failed before the plan was made."
+    remedy: Fix the cause on {failed}, and run again.
   incomplete:
     problem: "{host} is not in etcd_hosts, so its cluster cannot be planned."
     remedy: Set etcd_hosts to all hosts of the cluster. The playbook uses the group etcd.
@@ -386,8 +395,8 @@ etcd_tls_dir:
     problem: "{file} is encrypted, and this run would replace it by an unencrypted key, which git may track."
     remedy: Run with a vault password (--vault-id, --ask-vault-pass). If the password is lost, use a new password.
   read-only:
-    problem: "{path} cannot be written: {error}."
-    remedy: Set etcd_tls_dir to a persistent directory that this user can write.
+    problem: "{path} on the controller cannot be written: {error}."
+    remedy: Set etcd_tls_dir to a persistent directory on the controller that this user can write.
   unsigned:
     problem: "{file} is missing, and certificates cannot be signed without it."
     remedy: >-

@@ -61,9 +61,11 @@ def gather_cluster(
     members = [host for host in hosts if host.known.cluster == name]
     absent = [host for host in members if host.absent]
     headline = refusal_headline(name, again=rounds > 0)
-    failed = [host.known.host for host in absent if host.absent == HAS_FAILED_EARLIER]
+    failed = [host for host in absent if host.absent == HAS_FAILED_EARLIER]
     if failed:
-        raise make_fatal_error("etcd_hosts/failed", Refused, headline=headline, failed=", ".join(failed))
+        is_own_failure = all(host.was_in_earlier_play for host in failed)
+        code = "etcd_hosts/failed-in-playbook" if is_own_failure else "etcd_hosts/failed"
+        raise make_fatal_error(code, Refused, headline=headline, failed=", ".join(host.known.host for host in failed))
     unobserved = [host.known.host for host in absent if host.failed]
     if unobserved and operation != BACKUP:
         raise make_fatal_error("etcd_hosts/unobserved", Refused, headline=headline, failed=", ".join(unobserved))

@@ -98,6 +98,10 @@ open-to-anyone:
     peers: >-
       Require certificates with etcd_tls, beginning with the value optional. With your own certificates, use https and
       peer-trusted-ca-file for the peers. Authentication does not protect the peer port.
+    self-signed: >-
+      Members with self-signed peer certificates cannot change to etcd_tls one at a time. Adopt any unmanaged member
+      first. Then run quorum.etcd.stop -e etcd_stop=true, remove the TLS settings and the https URLs from etcd_settings,
+      set etcd_tls to true, and run quorum.etcd.site. Applications then need certificates from the collection's CA.
     discovery-service: >-
       The discovery service ignores etcd_tls. Let a firewall admit only the members, as etcd_firewall does, and add
       open-to-anyone to the service's etcd_accepted_findings. Or remove the service with quorum.etcd.destroy, because

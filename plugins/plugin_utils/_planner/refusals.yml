@@ -1257,9 +1257,8 @@ Members that join, move or leave:
         and run. Then change listen-peer-urls to https and run again.
     losing:
       reason: >-
-        {subject} would run without peer-trusted-ca-file and could not connect to {with_tls}, which still use TLS for
-        peers
-      remedy: Set peer-trusted-ca-file, peer-cert-file and peer-key-file as they were.
+        {subject} would run without {trust} and could not connect to {with_tls}, which still use TLS for peers
+      remedy: Set {settings} in etcd_settings as they were.
 
   authority-replaced:
     page: |
@@ -1628,10 +1627,16 @@ TLS:
         any of these CAs
       remedy: Append the certificates of the intermediate CAs to {clients}.crt, and to {peers}.crt if that file exists.
     untrusted:
-      reason: "{subject} run without peer-trusted-ca-file, and would reject other members' new certificates"
+      reason: &no-peer-ca "{subject} run without peer-trusted-ca-file, and would reject other members' new certificates"
       remedy: >-
-        Leave etcd_tls unset for now, and run. To change the certificates afterwards, stop all members with the playbook
-        quorum.etcd.stop -e etcd_stop=true, set etcd_tls to true, and run again.
+        To change the certificates, stop all members with quorum.etcd.stop -e etcd_stop=true, and run again with
+        etcd_tls set to true. To keep the certificates, leave etcd_tls unset, and keep their settings in etcd_settings.
+    untrusted-unmanaged:
+      reason: *no-peer-ca
+      remedy: >-
+        First adopt the members: leave etcd_tls unset, keep their TLS settings in etcd_settings, and run. To change the
+        certificates afterwards, stop all members with quorum.etcd.stop -e etcd_stop=true, remove these settings, set
+        etcd_tls to true, and run again.
     issuer:
       reason: >-
         {hosts} have certificates from the CA {issuer}, which is not the CA in {subject}: members with old and new

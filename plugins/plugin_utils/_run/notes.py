@@ -17,7 +17,7 @@ from .._desired.finding_note import FindingNote
 from .._desired.settings.foreign_settings import find_differing_settings, note_foreign_settings
 from .._desired.spec_fields import cluster_values
 from .._desired.validation.validate_cluster import note_single_dns_host, warnings
-from .._dns.notes import note_kept_nameservers
+from .._dns.notes import note_kept_nameservers, note_own_client_records
 from .._inputs.cluster import Cluster, is_fully_observed, list_unreached_members
 from .._inputs.planned_cluster import PlannedCluster
 from .._planner.clients.client_impact import (
@@ -56,6 +56,7 @@ def list_notes(given: ClusterInput, planned: PlannedCluster, secured: Secured) -
         *plan.warnings,
         *plan.finding_notes,
         *note_kept_nameservers(common, plan),
+        *note_own_client_records(common, plan, desired, cluster.observed),
         *_note_live_restore(planned),
         *note_unread_users(cluster, plan),
         *note_unreached_watches(cluster),

@@ -74,6 +74,7 @@ def build_host_plan(
     local = observed.local
     runs_proxy = desired.host in cluster_plan.proxies
     staying = [spec for spec in cluster.specs if spec.host not in cluster_plan.proxies and not spec.is_leaving]
+    bootstraps_by_own_dns = not spec.dns_hosts and any(step.bootstrap_method == "dns" for step in own_steps)
     fields = encode(spec)
     return HostPlan(
         members=tuple(everyone),
@@ -121,10 +122,17 @@ def build_host_plan(
                 "port": spec.peer_port,
                 "scheme": parse_url(members.peer_url(spec.host)).scheme,
                 "addresses": list(expected_addresses(spec, cluster.observed[spec.host])),
+                **(_describe_client_record(spec, members.desired[spec.host]) if bootstraps_by_own_dns else {}),
             }
             for spec in staying
         ),
     )
+
+
+def _describe_client_record(spec: MemberSpec, desired: Desired) -> dict[str, t.Any]:
+    """Return the port and scheme of a member's SRV record for clients, or nothing if several records would be right."""
+    urls = [url for url in map(parse_url, desired.client_urls) if url.host == spec.address.lower()]
+    return {"client_port": urls[0].port, "client_scheme": urls[0].scheme} if len(urls) == 1 else {}
 
 
 def _tls_options_until_restart(desired: Desired, observed: ObservedHost) -> dict[str, str]:

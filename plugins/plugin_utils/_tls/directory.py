@@ -698,7 +698,8 @@ class Directory:
         except PermissionError:
             raise access_error(os.path.join(self.path, name)) from None
         except OSError as error:
-            raise InvalidInput(f"{self._display_name(name)} cannot be read: {error.strerror or error}.") from error
+            problem = f"{self._display_name(name)} on the controller cannot be read: {error.strerror or error}."
+            raise InvalidInput(problem) from error
 
     def _read_accepted_cas(self) -> t.Iterator[x509.Certificate]:
         """Yield the certificates of the additional client CAs in ``accepted/``."""

@@ -36,6 +36,7 @@ class UnmanagedCertificate:
     :ivar text: the content of the certificate file, or an empty string if it could not be read.
     :ivar trusted_path: the path of the CA file, or an empty string if no CA file is set.
     :ivar trusted: the content of the CA file, or an empty string if it could not be read.
+    :ivar is_adopted: whether the collection manages the server.
     """
 
     host: str
@@ -45,6 +46,7 @@ class UnmanagedCertificate:
     text: str
     trusted_path: str
     trusted: str
+    is_adopted: bool = True
 
 
 def unmanaged_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[UnmanagedCertificate]:
@@ -62,7 +64,8 @@ def unmanaged_certificates(specs: Specs, observed: ObservedHosts) -> t.Iterator[
                 paths = [environment.get(variable_for_flag(name), "") for name in names]
                 own, trusted = (texts.get(name, "") if path else "" for name, path in zip(names, paths))
                 key_path = environment.get(variable_for_flag(f"{prefix}key-file"), "")
-                yield UnmanagedCertificate(spec.host, kind, paths[0], key_path, own, paths[1], trusted)
+                is_adopted = host.files.environment is not None
+                yield UnmanagedCertificate(spec.host, kind, paths[0], key_path, own, paths[1], trusted, is_adopted)
 
 
 def check_certificates_keep_their_keys(specs: Specs, former: t.Sequence[UnmanagedCertificate]) -> t.Iterator[Problem]:
@@ -118,7 +121,9 @@ def check_certificates_stay_accepted(
             peers=PEERS,
         )
     if without:
-        yield make_refusal("authority-missing/untrusted", ", ".join(without))
+        are_adopted = all(certificate.is_adopted for certificate in former)
+        code = "authority-missing/untrusted" if are_adopted else "authority-missing/untrusted-unmanaged"
+        yield make_refusal(code, ", ".join(without))
     for issuer, by_issuer in issued.items():
         name = CLIENTS if any(certificate.kind == CLIENTS for certificate in by_issuer) else PEERS
         hosts = dict.fromkeys(certificate.host for certificate in by_issuer)

@@ -31,6 +31,7 @@ class SrvRequest:
     resolvers: tuple[str, ...] | None = None
     system: bool | None = None
     expected: tuple[Expected, ...] = ()
+    require_client_records: bool = True
     own_url: str = ""
     wait: bool = False
 
@@ -58,9 +59,24 @@ def query_records(request: SrvRequest) -> dict[str, t.Any]:
             system=system_addresses if system else None,
             in_order=request.resolvers is None,
         )
-        return build_result(observed, DomainCheck(observed, request.expected, resolve_own_url(request, observed)))
+        return check_domain(request, observed)
 
     return wait_for_correct_records(observe_once, request.wait_timeout) if request.wait else observe_once()
+
+
+def check_domain(request: SrvRequest, observed: ObservedDomain) -> dict[str, t.Any]:
+    """Compare the observed records with the request, and return the module's result."""
+    own = resolve_own_url(request, observed)
+    verdict = DomainCheck(observed, request.expected, own)
+    if request.require_client_records:
+        return build_result(observed, verdict)
+    servers = [dataclasses.replace(member, client_port=None) for member in request.expected]
+    result = build_result(observed, DomainCheck(observed, servers, own))
+    differences = [problem for problem in verdict.problems if problem not in result["problems"]]
+    has_all_answers = any(not resolver.problem for resolver in observed.resolvers)
+    if differences and has_all_answers and result["ok"]:
+        result["warnings"] = [" ".join(["Clients that look for the members in DNS need other records.", *differences])]
+    return result
 
 
 def resolve_own_url(request: SrvRequest, observed: ObservedDomain) -> AdvertisedHost | None:

@@ -38,6 +38,10 @@ _DIRECTORY = "/etc/dnsmasq.d"
 _NAME = "quorum-etcd"
 _START_TIMEOUT_SECONDS = 15.0
 _POLL_SECONDS = 0.1
+_OTHER_DNS_REMEDY = (
+    "another DNS host instead of this host, or create the records in the existing nameserver (docs/guides/dns.md, "
+    '"Use your own DNS"). Stop that program only if nothing depends on it.'
+)
 
 
 class DnsService(SystemdService):
@@ -268,18 +272,20 @@ class Dnsmasq:
                 remedy="Configure it to use this port, or set dnsmasq_service to another name to install a second "
                 "dnsmasq.",
             )
-        for holder in holders:
-            address = conflicting_address(holder.addresses, listen)
-            if address:
-                owner = f"{holder.program} ({holder.unit}.service)" if holder.unit else holder.program
-                always = conflicting_address((address,), ("127.0.0.1",))
-                raise Refused(
-                    f"dnsmasq cannot listen on {address}, port {self._port}, which is in use by {owner}.",
-                    code="port-taken",
-                    remedy="Stop that program, or use another host for DNS."
-                    if always
-                    else "Stop that program, or set dnsmasq_listen_addresses to other addresses.",
-                )
+        # A conflict on loopback comes first, because no choice of addresses avoids it.
+        for needed, remedy in (
+            (("127.0.0.1",), f"Use {_OTHER_DNS_REMEDY}"),
+            (listen, f"Set dnsmasq_listen_addresses to other addresses of this host. Or use {_OTHER_DNS_REMEDY}"),
+        ):
+            for holder in holders:
+                address = conflicting_address(holder.addresses, needed)
+                if address:
+                    owner = f"{holder.program} ({holder.unit}.service)" if holder.unit else holder.program
+                    raise Refused(
+                        f"dnsmasq cannot listen on {address}, port {self._port}, which is in use by {owner}.",
+                        code="port-taken",
+                        remedy=remedy,
+                    )
 
     # changes
 

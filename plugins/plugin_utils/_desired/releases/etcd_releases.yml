@@ -112,6 +112,15 @@ serious_bugs:
     unfixed_in: ["3.4"]  # 3.4.45 has the code that 3.5.33 corrected in listener_tls.go
     sources:
       - https://etcd.io/blog/2026/july-23-patch-release/
+  received-snapshot-not-synced:
+    summary: a crash of the host can lose the snapshot that a member has just received from the leader
+    fixed_in: [3.5.35, 3.6.15, 3.7.2]
+    unfixed_in: ["3.4"]
+    sources:
+      - https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.5.md
+      - https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.6.md
+      - https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.7.md
+      - https://github.com/etcd-io/etcd/blob/v3.4.45/etcdserver/api/snap/db.go
   defragmentation-not-synced:
     summary: a crash of the host after a defragmentation can bring back the previous database file
     fixed_in: [3.5.37, 3.6.18, 3.7.5]

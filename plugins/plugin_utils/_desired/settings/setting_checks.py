@@ -41,7 +41,7 @@ RESERVED_SETTINGS: dict[str, str] = {
     "config-file": (
         "With it etcd ignores all other settings, including the re-bootstrap guard. List the settings here."
     ),
-    "force-new-cluster": "It discards the other members. Restore a snapshot, or start etcd manually once.",
+    "force-new-cluster": "It discards the other members. Use quorum.etcd.restore -e etcd_restore=survivors.",
     "initial-advertise-peer-urls": "Use etcd_address and etcd_peer_port.",
     "initial-cluster": "The members are the hosts with the same etcd_cluster_name.",
     "initial-cluster-state": "It is derived from the observed hosts.",

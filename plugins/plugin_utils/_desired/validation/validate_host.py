@@ -132,9 +132,11 @@ def _check_discovery_service(spec: MemberSpec) -> t.Iterator[ValidationError]:
     checks: list[tuple[str, t.Callable[[str], object], str]] = [
         ("etcd_discovery_endpoints", check_url, f"{url}/v2") for url in urls
     ]
-    if spec.token:
-        check_one = check_url if by_url and "://" in spec.token else check_token
-        checks.append(("etcd_discovery_token", check_one, spec.token))
+    is_url = "://" in spec.token
+    if is_url and not by_url:
+        yield make_validation_error("etcd_discovery_token")
+    elif spec.token:
+        checks.append(("etcd_discovery_token", check_url if is_url else check_token, spec.token))
     for variable, check_it, text in checks:
         try:
             check_it(text)

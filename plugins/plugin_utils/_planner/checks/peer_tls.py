@@ -30,11 +30,30 @@ def check_tls_transition(
     without_ca = [host for host, is_trusting in trusts.items() if not is_trusting]
     if any(host != other for host in moving for other in without_ca):
         yield make_refusal("peers-would-lose-tls/moving", ", ".join(moving), blind=", ".join(without_ca))
-    losing = [
-        desired.host for desired in staying if trusts.get(desired.host) and not _trusts_peers(desired.environment)
-    ]
-    if any(host != other for host in losing for other in with_tls):
-        yield make_refusal("peers-would-lose-tls/losing", ", ".join(losing), with_tls=", ".join(sorted(with_tls)))
+    losing = [desired for desired in staying if trusts.get(desired.host) and not _trusts_peers(desired.environment)]
+    if any(desired.host != other for desired in losing for other in with_tls):
+        removed = dict.fromkeys(
+            name for desired in losing for name in _find_removed_settings(desired, view.observed[desired.host].running)
+        )
+        yield make_refusal(
+            "peers-would-lose-tls/losing",
+            ", ".join(desired.host for desired in losing),
+            trust=PEER_SIDE.trusted_ca if PEER_SIDE.trusted_ca in removed else PEER_SIDE.auto_tls,
+            with_tls=", ".join(sorted(with_tls)),
+            settings=", ".join(removed),
+        )
+
+
+def _find_removed_settings(desired: Desired, running: t.Mapping[str, str]) -> t.Iterator[str]:
+    """Yield the TLS settings for peers that a running server has, and that the desired member lacks."""
+    before, after = ServerSettings(running), ServerSettings(desired.environment)
+    for name in (PEER_SIDE.trusted_ca, *PEER_SIDE.server_pair, *PEER_SIDE.client_pair):
+        if before.value(name) and not after.value(name):
+            yield name
+    if before.is_enabled(PEER_SIDE.auto_tls):
+        yield PEER_SIDE.auto_tls
+        if not _has_tls(desired.peer_urls):  # The setting has no effect without an https URL.
+            yield PEER_SIDE.listen_urls
 
 
 def check_peer_trust(

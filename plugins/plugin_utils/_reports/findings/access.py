@@ -12,7 +12,7 @@ from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import ObservedHost
 from ....module_utils._core.settings.certificate_names import is_ca_file
 from ....module_utils._core.settings.exposure import list_open_client_urls, list_open_peer_urls
-from ....module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
+from ....module_utils._core.settings.server_settings import CLIENT_SIDE, PEER_SIDE, ServerSettings
 from ..._desired.tls_settings import list_ineffective_settings
 from ..._planner.clients.open_watches import find_missed_marker, has_old_watches
 from ..._planner.finding_kinds import finding
@@ -91,8 +91,17 @@ def _diagnose_open_urls(
     if open_peers:
         reasons.append(f"the peer port of {', '.join(open_peers)} needs no certificate")
     if reasons:
-        case = "discovery-service" if is_discovery_service else "peers" if open_peers else ""
-        yield finding("open-to-anyone", cluster, "; ".join(reasons), case=case)
+        case = "peers" if open_peers else ""
+        if any(_has_self_signed_peers(host) for _name, host in hosts):
+            case = "self-signed"
+        yield finding(
+            "open-to-anyone", cluster, "; ".join(reasons), case="discovery-service" if is_discovery_service else case
+        )
+
+
+def _has_self_signed_peers(host: ObservedHost) -> bool:
+    is_encrypted = any(url.startswith("https:") for url in list_open_peer_urls(host.running))
+    return is_encrypted and ServerSettings(host.running).is_enabled(PEER_SIDE.auto_tls)
 
 
 def _diagnose_tls_settings(hosts: t.Sequence[tuple[str, ObservedHost]]) -> t.Iterator[Problem]:

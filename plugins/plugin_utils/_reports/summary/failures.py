@@ -54,6 +54,7 @@ def read_failure(host: str, host_variables: Result) -> Failure:
         follows=bool(result.get("left")),
         is_about_host=name == OBSERVED or _omits_own_host(host, result),
         is_refusal=bool(result.get("refusals")),
+        is_on_controller=name == "__etcd_plan" and not result.get("refusals"),
         server=_find_server_state(name, result),
         finished_tasks=finished,
     )

@@ -24,6 +24,7 @@ class Failure:
     :ivar stage: the stage of the plan in which the host has failed, or ``None`` if that is unknown.
     :ivar follows: whether the host only stopped because of another host's failure.
     :ivar is_about_host: whether a refusal needs the host's name before its reasons.
+    :ivar is_on_controller: whether planning has failed, which the host only reports.
     :ivar server: the state in which a failed step has left the server, or an empty string if the step changed nothing.
     :ivar finished_tasks: the tasks of later stages that the host has already done, as a part of a turn.
     """
@@ -38,6 +39,7 @@ class Failure:
     is_unreachable: bool = False
     server: str = ""
     finished_tasks: tuple[str, ...] = ()
+    is_on_controller: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

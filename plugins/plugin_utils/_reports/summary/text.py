@@ -190,7 +190,7 @@ def _list_causes(failures: t.Sequence[Failure]) -> list[str]:
     groups, causes = _group_failures(failures), []
     for failure, hosts in groups[:_MAX_DISTINCT_FAILURES]:
         is_refused_plan = failure.is_refusal and not failure.is_about_host
-        is_about_cluster = is_refused_plan or failure.causes[0].startswith("cluster ")
+        is_about_cluster = is_refused_plan or failure.is_on_controller or failure.causes[0].startswith("cluster ")
         prefix = "" if is_about_cluster else f"on {name_hosts(hosts)}: "
         causes += [prefix + failure.causes[0], *failure.causes[1:]]
     others = [host for _failure, hosts in groups[_MAX_DISTINCT_FAILURES:] for host in hosts]

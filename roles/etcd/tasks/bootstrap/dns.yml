@@ -20,6 +20,7 @@
         service_name: "{{ __etcd_plan.spec.dns_service_name }}"
         own_url: "{{ __etcd_plan.desired.peer_urls | first }}"
         expected: "{{ __etcd_plan.expected }}"
+        require_client_records: false  # some sites omit these records on purpose
         resolvers: "{{ (__etcd_in_container and __etcd_plan.spec.container_nameservers) | default(omit, true) }}"
         wait: true
         wait_timeout: "{{ __etcd_plan.spec.dns_timeout }}"

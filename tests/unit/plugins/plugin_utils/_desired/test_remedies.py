@@ -650,6 +650,14 @@ CASES: dict[str, Case] = {
     "etcd_discovery_size": Case(
         host, {**DISCOVERY, "discovery_size": -1}, {"Use `0`": lambda number: {"discovery_size": int(number)}}
     ),
+    "etcd_discovery_token": Case(
+        host,
+        {**DISCOVERY, "version": "3.6.18", "token": "https://discovery.example.com/0123456789abcdef"},
+        {
+            "Set `etcd_discovery_protocol` to `public`": {"discovery_protocol": "public"},
+            "leave the token unset": {"token": ""},
+        },
+    ),
     "etcd_dns_addresses": Case(
         host, {**BY_DNS, "dns_addresses": ("etcd1",)}, {"List the addresses": {"dns_addresses": ("192.0.2.1",)}}
     ),
@@ -671,6 +679,9 @@ CASES: dict[str, Case] = {
             "fix the cause": {"raw": UNSET},
             "set `gather_facts: false`": {"raw": {"etcd3": {"__etcd_observed": {"unreachable": True}}}},
         },
+    ),
+    "etcd_hosts/failed-in-playbook": Case(
+        gathered, {"raw": {"etcd3": {"__etcd_observed": {"preliminary": True}}}}, {"Fix the cause": {"raw": UNSET}}
     ),
     "etcd_hosts/unobserved": Case(
         gathered,
@@ -1103,9 +1114,9 @@ SETTINGS: dict[str, Case] = {
         host,
         {"settings": {"force-new-cluster": True}},
         {
-            "It discards the other members. Restore a snapshot, or start etcd manually once.": {
+            "It discards the other members. Use `quorum.etcd.restore -e etcd_restore=survivors`.": {
                 "settings": {},
-                "restore": "latest",
+                "restore": "survivors",
             }
         },
     ),

@@ -430,9 +430,9 @@ def newer(number: int, version: str, scene: Scene | None = None) -> Scene:
     return scene
 
 
-def trusting() -> Scene:
-    """Return a cluster whose members use peer TLS with a CA that the desired state lacks."""
-    scene = with_process(Scene(), 1, 2, 3, **TRUST)
+def trusting(settings: t.Mapping[str, str] = TRUST) -> Scene:
+    """Return a cluster whose members use peer TLS with settings that the desired state lacks."""
+    scene = with_process(Scene(), 1, 2, 3, **settings)
     return scene.members(*(dataclasses.replace(one, peer_urls=(f"https://{one.name}:2380",)) for one in scene.listed))
 
 
@@ -1354,7 +1354,7 @@ CASES: dict[str, Case] = {
     ),
     "peers-would-lose-tls/losing": Case(
         trusting,
-        {"set `peer-trusted-ca-file`, `peer-cert-file` and `peer-key-file` as they were": desired(0, settings=TRUST)},
+        {"set `peer-trusted-ca-file` as it was": desired(0, settings=TRUST)},
     ),
     "authority-replaced/restart": Case(
         lambda: Scene().change(1, untrusted={"etcd2": "no", "etcd3": "no"}),
@@ -1708,6 +1708,18 @@ def test_a_remedy_leads_to_a_plan(name: str, words: str) -> None:
 def test_missing_voters_are_to_be_started_before_a_restore_is_considered() -> None:
     remedy = without_old_machines().refused().remedy
     assert remedy.index("etcd_remove_members") < remedy.index("etcd_restore")
+
+
+@pytest.mark.parametrize(
+    ("settings", "names"),
+    [
+        ({"ETCD_PEER_AUTO_TLS": "true"}, {"peer-auto-tls", "listen-peer-urls"}),
+        ({**TRUST, "ETCD_PEER_CERT_FILE": "/crt"}, {"peer-trusted-ca-file", "peer-cert-file"}),
+    ],
+)
+def test_only_settings_that_the_peers_have_had_are_asked_for(settings: dict[str, str], names: set[str]) -> None:
+    (refusal,) = (each for each in trusting(settings).refused().refusals if each.code == "peers-would-lose-tls")
+    assert set(re.findall(r"[\w-]*peer-[\w-]+", f"{refusal.reason} {refusal.remedy}")) == names
 
 
 def test_a_voter_on_an_absent_host_is_not_missing_from_the_inventory() -> None:

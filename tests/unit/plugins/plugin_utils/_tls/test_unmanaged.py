@@ -211,7 +211,7 @@ def test_a_ca_without_its_key_signs_nothing(tmp_path: Path) -> None:
 def test_certificates_of_no_ca_cannot_be_replaced_one_by_one(tmp_path: Path) -> None:
     cluster = FormerCluster(tmp_path / "pki", ETCD_PEER_TRUSTED_CA_FILE="", ETCD_PEER_AUTO_TLS="true")
     cluster.hand_over(cluster.authority, "ca")
-    assert is_refusal(cluster.refusal(), "authority-missing/untrusted")
+    assert is_refusal(cluster.refusal(), "authority-missing/untrusted-unmanaged")
     assert next_change(cluster.specs, cluster.observe()).peers == "https", "encryption is never given up on the way"
     cluster.stopped = True
     assert len(cluster.run()) == 1

@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.srv impor
     preferred_address,
     split_url,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._dns.queries.srv_query import SrvRequest, check_domain
 from ansible_collections.quorum.etcd.tests.unit.plugins.messages import mentions
 from ansible_collections.quorum.etcd.tests.unit.support.remedies import tried
 
@@ -184,6 +185,30 @@ def test_incorrect_records_are_problems(
     assert len(verdict.problems) == len(reported)
     assert all(mentions(problem, *values) for problem, values in zip(verdict.problems, reported))
     assert not verdict.ok
+
+
+@pytest.mark.parametrize(
+    ("client_records", "record"),
+    [
+        ([srv("n1", 2379, "etcd-client")], ""),
+        ([], "_etcd-client._tcp.example.com"),
+        ([srv("n1", 4001, "etcd-client")], "_etcd-client._tcp.example.com"),
+        ([srv("n1", 2379, "etcd-client-ssl")], "_etcd-client-ssl._tcp.example.com"),
+    ],
+)
+def test_optional_records_for_clients_only_cause_a_warning(client_records: list[SrvRecord], record: str) -> None:
+    request = SrvRequest(DOMAIN, 53, 1, 0, expected=(member("n1", client_port=2379),), require_client_records=False)
+    observed = domain([srv("n1"), *client_records], HOSTS)
+    result = check_domain(request, observed)
+    assert (result["ok"], result["missing"], result["wrong_port"], result["wrong_scheme"]) == (True, [], [], [])
+    assert [record in warning for warning in result.get("warnings", ())] == [True] * bool(record)
+    assert check_domain(dataclasses.replace(request, require_client_records=True), observed)["ok"] == (not record)
+
+
+def test_records_for_clients_are_not_called_missing_without_an_answer() -> None:
+    request = SrvRequest(DOMAIN, 53, 1, 0, expected=(member("n1", client_port=2379),), require_client_records=False)
+    failing = dataclasses.replace(ANSWERS, problem="returned SERVFAIL")
+    assert "warnings" not in check_domain(request, domain([srv("n1")], HOSTS, resolvers=(failing,)))
 
 
 def test_members_may_share_a_host() -> None:

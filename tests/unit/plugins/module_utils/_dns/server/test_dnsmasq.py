@@ -372,6 +372,14 @@ def test_remedies_for_a_port_that_another_program_uses(host: Host, tmp_path: Pat
     )
 
 
+def test_other_addresses_are_not_advised_if_loopback_is_taken_too(host: Host) -> None:
+    for address in ("017AA8C0:0035", "0100007F:0035"):
+        host.process("/usr/sbin/named", "/system.slice/named.service", address=address)
+    with pytest.raises(Refused, match=r"127\.0\.0\.1") as refusal:
+        host.dnsmasq().add(RECORDS)
+    assert "dnsmasq_listen_addresses" not in refusal.value.remedy
+
+
 @pytest.mark.parametrize(
     ("address", "listen", "is_taken"),
     [

@@ -50,6 +50,8 @@ def releases_up_to_recommended(line: str) -> list[Version]:
         ("authorization-during-alarm", "3.5.36", False),
         ("empty-range-end", "3.6.17", True),
         ("empty-range-end", "3.6.18", False),
+        ("received-snapshot-not-synced", "3.6.14", True),
+        ("received-snapshot-not-synced", "3.6.15", False),
         ("defragmentation-not-synced", "3.6.17", True),
         ("defragmentation-not-synced", "3.6.18", False),
     ],

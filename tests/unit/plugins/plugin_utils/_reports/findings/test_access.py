@@ -100,6 +100,14 @@ def test_authentication_does_not_protect_the_peer_port(settings: dict[str, str],
     assert codes(listening("http://127.0.0.1:2379", True, "", **settings)) == ["open-to-anyone"] * is_open
 
 
+@pytest.mark.parametrize(("scheme", "needs_stop"), [("https", True), ("http", False)])
+def test_only_self_signed_peers_have_to_stop_for_managed_tls(scheme: str, needs_stop: bool) -> None:
+    settings = {"ETCD_LISTEN_PEER_URLS": f"{scheme}://192.0.2.1:2380", "ETCD_PEER_AUTO_TLS": "true"}
+    findings = status_of({"etcd1": listening(PLAIN, True, "", **settings)}).findings
+    (remedy,) = (found.remedy for found in findings if found.code == "open-to-anyone")
+    assert ("quorum.etcd.stop" in remedy) is needs_stop
+
+
 def test_remedy_for_open_watches() -> None:
     def with_marker(*, is_newer: bool) -> ObservedHost:
         internal = InternalObservations(access_marker=ObservedAccessMarker(is_newer_than_process=is_newer))

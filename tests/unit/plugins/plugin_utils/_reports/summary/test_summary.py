@@ -700,3 +700,10 @@ def test_an_outage_during_a_step_leaves_the_server_in_an_unknown_state() -> None
     failure = {"failed": True, "msg": f"No leader. {OUTAGE_REMEDY}", "remedy": OUTAGE_REMEDY, "turn": 0}
     (summary,) = Run(*RESTARTS).register(TURN_RESULT, failure, "etcd1").summarize()
     assert summary.failures[0].server == UNKNOWN
+
+
+@pytest.mark.parametrize(("result", "names_host"), [("__etcd_plan", False), ("__etcd_task", True)])
+def test_an_error_while_planning_is_not_blamed_on_a_host(result: str, names_host: bool) -> None:
+    text = Run().register(result, {"failed": True, "msg": "/ssl cannot be written."}, "etcd1").text()
+    (cause,) = (line for line in text.splitlines() if "/ssl" in line)
+    assert ("etcd1" in cause) is names_host

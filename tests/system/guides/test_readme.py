@@ -29,6 +29,7 @@ BUILD_COMMAND = "ansible-galaxy collection build"
 REMARK = re.compile(r"(?i:warning|\bnote:|not checked)|^ .*\[[a-z]+(-[a-z0-9]+)+\]")
 EXPECTED_REMARKS = {
     "note: to use the cluster from here": "the user needs this command to connect",
+    "note: compaction discards old revisions": "the plan of a new cluster states its compaction",
     "keep it secret, and keep a copy": "the run has created CA keys, and the README sets no vault password",
     **dict.fromkeys(
         ("[disk-slow]", "[processors-busy]", "[network-slow]", "[leader-unstable]"),

@@ -287,7 +287,7 @@ def test_members_that_only_accept_the_root_need_all_cas_below_it(tmp_path: Path)
     assert len(certificates.read_certificates(certificates.sign(cluster.directory.authority(PEERS, NOW), *LEAF))) == 3
 
 
-def unmanaged(kind: str, issuer: certificates.SigningCA, **changes: str) -> UnmanagedCertificate:
+def unmanaged(kind: str, issuer: certificates.SigningCA, **changes: t.Any) -> UnmanagedCertificate:
     """Return another tool's certificate from ``issuer``, for a port that trusts only ``issuer``."""
     paths = (f"{KUBEADM}/server.crt", f"{KUBEADM}/server.key")
     text = certificates.sign(issuer, builders.PUBLIC_KEY, ["etcd1"], builders.NOW)

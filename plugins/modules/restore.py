@@ -39,7 +39,8 @@ options:
     description:
       - V(listed) reports the clusters that have backups in the restic repository, and that have the name in O(cluster)
         or had members with the addresses in O(identity). It changes nothing and never fails.
-      - V(lost) fails if a recorded member in O(succession) answers. It changes nothing.
+      - V(lost), before an empty start, and V(gone), before members start on new machines, fail if a recorded member in
+        O(succession) answers. They change nothing.
       - V(provided) obtains a snapshot from O(source) and copies it to O(copy_to), from where Ansible fetches it.
       - V(prepared) creates the new data of the member in a staging directory next to its current data.
       - V(placed) stops the server, moves its data aside, and moves the new data into place. It does not start the
@@ -47,7 +48,7 @@ options:
       - V(published) adds the snapshot of the new data to the scheduled backups, once the restored cluster has a quorum.
       - V(verified) writes and reads a key, and compares the data of all members at O(endpoints).
     type: str
-    choices: [listed, lost, provided, prepared, placed, published, verified]
+    choices: [listed, lost, gone, provided, prepared, placed, published, verified]
     required: true
   source:
     description:
@@ -195,7 +196,8 @@ options:
   peer_cas:
     description:
       - The certificates of the peer CAs that only this cluster uses, in PEM format.
-      - With O(state=lost), a server with a certificate from these CAs counts as a member, whatever its cluster ID.
+      - With O(state=lost) and O(state=gone), a server with a certificate from these CAs counts as a member, whatever
+        its cluster ID.
     type: str
     default: ""
     version_added: 4.0.0
@@ -330,7 +332,11 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._backup.restore.base_snapshot import publish_base_snapshot
-from ..module_utils._backup.restore.lost_clusters import check_for_previous_backups, verify_cluster_is_lost
+from ..module_utils._backup.restore.lost_clusters import (
+    check_for_previous_backups,
+    verify_cluster_is_lost,
+    verify_old_machines_are_gone,
+)
 from ..module_utils._backup.restore.place import place_data
 from ..module_utils._backup.restore.prepare import prepare_data
 from ..module_utils._backup.restore.provide import provide_snapshot
@@ -363,7 +369,7 @@ def argument_spec() -> ArgumentSpec:
     own = {
         "state": {
             "type": "str",
-            "choices": ["listed", "lost", "provided", "prepared", "placed", "published", "verified"],
+            "choices": ["listed", "lost", "gone", "provided", "prepared", "placed", "published", "verified"],
             "required": True,
         },
         "source": {"type": "str", "choices": ["file", "data", "moment", "restic", "convert"], "default": "file"},
@@ -432,9 +438,10 @@ def act(module: AnsibleModule) -> Result:
     request = build_request(params, check_mode=module.check_mode)
     if params["state"] == "listed":
         return check_for_previous_backups(request)
-    if params["state"] == "lost":
+    if params["state"] in ("lost", "gone"):
         member_addresses = find_recorded_members(request.succession or Succession(), params["peer_cas"])
-        verify_cluster_is_lost(request.cluster, member_addresses)
+        verify = verify_cluster_is_lost if params["state"] == "lost" else verify_old_machines_are_gone
+        verify(request.cluster, member_addresses)
         return {"changed": False, "actions": []}
     with lock_instance(module):
         if params["state"] == "provided":

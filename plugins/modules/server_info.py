@@ -642,6 +642,19 @@ server:
           description: The Raft term of the last entry in the WAL. Only read together with RV(server.data.last_index).
           type: int
           sample: 0
+        commit_index:
+          description:
+            - The highest Raft index that the WAL records as committed. Later entries may be committed too.
+            - Only read together with RV(server.data.last_index).
+          type: int
+          version_added: 4.0.0
+          sample: 0
+        voter_ids:
+          description: The IDs of the voters at RV(server.data.commit_index).
+          type: list
+          elements: str
+          version_added: 4.0.0
+          sample: []
         former_end:
           description:
             - For restored data, the Raft term and index of the last entry that the data contains from the previous

@@ -24,6 +24,7 @@ site:
     - etcd_skip_version_snapshot
     - etcd_allow_data_loss
     - etcd_start_empty
+    - etcd_old_machines_gone
     - etcd_tls_new_authority
     - etcd_auth_new_password
   never:

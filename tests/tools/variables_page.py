@@ -44,7 +44,7 @@ GROUPS = {
         "The cluster": "",
         "For one run, with -e": (
             "allow_|destroy|history_|inventory_file|reboot|remove_members|replace_members|restore|status_|stop|"
-            "skip_start_|start_empty|tls_new_|usage_|switchover_|failover_"
+            "old_machines_gone|skip_start_|start_empty|tls_new_|usage_|switchover_|failover_"
         ),
         "Addresses and ports": "address|client_port|firewall|listen_|peer_port|verify_ports",
         "TLS": "tls",

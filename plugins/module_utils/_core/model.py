@@ -431,6 +431,8 @@ class ObservedData:
     branches: t.Tuple[str, ...] = ()
     salvage: t.Optional[ObservedSalvage] = None
     other_files: t.Tuple[str, ...] = ()
+    commit_index: int = 0
+    voter_ids: t.Tuple[str, ...] = ()
 
     @property
     def ids(self) -> t.Tuple[str, ...]:

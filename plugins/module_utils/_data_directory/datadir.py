@@ -28,7 +28,15 @@ from .bolt import Database
 from .fence_record import read_record
 from .other_files import list_content, list_files_that_stay
 from .restore_note import RESTORE_NOTE_FILE, read_restore_note
-from .wal import entries, last_entry, loadable_snapshots, read_member_and_cluster_id, segments, segments_after
+from .wal import (
+    entries,
+    last_entry,
+    loadable_snapshots,
+    read_commit_index,
+    read_member_and_cluster_id,
+    segments,
+    segments_after,
+)
 from .wal_record import V2_REQUEST, Fields, as_integer, bytes_field, decode_fields, is_whole_raft_snapshot
 
 # --- Read the cluster's members from the data of one member ---
@@ -75,27 +83,45 @@ def read_v2_store(snapshot: str) -> Node:
     return root
 
 
-def peer_urls(snapshot: str, wal: str, begin: int) -> dict[str, tuple[str, ...]]:
-    """Return the peer URLs of all members by hexadecimal ID, from a raft snapshot and later membership changes.
+def read_membership(
+    snapshot: str, wal: str, begin: int, commit_index: int
+) -> tuple[dict[str, tuple[str, ...]], tuple[str, ...]]:
+    """Return the peer URLs by hexadecimal member ID at the end of the WAL, and the voters' IDs at the commit index.
 
-    A raft snapshot or a change whose content is invalid is ignored.
+    An invalid change is ignored. An invalid raft snapshot leaves the URLs incomplete, and the voters unknown.
 
     :param snapshot: the path of the raft snapshot, or an empty string if there is none.
     :param wal: the WAL directory.
     :param begin: the raft index of the raft snapshot.
     """
-    members: dict[str, tuple[str, ...]] = {}
+    members: list[Member] = []
     if snapshot:
         with contextlib.suppress(AttributeError, DataError, KeyError, TypeError, ValueError):
-            members.update(_v2_store_members(read_v2_store(snapshot)))
-    for _index, kind, member_id, context in _membership_changes(wal, begin):
+            members += _v2_store_members(read_v2_store(snapshot))
+    urls = {member.id: member.peer_urls for member in members}
+    voter_ids = {member.id for member in members if not member.is_learner}
+    for index, kind, member_id, context in _membership_changes(wal, begin):
         if kind == _REMOVE:
-            members.pop(member_id, None)
-            continue
-        with contextlib.suppress(ValueError):
-            urls = json.loads(context).get("peerURLs")
-            members.update({member_id: tuple(urls)} if urls else {})  # a promotion has no URLs
-    return members
+            urls.pop(member_id, None)
+        else:
+            urls.update(_read_accepted_urls(member_id, context, urls))
+        if index <= commit_index and member_id not in urls:
+            voter_ids.discard(member_id)
+        elif index <= commit_index and kind == _ADD:
+            voter_ids.add(member_id)
+    return urls, tuple(sorted(voter_ids)) if members or not snapshot else ()
+
+
+def _read_accepted_urls(
+    member_id: str, context: bytes, listed: t.Mapping[str, tuple[str, ...]]
+) -> dict[str, tuple[str, ...]]:
+    """Return a change's peer URLs by member ID. The WAL also has the changes that etcd has rejected for a taken URL."""
+    try:
+        urls = tuple(json.loads(context).get("peerURLs") or ())  # a promotion has no URLs
+    except ValueError:
+        return {}
+    is_taken = any(url in others for other_id, others in listed.items() if other_id != member_id for url in urls)
+    return {member_id: urls} if urls and not is_taken else {}
 
 
 def find_unstored_promotion_index(path: str, wal: str, begin: int) -> int:
@@ -166,28 +192,28 @@ def known_members(path: str) -> dict[str, str]:
     return combine_members(members)
 
 
-def _v2_store_members(root: Node) -> t.Iterator[tuple[str, tuple[str, ...]]]:
-    """Yield the ID and the peer URLs of each member in a v2 store. Raise ``KeyError`` if it lacks the member list."""
+def _v2_store_members(root: Node) -> t.Iterator[Member]:
+    """Yield the members in a v2 store, without their names. Raise ``KeyError`` if the store lacks the member list."""
     for name, node in root["Children"]["0"]["Children"]["members"]["Children"].items():
         attributes = json.loads(node["Children"]["raftAttributes"]["Value"])
-        yield name.lstrip("0"), tuple(attributes["peerURLs"])
+        yield Member(name.lstrip("0"), "", tuple(attributes["peerURLs"]), is_learner=bool(attributes.get("isLearner")))
 
 
-def _membership_changes(wal: str, begin: int) -> t.Iterator[tuple[int, int, str, bytes]]:
-    """Yield raft index, type, member ID and JSON context of each membership change after the index ``begin``.
+def _membership_changes(wal: str, begin: int) -> list[tuple[int, int, str, bytes]]:
+    """Return raft index, type, member ID and JSON context of each membership change after the index ``begin``.
 
     The type is raft's ``ConfChangeType``, the ID is hexadecimal, and a missing context is ``b"{}"``.
     """
+    changes: list[tuple[int, int, str, bytes]] = []
     for entry in map(decode_fields, entries(segments_after(wal, begin))):
         index = as_integer(entry.get(3))
+        while changes and changes[-1][0] >= index:  # a new leader has overwritten an uncommitted change
+            changes.pop()
         if as_integer(entry.get(1)) and index > begin:
             change = decode_fields(bytes_field(entry, 4))
-            yield (
-                index,
-                as_integer(change.get(2)),
-                format(as_integer(change.get(3)), "x"),
-                bytes_field(change, 4) or b"{}",
-            )
+            member_id = format(as_integer(change.get(3)), "x")
+            changes.append((index, as_integer(change.get(2)), member_id, bytes_field(change, 4) or b"{}"))
+    return changes
 
 
 # --- Inspect, move and delete the data directory ---
@@ -209,7 +235,7 @@ def observe(
 
     Unreadable data is reported as ``initialised`` with a ``problem``, because it must not be treated as empty.
 
-    :param last_index: also read the term and index of the last WAL entry, and the peer URLs of the members.
+    :param last_index: also read the term and index of the last WAL entry, the commit index, and the members.
     :param v2_requests: also search the newest raft snapshot and the WAL after it for use of the v2 API, and for a
         promotion that the database lacks.
     :param v2_keys: only search for use of the v2 API, which takes a third of the time.
@@ -233,7 +259,9 @@ def observe(
         if last_index:
             term, index = last_entry(wal)
             data = dataclasses.replace(data, last_term=term, last_index=index)
-            data = dataclasses.replace(data, peer_urls=peer_urls(snapshot_path, wal, snapshot))
+            commit_index = min(read_commit_index(segments(wal)), index)
+            urls, voter_ids = read_membership(snapshot_path, wal, snapshot, commit_index)
+            data = dataclasses.replace(data, commit_index=commit_index, peer_urls=urls, voter_ids=voter_ids)
         unused = member_id == _DEFAULT_MEMBER_ID and not snapshot and not _has_client_requests(wal)
         data = dataclasses.replace(data, unused=unused)
         if v2_requests or v2_keys:

@@ -124,11 +124,19 @@ def loadable_snapshots(wal: str, index: int) -> set[tuple[int, int]]:
     etcd loads a raft snapshot only if the WAL records it and its index is committed.
     """
     after = segments_after(wal, index)
-    states = (record for segment in reversed(after) for record in _read_backwards(segment) if record.get(1) == STATE)
-    committed = as_integer(decode_fields(bytes_field(next(states, {}), 3)).get(3))
+    committed = read_commit_index(after)
     marks = (decode_fields(bytes_field(record, 3)) for segment in after for record in read_records(segment, SNAPSHOT))
     recorded = {(as_integer(mark.get(2)), as_integer(mark.get(1))) for mark in marks}
     return {(term, at) for term, at in recorded if at <= committed}
+
+
+def read_commit_index(files: t.Sequence[str]) -> int:
+    """Return the last commit index that these WAL files record, or 0.
+
+    Later entries may be committed too, because etcd does not sync its WAL for a new commit index alone.
+    """
+    states = (record for path in reversed(files) for record in _read_backwards(path) if record.get(1) == STATE)
+    return as_integer(decode_fields(bytes_field(next(states, {}), 3)).get(3))
 
 
 def read_records(path: str, kind: int = 0) -> t.Iterator[Fields]:

@@ -71,6 +71,14 @@ class ClusterRecords:
         current_ids = {ids[0] for ids in histories} - former_ids
         return (*current_ids, *sorted(former_ids)) if len(current_ids) == 1 else ()
 
+    def list_recorded_addresses(self) -> tuple[str, ...]:
+        """Return the members' addresses in all records that have one of the cluster's IDs.
+
+        :raises InvalidInput: a record is damaged.
+        """
+        owners = filter(None, (directory.owner for directory in self._list_own()))
+        return tuple(sorted({each for owner in owners if self.cluster.shares_id(owner) for each in owner.addresses}))
+
     def shares_tls_dir(self) -> bool:
         """Return whether the CA directory has a record of another cluster that has data.
 

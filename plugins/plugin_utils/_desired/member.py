@@ -91,7 +91,15 @@ def default_member_version(desired: MemberSpec, observed: ObservedHost, cluster:
     versions = [host.version for host in serving or members if host.version is not None]
     if versions:
         return str(min(versions))
-    return "" if members else DEFAULT_VERSION
+    return _choose_release_for_stored_version(members) if members else DEFAULT_VERSION
+
+
+def _choose_release_for_stored_version(members: t.Iterable[ObservedHost]) -> str:
+    """Return the recommended release of the newest minor version in kept data, which does not store a patch level."""
+    kept = filter(None, (host.internal.unconfigured_data for host in members))
+    newest = max(filter(None, (Version.parse_or_none(data.cluster_version) for data in kept)), default=None)
+    minor = MINOR_VERSIONS.get(newest.line) if newest is not None else None
+    return str(minor.recommended) if minor is not None else ""
 
 
 # --- Downgrade from 3.5 to 3.4, which is enabled by a setting of 3.4 and not by an API request ---

@@ -187,6 +187,7 @@ class MemberSpec:
     restore_keys_delete: t.Annotated[bool, Scope.CLUSTER, Consent.RESTORE_KEYS] = False
     allow_data_loss: t.Annotated[bool, Scope.EQUAL, Consent.PERMISSION] = False
     start_empty: t.Annotated[tuple[str, ...], Scope.EQUAL, Items("clusters")] = ()
+    old_machines_gone: t.Annotated[tuple[str, ...], Scope.EQUAL, Items("clusters")] = ()
     destroy: t.Annotated[tuple[str, ...], Scope.EQUAL, Consent.DESTROY, Items("clusters")] = ()
     destroy_data: t.Annotated[bool, Scope.EQUAL, Consent.DESTROY] = False
     gate_timeout: t.Annotated[int, Option.SERVER] = 60
@@ -501,13 +502,13 @@ def cluster_identity(specs: t.Sequence[MemberSpec | MemberLocation], observed: O
     ids = cluster_id_history([observed[spec.host] for spec in specs])
     urls = [url for spec in specs for url in list_inventory_peer_urls(spec)]
     names = [spec.name for spec in specs]
-    for spec in specs:
-        host = observed[spec.host]
-        if ids and observed_cluster_id(host) == ids[0]:
-            members = (host.local.members or host.local.last_known or ()) if host.local is not None else ()
-            urls += [url for listed in host.data.peer_urls.values() for url in listed]
-            urls += [url for member in members for url in member.peer_urls]
-            names += [member.name for member in members if member.name]
+    hosts = [observed[spec.host] for spec in specs if ids and observed_cluster_id(observed[spec.host]) == ids[0]]
+    for host in hosts:
+        members = (host.local.members or host.local.last_known or ()) if host.local is not None else ()
+        urls += [url for member in members for url in member.peer_urls]
+        names += [member.name for member in members if member.name]
+    if not any(host.local is not None and host.local.members for host in hosts):  # a quorum overrules older WALs
+        urls += [url for host in hosts for listed in host.data.peer_urls.values() for url in listed]
     return Identity(known_ids(ids), tuple(sorted(peer_addresses(urls))), tuple(sorted(set(names))))
 
 

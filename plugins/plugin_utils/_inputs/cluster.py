@@ -51,7 +51,7 @@ class Cluster(t.NamedTuple):
     :ivar foreign_settings: the settings that the variables of other roles ask for, which are not applied.
     :ivar records: where the controller records that the cluster has data; ``None`` if it needs no such record.
     :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
-    :ivar lost_identity: the IDs and the members in that record.
+    :ivar lost_identity: the IDs and the members in that record, or the recorded members whose machines should be gone.
     :ivar own_peer_cas: the PEM bundle of the peer CAs that no other cluster uses, if hosts may look for members.
     :ivar recorded_ids: the IDs in the cluster's record, if a host has data without a configuration.
     """

@@ -17,7 +17,7 @@ from .checks.addresses import address_warnings
 from .checks.start_checks import check_start
 from .checks.storage import note_unfit_storage
 from .draft import Draft
-from .messages import FinalFailure, Message, MissingConsent, PlanNote, PlanWarning, raise_if_refused
+from .messages import FinalFailure, Message, MissingConsent, OldMachinesGone, PlanNote, PlanWarning, raise_if_refused
 from .plan import CONVERGE, Plan, Step, Turn, classify_host
 from .upgrades.versions import VersionPath
 from .view import ClusterView
@@ -64,6 +64,7 @@ def finish_plan(draft: Draft, earlier_messages: t.Sequence[Message]) -> Plan:
         targets=view.targets,
         finding_notes=tuple(note_unfit_storage(view, steps)),
         final_failures=tuple((each.text, each.remedy) for each in messages if isinstance(each, FinalFailure)),
+        assumes_old_machines_gone=any(isinstance(message, OldMachinesGone) for message in messages),
     )
 
 

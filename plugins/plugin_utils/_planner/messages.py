@@ -38,6 +38,11 @@ class MissingConsent(PlanWarning):
 
 
 @dataclasses.dataclass(frozen=True)
+class OldMachinesGone(PlanWarning):
+    """A warning that the plan relies on etcd_old_machines_gone."""
+
+
+@dataclasses.dataclass(frozen=True)
 class FinalFailure(PlanWarning):
     """A warning about a problem that refuses no change, but fails the run after its work."""
 

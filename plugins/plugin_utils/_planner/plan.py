@@ -259,6 +259,7 @@ class PlanOptions:
         a host has data without a configuration.
     :ivar peer_cas: the collection's CAs for peers in PEM format; empty if it does not manage the certificates.
     :ivar start_empty: the names of the lost clusters that an empty cluster may replace.
+    :ivar old_machines_gone: the names of the clusters whose members may start on new machines without a quorum.
     :ivar destroy: the names of the clusters to destroy.
     :ivar delete_data: whether destroying a cluster deletes its data instead of moving it aside.
     """
@@ -299,6 +300,7 @@ class PlanOptions:
     recorded_ids: tuple[str, ...] = ()
     peer_cas: str = ""
     start_empty: tuple[str, ...] = ()
+    old_machines_gone: tuple[str, ...] = ()
     destroy: tuple[str, ...] = ()
     delete_data: bool = False
     check_mode: bool = False
@@ -472,6 +474,7 @@ class Plan:
     :ivar lacks_consent: whether the plan is a dry run, which needs etcd_allow_data_loss to be carried out.
     :ivar targets: what etcd_remove_members refers to, for the run's later plans.
     :ivar final_failures: why the run fails after its work if this is its last plan, each with the remedy.
+    :ivar assumes_old_machines_gone: whether the plan relies on etcd_old_machines_gone.
     """
 
     cluster: str
@@ -488,6 +491,7 @@ class Plan:
     targets: RemovalTargets = RemovalTargets()
     finding_notes: tuple[FindingNote, ...] = ()
     final_failures: tuple[tuple[str, str], ...] = ()
+    assumes_old_machines_gone: bool = False
 
     def has_kind(self, *kinds: PlanKind) -> bool:
         """Return whether the plan has one of the kinds, which mypy would not check in a tuple after ``in``."""
@@ -582,7 +586,7 @@ class HostPlan:
     :ivar certificate_names: the names and addresses for which these certificates must be valid.
     :ivar revoked: the serial numbers for the host's new revocation list, or ``None`` if the host needs no new list.
     :ivar outdated_entries: for each turn, the names and addresses that the step deletes from the controller's record.
-    :ivar lost_members: the recorded members that must not answer before an empty cluster replaces their cluster.
+    :ivar lost_members: the recorded members that must not answer before an empty start, or a start on new machines.
     :ivar spec: the host's variables, by the field names of ``MemberSpec``.
     """
 

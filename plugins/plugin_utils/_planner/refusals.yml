@@ -833,8 +833,10 @@ Data:
     page: |
       Two machines have the data of the same member, for example because a disk was cloned. A member must never run on
       two machines, and cloned disks must not become a second cluster. Before a host without a configuration starts
-      from a member's data, it therefore connects to the peer URLs in that data. A server that requires a client
-      certificate counts as a member, unless its own certificate is known to be from another CA.
+      from a member's data, it therefore connects to the peer URLs in that data, and the running members try to reach
+      that member. A server that requires a client certificate counts as a member, unless its own certificate is known
+      to be from another CA. With `etcd_old_machines_gone`, the hosts also ask the addresses in the controller's record,
+      just before they would change their servers.
     replaceable:
       reason: >-
         {other} and {subject} both have the data of member {member} ({member_id}): one is a copy, and only one may ever
@@ -858,6 +860,44 @@ Data:
       remedy: >-
         If {subject} belongs to that cluster, add the other machines to the inventory, and run without --limit. To
         create a copy of the cluster, restore a backup on empty hosts.
+
+  old-machines-may-run:
+    page: |
+      The cluster has no quorum, and members would start from [kept disks](../guides/cloud.md#keep-the-data-disks), or
+      [at new addresses](../guides/disaster.md#the-machines-have-new-addresses). Copies of the disks or machines look
+      the same. Their originals may serve behind a firewall, or start again later, so only you can rule out a second
+      cluster with the same ID.
+    unconfirmed:
+      reason: >-
+        the cluster {subject} has no quorum, and members would start on new machines or at new addresses ({hosts}). The
+        run cannot see whether their old machines still run
+      remedy: >-
+        If the old machines are destroyed, or these are the same machines, add {option} to this one run. Do NOT add it
+        if a disk or machine is a copy, or if an old machine is only stopped, unreachable or missing from the inventory:
+        two clusters would accept writes. To copy a cluster, restore a backup on empty hosts.
+    hosts-missing:
+      reason: >-
+        no observed member of the cluster {subject} has a quorum, and members would start on new machines or at new
+        addresses ({hosts}), but {absent}
+      remedy: >-
+        Run on all hosts of the cluster, without --limit and serial. If a machine is gone for good, remove its host from
+        the inventory.
+
+  data-outdated:
+    page: |
+      The cluster has no quorum, and a disk is older than its member's last state, for example because the disk was made
+      from a disk snapshot. The run compares the WALs on all observed hosts, including the standby members. Members that
+      merely lag, and entries that were never committed, cause no refusal.
+    majority:
+      reason: >-
+        outdated disks could outvote the disk of {newest}, and acknowledged writes would be lost: {newest} has committed
+        the raft index {index}, but other WALs end earlier ({ends})
+      remedy: >-
+        Attach the members' own, current disks. If these disks are lost, restore the cluster from the disk of {newest}
+        with quorum.etcd.restore -e etcd_restore=survivors.
+    removed:
+      reason: "{subject} has the disk of member {member_id}, which was removed from the cluster, as the WAL on {newest} shows"
+      remedy: Attach the disk of a current member to {subject}, or remove {subject} from the inventory.
 
   kept-data-differs:
     page: |

@@ -30,7 +30,7 @@ from .._planner.plan import CONVERGE
 from .._tls.certificates import is_generated, to_pem
 from .._tls.directory import PEERS, Directory
 from .._tls.own_directory import OpenDirectory
-from .recorded_members import has_observed_all_hosts, without_removed_hosts
+from .recorded_members import is_down, knows_all_members, without_removed_hosts
 
 
 def with_record(
@@ -54,9 +54,11 @@ def with_record(
         cluster = cluster._replace(lost_cluster=description, lost_identity=identity)
     if cluster.operation == CONVERGE and _needs_recorded_ids(cluster):
         cluster = cluster._replace(recorded_ids=records.list_recorded_ids())
+    if cluster.name in cluster_values(cluster.specs).old_machines_gone and is_down(cluster):
+        cluster = cluster._replace(lost_identity=Identity(records.cluster.ids, records.list_recorded_addresses()))
 
     uses_tls_dir = next_change(cluster.specs, cluster.observed).files and ca_directory.is_kept
-    if uses_tls_dir and (cluster.lost_cluster or cluster.recorded_ids):
+    if uses_tls_dir and cluster.lost_identity.ids:
         cluster = cluster._replace(own_peer_cas=_read_own_peer_cas(records, ca_directory))
     record_dir = ""
     if not (uses_tls_dir and is_default_directory(tls_dir, cluster.owner)):
@@ -73,7 +75,7 @@ def update_record(cluster: Cluster, leaving_hosts: t.Container[str]) -> None:
         owner = without_removed_hosts(cluster.records.cluster, cluster, leaving_hosts)
         records = dataclasses.replace(cluster.records, cluster=owner)
         with contextlib.suppress(QuorumError):
-            records.write(record_dir, complete=has_observed_all_hosts(cluster, leaving_hosts))
+            records.write(record_dir, complete=knows_all_members(cluster, leaving_hosts))
 
 
 def record_destruction(

@@ -17,10 +17,10 @@ from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.address import bracketed, is_host
 from ...module_utils._core.identity import Identity, peer_addresses
 from ...module_utils._core.model import Desired
-from .._controller_state.ownership_evidence import NamedCluster, without_members
+from .._controller_state.ownership_evidence import NamedCluster, with_members, without_members
 from .._desired.variables import MemberSpec, cluster_identity, list_inventory_peer_urls
 from .._inputs.cluster import Cluster, list_unreached_members
-from .._planner.plan import RESTORE, Plan, RecordedMembers, Step
+from .._planner.plan import CONVERGE, RESTORE, Plan, RecordedMembers, Step
 from .._tls.directory import Directory
 from .._tls.operator import controller_client_urls, read_operator_urls, uses_managed_dns
 
@@ -28,6 +28,20 @@ from .._tls.operator import controller_client_urls, read_operator_urls, uses_man
 def has_observed_all_hosts(cluster: Cluster, leaving_hosts: t.Container[str]) -> bool:
     """Return whether the run has observed all hosts that stay. Their member lists show the members without a host."""
     return all(absent.host in leaving_hosts for absent in cluster.absent)
+
+
+def knows_all_members(cluster: Cluster, leaving_hosts: t.Container[str]) -> bool:
+    """Return whether the record may drop the members and addresses that the run has not observed.
+
+    Without a quorum, the hosts may have outdated copies, whose originals only the record knows.
+    """
+    return has_observed_all_hosts(cluster, leaving_hosts) and not is_down(cluster)
+
+
+def is_down(cluster: Cluster) -> bool:
+    """Return whether the run converges a cluster that has served, and has no observed quorum."""
+    has_quorum = bool(listed_members(cluster.observed.values(), with_quorum=True))
+    return cluster.operation == CONVERGE and not cluster.owner.is_empty and not has_quorum
 
 
 def without_removed_hosts(owner: NamedCluster, cluster: Cluster, leaving_hosts: t.Container[str]) -> NamedCluster:
@@ -46,19 +60,23 @@ def find_outdated_entries(step: Step | None, cluster: Cluster, desired: t.Iterab
     previous = cluster.lost_identity
     if listed:
         previous = Identity(addresses=peer_addresses(listed[0].peer_urls), members=(listed[0].name,))
-    return without_members(previous, _identify_staying_hosts(cluster, desired))
+    return without_members(previous, _identify_staying_hosts(cluster, desired, cluster.targets.hosts))
 
 
 def find_unobserved_lost_members(cluster: Cluster, plan: Plan, desired: t.Iterable[Desired]) -> RecordedMembers:
-    """Return the lost cluster that a bootstrap replaces, without the members on the new cluster's hosts."""
-    if plan.kind != "bootstrap":
+    """Return the previous members that a bootstrap or a start on new machines replaces, outside the plan's hosts."""
+    previous, leaving_hosts = cluster.lost_identity, cluster.targets.hosts
+    if plan.assumes_old_machines_gone:
+        previous = Identity((plan.cluster_id,), with_members(cluster.owner, cluster.lost_identity).addresses)
+        leaving_hosts = ()  # their members only leave once the cluster has a quorum
+    elif plan.kind != "bootstrap":
         return RecordedMembers()
-    lost = without_members(cluster.lost_identity, _identify_staying_hosts(cluster, desired))
+    lost = without_members(previous, _identify_staying_hosts(cluster, desired, leaving_hosts))
     if not lost.addresses:
         return RecordedMembers()
     taken = peer_addresses(
         f"http://{bracketed(ip_address)}:{spec.peer_port}"
-        for spec in _list_staying_specs(cluster, cluster.targets.hosts)
+        for spec in _list_staying_specs(cluster, leaving_hosts)
         for ip_address in filter(is_host, cluster.observed[spec.host].system.addresses)
     )
     return RecordedMembers(lost.addresses, lost.ids, taken, cluster.own_peer_cas)
@@ -90,9 +108,11 @@ def _list_staying_specs(cluster: Cluster, leaving_hosts: t.Container[str]) -> li
     return [spec for spec in cluster.specs if spec.host not in leaving_hosts]
 
 
-def _identify_staying_hosts(cluster: Cluster, desired: t.Iterable[Desired]) -> Identity:
+def _identify_staying_hosts(
+    cluster: Cluster, desired: t.Iterable[Desired], leaving_hosts: t.Container[str]
+) -> Identity:
     """Return the names and addresses that the inventory gives to the observed hosts that stay."""
-    specs = _list_staying_specs(cluster, cluster.targets.hosts)
-    urls = [url for own in desired if own.host not in cluster.targets.hosts for url in own.peer_urls]
+    specs = _list_staying_specs(cluster, leaving_hosts)
+    urls = [url for own in desired if own.host not in leaving_hosts for url in own.peer_urls]
     urls += [url for spec in specs for url in list_inventory_peer_urls(spec)]
     return Identity(addresses=peer_addresses(urls), members=tuple(spec.name for spec in specs))

@@ -263,6 +263,9 @@ def make_host_step(
 def _find_required_hosts(own: Step, cluster_plan: Plan, number: int, everyone: t.Collection[str]) -> set[str]:
     """Return the hosts that must not have failed before a step of the turn with index ``number``."""
     turns = cluster_plan.turns
+    if cluster_plan.assumes_old_machines_gone:
+        # A host that has failed may have found a member on an old machine.
+        return {step.host for turn in turns[:number] for step in turn.steps}
     if isinstance(own.options, StartAfterReconnecting):
         return set()  # a reconnect waits for a quorum of any members
     if cluster_plan.kind == "cold-start":

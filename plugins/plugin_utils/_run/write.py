@@ -21,7 +21,7 @@ from .._tls.operator import write_operator_files
 from .decision import ClusterInput, Writes
 from .lost_clusters import update_record
 from .read import Run
-from .recorded_members import has_observed_all_hosts, without_removed_hosts
+from .recorded_members import knows_all_members, without_removed_hosts
 
 
 def write(writes: Writes, given: ClusterInput, directory: Directory) -> None:
@@ -37,7 +37,7 @@ def write(writes: Writes, given: ClusterInput, directory: Directory) -> None:
     if writes.cas is not None or writes.operator_urls is not None:
         # A later run does not use CAs in a directory without an owner.
         owner = without_removed_hosts(cluster.owner, cluster, writes.leaving_hosts)
-        claim(common.tls_dir, owner, complete=has_observed_all_hosts(cluster, writes.leaving_hosts))
+        claim(common.tls_dir, owner, complete=knows_all_members(cluster, writes.leaving_hosts))
     if writes.cas is not None:
         directory.apply(writes.cas, given.now)
         return

@@ -149,6 +149,8 @@ def _change_server(
     check_mode: bool,
 ) -> Calls:
     """Yield the calls for a step that starts, changes or removes a server or its member."""
+    if plan.lost_members.addresses and timing.phase != "wait":
+        yield _make_lost_members_call(plan)
     if isinstance(step.options, RestoreOptions):
         if timing.phase != "wait":
             yield _make_restore_call(plan, "placed", step.options)
@@ -160,8 +162,6 @@ def _change_server(
             return
     joined: Result = {}
     if timing.phase != "wait":
-        if plan.lost_members.addresses:
-            yield _make_lost_members_call(plan)
         if step.action == "bootstrap" and plan.spec.get("backup_restic") and step.host in plan.members[:1]:
             yield _make_lost_backup_call(plan)
         yield from _generate_removal_calls(plan, step, check_mode=check_mode)
@@ -324,12 +324,12 @@ def _make_lost_backup_call(plan: HostPlan) -> Call:
 
 
 def _make_lost_members_call(plan: HostPlan) -> Call:
-    """Return the call that refuses to replace a lost cluster whose recorded members still answer."""
+    """Return the call that refuses an empty start, or a start on new machines, if recorded members still answer."""
     lost, scheme = plan.lost_members, parse_url(plan.desired.peer_urls[0]).scheme
     record = FenceRecord({address: f"{scheme}://{address}" for address in lost.addresses}, former_ids=lost.ids)
     succession = with_peer_settings(Succession(record, taken=lost.taken, asks_members=True), plan.desired)
     options = {"cluster": plan.cluster, "succession": encode(succession), "peer_cas": lost.peer_cas}
-    return Call("restore", {"state": "lost", **options})
+    return Call("restore", {"state": "lost" if plan.kind == "bootstrap" else "gone", **options})
 
 
 def _make_reconnect_call(plan: HostPlan, options: StartAfterReconnecting) -> Call:

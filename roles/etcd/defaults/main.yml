@@ -145,6 +145,7 @@ etcd_allow_lockout: false
 etcd_skip_version_snapshot: false
 etcd_allow_data_loss: false
 etcd_start_empty: []
+etcd_old_machines_gone: []
 
 # Rotation of the password and of the CAs
 etcd_auth_new_password: ""

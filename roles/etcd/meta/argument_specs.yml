@@ -184,7 +184,8 @@ argument_specs:
           - The exact etcd version, such as V(3.6.18). 3.4 to 3.7 are supported.
           - If it is empty, running members keep their version, and a host that joins installs the oldest version in the
             cluster. A new cluster uses the newest release that this collection knows, or the installed version with
-            O(etcd_install=package) and O(etcd_install=existing).
+            O(etcd_install=package) and O(etcd_install=existing). If only kept data disks are left, their members get
+            the newest known release of the minor version in their data.
           - One run can do a rolling upgrade across any number of minor versions. A downgrade is limited to one minor
             version at a time.
         type: str
@@ -684,6 +685,19 @@ argument_specs:
         elements: str
         default: []
         version_added: 2.0.0
+      etcd_old_machines_gone:
+        description:
+          - The names of clusters whose members no longer run on their previous machines, or at their previous
+            addresses, and never will again.
+          - Without a quorum, members only start from kept data disks, or at new addresses, with this consent. The run
+            must observe all hosts, and is still refused if it finds a sign of the original members, or outdated disks.
+            A cluster with a quorum ignores the consent.
+          - Pass the consent with C(-e) for one run. With a copy of a disk whose original may still run, the consent
+            creates a second cluster with the same ID.
+        type: list
+        elements: str
+        default: []
+        version_added: 4.0.0
       etcd_destroy:
         description: The names of the clusters that C(quorum.etcd.destroy) removes permanently.
         type: list

@@ -157,7 +157,8 @@ def test_a_tag_a_reused_address_and_all_disks_at_once(rollout: Rollout) -> None:
     member_ids = rollout.read_member_ids()
     for disk in [rollout.cloud.destroy(machine) for machine in rollout.cloud.etcd_machines]:
         rollout.cloud.create(disk=disk)
-    rollout.pipeline.run()
+    assert "[old-machines-may-run]" in rollout.pipeline.run(fails=True).messages
+    rollout.pipeline.run(SITE, "--extra-vars=etcd_old_machines_gone=etcd")
     assert rollout.read_member_ids() == member_ids
     rollout.check_cluster()
     rollout.check_protection()

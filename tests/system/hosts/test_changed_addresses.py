@@ -59,7 +59,9 @@ def test_members_reconnect_at_their_new_addresses(
         host.run("systemctl kill --signal=KILL etcd; systemctl stop etcd")
     give(cluster, network, *numbers)
     if killed:
-        kill_at(cluster, CONNECTS)
-    cluster.site()
+        kill_at(cluster, CONNECTS, etcd_old_machines_gone=["etcd"])
+    else:
+        assert "[old-machines-may-run]" in cluster.site(fails=True).messages
+    cluster.site(etcd_old_machines_gone=["etcd"])
     assert {name: member.id for name, member in cluster.state().items()} == ids
     assert not cluster.site().changes

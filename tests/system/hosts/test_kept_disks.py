@@ -33,6 +33,7 @@ pytestmark = pytest.mark.soak
 DATA_DIR = "/var/lib/etcd"
 WAL_DISK = "/srv/wal"
 WAL_PARENT = f"{WAL_DISK}/etcd"
+CONSENT: dict[str, t.Any] = {"etcd_old_machines_gone": ["etcd"]}
 HAS_NEW_OWNER = KillPoint("the data has its new owner", test=f'[ "$(stat -c %U {DATA_DIR})" = etcd ]', modules=True)
 
 
@@ -159,7 +160,7 @@ def test_cloned_disks_start_no_second_member_and_no_second_cluster(cloud: Cloud)
         cloud.hosts[original].run("systemctl stop etcd")
         cluster.members.clear()
         cluster.add(clone)
-        assert "[data-copied]" in cluster.site(fails=True).messages
+        assert "[data-copied]" in cluster.site(fails=True, **CONSENT).messages
         assert not cloud.hosts[clone].run(f"find {DATA_DIR} -user etcd; ls /etc/etcd 2>/dev/null || true")
     finally:
         cloud.terminate(clone)
@@ -176,9 +177,10 @@ def test_all_machines_are_replaced_at_once_and_the_run_is_killed(cloud: Cloud) -
     cloud.use_fresh_clone()
 
     assert "[kept-data-differs]" in cluster.site(fails=True, etcd_version=ETCD_3_5).messages
-    cluster.site("--check")
-    kill_at(cluster, HAS_NEW_OWNER)
-    cluster.site()
+    assert "[old-machines-may-run]" in cluster.site(fails=True).messages
+    cluster.site("--check", **CONSENT)
+    kill_at(cluster, HAS_NEW_OWNER, **CONSENT)
+    cluster.site(**CONSENT)
 
     cluster.check()
     for name in cluster.members:

@@ -52,6 +52,7 @@ OMISSIONS: dict[str, tuple[str, ...]] = {
         "etcd_history_*",
         "etcd_inventory_file",
         "etcd_start_empty",
+        "etcd_old_machines_gone",
         "etcd_reboot*",
         "etcd_skip_start_checks",
         "etcd_skip_version_snapshot",

@@ -30,6 +30,7 @@ _CONSENTS = {
     "etcd_remove_members",
     "etcd_replace_members",
     "etcd_start_empty",
+    "etcd_old_machines_gone",
     "etcd_stop",
 } - _LASTING_CONSENTS
 _CONSENT = rf"\b(?:{'|'.join(sorted(_CONSENTS))})\b"

@@ -122,6 +122,12 @@ class Project:
             player.play("main.yml" if playbook == "site" else f"{playbook}.yml")
 
 
+def read_record(project: Project, directory: str = "etcd") -> Values:
+    """Return the content of ``cluster.json`` in one of the project's CA directories."""
+    record: Values = json.loads((project.directory / ".etcd/pki" / directory / "cluster.json").read_text())
+    return record
+
+
 OpenProject = t.Callable[[t.Callable[[Project], None]], Project]
 
 

@@ -179,6 +179,13 @@ class SimulatedHosts:
         self.world.hosts[host.number - 1] = Host(host.number, data=host.data)
         self.machines[name] = Machine(kept_disk=kept_disk)
 
+    def move_disk(self, source: str, target: str) -> None:
+        """Destroy a machine, and attach its data disk to a new machine with another address."""
+        self.reimage_machine(source)
+        old, new = self.world.host(source), self.world.host(target)
+        new.data, old.data, old.reachable = old.data, None, False
+        self.machines[target], self.machines[source] = self.machines[source], Machine()
+
     def add_backup(self, name: str, age_seconds: float, *, has_wal_archive: bool = False) -> None:
         """Give a host a snapshot of its cluster, and optionally a WAL archive from the snapshot until now."""
         snapshot = self.describe_snapshot(name, age_seconds)

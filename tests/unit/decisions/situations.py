@@ -731,7 +731,7 @@ def kept_disks_on_all_machines(project: Project) -> None:
     """All machines have a new image and their previous data disks."""
     for host in project.inventory:
         project.hosts.reimage_machine(host)
-    project.run()
+    project.run(etcd_old_machines_gone=["etcd"])
 
 
 @situation(cluster_without_tls)
@@ -740,7 +740,7 @@ def kept_disks_without_tls_check(project: Project) -> None:
     del project.variables["etcd_tls"]
     for host in project.inventory:
         project.hosts.reimage_machine(host)
-    project.run(check=True)
+    project.run(check=True, etcd_old_machines_gone=["etcd"])
 
 
 @situation(default_cluster)

@@ -6,7 +6,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import shutil
 import typing as t
@@ -15,7 +14,12 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.tests.unit.decisions.project import OpenProject, Project, cache_projects
+from ansible_collections.quorum.etcd.tests.unit.decisions.project import (
+    OpenProject,
+    Project,
+    cache_projects,
+    read_record,
+)
 from ansible_collections.quorum.etcd.tests.unit.decisions.simulated_hosts import address_of
 from ansible_collections.quorum.etcd.tests.unit.decisions.situations import (
     RESTIC,
@@ -48,11 +52,6 @@ class Repository:
             return {path.relative_to(pki): path.read_bytes() for path in pki.glob("*/*ca.crt")}
 
         return read_cas(self.pki) == read_cas(self._committed)
-
-
-def read_record(project: Project, directory: str = "etcd") -> dict[str, t.Any]:
-    record: dict[str, t.Any] = json.loads((project.directory / ".etcd/pki" / directory / "cluster.json").read_text())
-    return record
 
 
 def list_recorded_hosts(project: Project) -> list[int]:

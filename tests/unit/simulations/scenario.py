@@ -43,9 +43,14 @@ class Scenario:
         self, size: int, seed: int, *, token: str = "", old: bool = False, lines: bool = False, mends: bool = False
     ) -> None:
         self.world = World(MOST, random.Random(seed))
-        # Two voters can only restart with downtime.
+        # Two voters can only restart with downtime. Machines get new addresses, but are never copied.
         self.options = PlanOptions(
-            "etcd", token=token, allow_downtime=size == 2, allow_downgrade=lines, replace_lost=mends
+            "etcd",
+            token=token,
+            allow_downtime=size == 2,
+            allow_downgrade=lines,
+            replace_lost=mends,
+            old_machines_gone=("etcd",),
         )
         self.wanted = list(range(1, size + 1))
         self.elsewhere: set[int] = set()

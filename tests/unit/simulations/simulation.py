@@ -199,6 +199,11 @@ class Data:
         return set(self.urls) - self.learners
 
     @property
+    def stored_commit_index(self) -> int:
+        """The commit index in the WAL, which etcd only stores together with the next entry."""
+        return max(len(self.log) - 1, 0)
+
+    @property
     def has_served(self) -> bool:
         return any(entry.kind == "publish" for entry in self.log)
 
@@ -761,6 +766,8 @@ class World:
                 len(data.log) if data and reads_log else None,
                 last_term=data.reach[0] if data and reads_log else 0,
                 peer_urls=dict(data.urls) if data and reads_log else {},
+                commit_index=data.stored_commit_index if data and reads_log else 0,
+                voter_ids=tuple(sorted(data.voters)) if data and reads_log else (),
                 snapshot_index=data.snapshot if data else None,
                 v2_index=data.v2_index if data else None,
                 missing_mounts=None if data else (),

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Before a bootstrap, look for the backups and members of a lost cluster (``state=listed`` and ``state=lost``)."""
+"""Look for a lost cluster's backups (``state=listed``), and for members on old machines (``lost`` and ``gone``)."""
 
 from __future__ import annotations
 
@@ -45,6 +45,19 @@ def verify_cluster_is_lost(cluster: str, member_addresses: t.Sequence[str]) -> N
             code="cluster-lost",
             remedy="To keep that cluster, put its machines into the inventory. To replace it with an empty cluster, "
             "stop these machines, and run again.",
+        )
+
+
+def verify_old_machines_are_gone(cluster: str, member_addresses: t.Sequence[str]) -> None:
+    """Raise ``Refused`` if members of the cluster have answered outside the inventory."""
+    if member_addresses:
+        raise Refused(
+            f"etcd_old_machines_gone does not apply to the cluster {cluster}, because its members answer at "
+            f"{', '.join(member_addresses)}.",
+            code="data-copied",
+            remedy="To keep that cluster, put its machines into the inventory. To move its members, stop these servers "
+            "for good, and attach their own disks: a copy may lack acknowledged writes. To copy the cluster, restore a "
+            "backup on empty hosts.",
         )
 
 

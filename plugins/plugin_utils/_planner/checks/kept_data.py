@@ -26,14 +26,16 @@ from ..view import ClusterView
 
 def check_kept_data(view: ClusterView, desired: Desired) -> t.Iterator[Problem]:
     """Yield the refusals for the first start of kept data on a host."""
+    yield from check_clone(view, desired)
     if has_kept_data(view.observed[desired.host]):
-        yield from _check_clone(view, desired)
         yield from _check_version(view, desired)
         yield from _check_peer_scheme(view, desired)
 
 
-def _check_clone(view: ClusterView, desired: Desired) -> t.Iterator[Problem]:
-    """Refuse data whose original still runs, or whose cluster may serve on machines that the inventory lacks."""
+def check_clone(view: ClusterView, desired: Desired) -> t.Iterator[Problem]:
+    """Refuse kept data whose original still runs, or whose cluster may serve on machines that the inventory lacks."""
+    if not has_kept_data(view.observed[desired.host]):
+        return
     data = view.observed[desired.host].data
     servers = _list_unobserved_servers(view, desired)
     own_urls = [server.url for server in servers if server.member_id == data.member_id]
@@ -97,18 +99,31 @@ def _read_port(url: str) -> int | None:
 
 
 def _list_reached_urls(view: ClusterView, desired: Desired) -> list[str]:
-    """Return the URLs at which the cluster reaches the member, if the member has moved since its data was copied."""
+    """Return the URLs at which running members reach the member, although no observed host serves there."""
     data = view.observed[desired.host].data
-    if view.members is None or data.member_id in view.silent_member_ids():
-        return []
-    known_urls = {*data.peer_urls.get(data.member_id, ()), *desired.peer_urls}
-    links = [link for host in view.observed if view.is_healthy(host) for link in view.observed[host].links]
-    urls = [link.url for link in links if link.member_id == data.member_id and not link.fault]
+    members = [host for host in view.observed.values() if host.data.cluster_id == data.cluster_id]
+    urls = [link.url for host in members for link in host.links if link.member_id == data.member_id and not link.fault]
     return [
         url
-        for url in urls
-        if url not in known_urls and not any(_serves_at(host, url) for host in view.observed.values())
+        for url in dict.fromkeys(urls)
+        if not any(_serves_at(host, url) for host in view.observed.values())
+        and not _is_other_server(view, desired, url)
     ]
+
+
+def _is_other_server(view: ClusterView, desired: Desired, url: str) -> bool:
+    """Return whether the server that accepts connections at the member's listed URL is known not to be the member.
+
+    The leader's silence does not outweigh a TLS handshake, because a partition may separate it from the original. At
+    the host's own URL, a load balancer may accept the connections.
+    """
+    observed = view.observed[desired.host]
+    unconfigured = observed.internal.unconfigured_data
+    servers = [server for server in (unconfigured.servers if unconfigured is not None else ()) if server.url == url]
+    if any(not _may_be_in_cluster(view, desired, server) for server in servers):
+        return True
+    is_verified = url_schemes([url]) == {"https"} and url not in desired.peer_urls
+    return observed.data.member_id in view.silent_member_ids() and not is_verified
 
 
 def _check_version(view: ClusterView, desired: Desired) -> t.Iterator[Problem]:

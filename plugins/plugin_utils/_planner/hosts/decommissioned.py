@@ -25,7 +25,7 @@ _FILES_FIELDS = (
 )
 _DATA_FIELDS = (
     *("member_id", "cluster_id", "peer_urls", "former_ids", "former_end", "branches", "restored"),
-    *("last_index", "last_term", "snapshot_index", "promotion_index", "stuck_term"),
+    *("last_index", "last_term", "commit_index", "voter_ids", "snapshot_index", "promotion_index", "stuck_term"),
     *("v2_index", "v2_reads", "v2_writes", "v2_keys"),
     *("size", "free", "held", "unused", "moves", "problem", "damage", "salvage"),
 )

@@ -12,6 +12,7 @@ import typing as t
 from ....module_utils._cluster.quorum import quorum
 from ....module_utils._core.errors import Problem
 from ....module_utils._core.model import Desired, Member, ObservedHost
+from ..checks.kept_data import check_clone
 from ..draft import Draft, make_first_start_step, make_step, warn_of_incomplete_data
 from ..hosts.cluster_identity import choose_cluster, cluster_id_on, ignore_other_clusters
 from ..hosts.damaged_data import describe_damage, is_damaged, refuse_too_few_members
@@ -37,13 +38,15 @@ from .last_membership import (
     last_term_and_index,
     list_members_in_data,
 )
+from .old_machines import check_old_machines_are_gone, list_new_machines
+from .outdated_data import check_outdated_data, choose_exact_quorum, list_voter_ids
 
 
 def draft_cold_start(view: ClusterView) -> Draft:
     """Draft the start of the members that have their data, in a cluster without a quorum.
 
-    :raises PlanRefused: too few members have their data, these members cannot start as desired, or hosts have copied
-        data or data of several clusters, and etcd_replace_members does not resolve that.
+    :raises PlanRefused: too few members have their data, these members cannot start as desired, their data is
+        outdated, or hosts have copied data or data of several clusters, and etcd_replace_members does not resolve that.
     """
     messages = list(_warn_of_options(view))
     view, with_data, warnings = _keep_one_cluster(view)
@@ -56,6 +59,18 @@ def draft_cold_start(view: ClusterView) -> Draft:
     messages += refusals
     with_data = [desired for desired in with_data if desired.host not in copies]
     needed = _count_needed_members(view, with_data, size)
+    new_urls = {view.observed[desired.host].data.member_id: desired.peer_urls for desired in with_data}
+    outdated = list(check_outdated_data(view, _without_nearly_empty(view, with_data)))
+
+    starting = with_data
+    if any(has_kept_data(view.observed[desired.host]) for desired in with_data):
+        size = len(list_voter_ids(view)) or size
+        needed = quorum(size)
+        starting, found = _choose_members_with_kept_data(view, with_data, needed)
+        raise_if_refused(view, [*messages, *found])  # the remedy for outdated data would harm a running original
+        messages += found
+    messages += outdated
+    with_data = starting
 
     moved = find_moved_members(view, with_data)
     staying = [desired for desired in with_data if desired.host not in moved]
@@ -88,11 +103,31 @@ def draft_cold_start(view: ClusterView) -> Draft:
     messages += _warn_of_members_outside_inventory(view, len(with_data) + len(first_starts))
     messages += warn_of_absent_hosts(view)
     if moved and 1 < needed <= len(with_data):
-        turns = _make_reconnect_turns(view, _choose_first_voters(view, with_data, needed))
+        turns = _make_reconnect_turns(view, _choose_first_voters(view, with_data, needed), new_urls)
     else:
         turns, warnings = _make_simultaneous_start_turns(view, with_data, first_starts, needed)
         messages += warnings
+    messages += check_old_machines_are_gone(view, turns)
     return Draft(view, "cold-start", turns, messages, version_paths)
+
+
+def _choose_members_with_kept_data(
+    view: ClusterView, with_data: t.Sequence[Desired], needed: int
+) -> tuple[list[Desired], list[Message]]:
+    """Return the members that start first if hosts have kept data, with warnings and the refusals of clones."""
+    first = choose_exact_quorum(view, with_data, needed)
+    messages: list[Message] = []
+    if len(first) < needed or list_new_machines(view, first):
+        # A host that starts later may be the only host that reaches an original.
+        messages += (refusal for desired in with_data for refusal in check_clone(view, desired))
+    if len(first) < needed:
+        return list(with_data), messages
+    messages += (
+        PlanWarning(f"{desired.host} is started once the cluster has quorum, so that the newest WAL wins the election")
+        for desired in with_data
+        if desired not in first and view.observed[desired.host].process is None
+    )
+    return first, messages
 
 
 def _keep_one_cluster(view: ClusterView) -> tuple[ClusterView, list[Desired], list[Message]]:
@@ -173,8 +208,10 @@ def _make_simultaneous_start_turns(
     first = [_make_start_step(view, desired) for desired in starting if desired in first_voters]
     rest = [_make_start_step(view, desired) for desired in starting if desired not in first_voters]
     enough = max(needed - len(kept_running) - len(view.absent), 0)
+    is_exact = any(map(has_kept_data, view.observed.values())) and len(with_data) == needed
+    who = "enough members for a quorum" if is_exact else "all members with data"
     turns = [
-        Turn((*first, *first_starts), "no quorum: all members with data start together", enough),
+        Turn((*first, *first_starts), f"no quorum: {who} start together", enough),
         Turn(tuple(rest), "members with a nearly empty WAL start after the others"),
     ]
     warnings: list[Message] = [
@@ -184,13 +221,18 @@ def _make_simultaneous_start_turns(
     return [turn for turn in turns if turn.steps], warnings
 
 
-def _make_reconnect_turns(view: ClusterView, voters: t.Sequence[Desired]) -> list[Turn]:
+def _make_reconnect_turns(
+    view: ClusterView, voters: t.Sequence[Desired], urls: dict[str, tuple[str, ...]]
+) -> list[Turn]:
     """Return two turns that start the voters at their new addresses and update the member list.
 
     The caller must have found that too few voters are still at their listed addresses to form a quorum.
 
     The member with the newest WAL starts in the second turn and updates the member list: it can become the leader, and
     it reaches all other members.
+
+    :param urls: the desired peer URLs by member ID. They include the members that start later, whose listed address a
+        voter may have by now.
     """
     newest = max(voters, key=lambda desired: last_term_and_index(view.observed[desired.host].data))
     others = tuple(
@@ -198,7 +240,6 @@ def _make_reconnect_turns(view: ClusterView, voters: t.Sequence[Desired]) -> lis
         for desired in voters
         if desired is not newest
     )
-    urls = {view.observed[desired.host].data.member_id: desired.peer_urls for desired in voters}
     reason = "has the newest WAL, and reconnects the members"
     last = dataclasses.replace(_make_start_step(view, newest), reason=reason, options=StartAfterReconnecting(urls))
     return [
@@ -225,7 +266,8 @@ def _draft_minority_start(
     raise_if_refused(view, found)
     steps = tuple(_make_start_step(view, desired) for desired in down)
     turn = Turn(steps, "no healthy member could be queried: members that are down are started")
-    return Draft(view, "cold-start", [turn], [*messages, *found, *warn_of_absent_hosts(view)], version_paths)
+    found += [*warn_of_absent_hosts(view), *check_old_machines_are_gone(view, [turn])]
+    return Draft(view, "cold-start", [turn], [*messages, *found], version_paths)
 
 
 def _refuse_lost_quorum(view: ClusterView, with_data: t.Sequence[Desired], size: int) -> t.Iterator[Problem]:

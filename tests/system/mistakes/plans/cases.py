@@ -283,6 +283,7 @@ _WITHOUT_EFFECT = (
         etcd_destroy=["etcd"],
         etcd_destroy_data=True,
         etcd_start_empty=["etcd"],
+        etcd_old_machines_gone=["etcd"],
         etcd_failover_to="second",
         etcd_history_cluster_id="2ae5f1c40c3ad4e5",
         etcd_history_keys=["/app/"],

@@ -349,7 +349,10 @@ def test_a_repository_that_cannot_be_read_does_not_prevent_a_first_start(
     assert "restic cannot be run" in lost_clusters.check_for_previous_backups(request)["progress"]
 
 
-def test_an_empty_cluster_only_replaces_members_that_do_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(("state", "code"), [("lost", "cluster-lost"), ("gone", "data-copied")])
+def test_a_cluster_only_replaces_members_that_do_not_answer(
+    monkeypatch: pytest.MonkeyPatch, state: str, code: str
+) -> None:
     servers = [
         ServerAtLeftBehindAddress("10.0.0.1:2380", "other"),
         ServerAtLeftBehindAddress("10.0.0.2:2380", rejection="its certificate is not trusted"),
@@ -358,11 +361,11 @@ def test_an_empty_cluster_only_replaces_members_that_do_not_answer(monkeypatch: 
     monkeypatch.setattr(recorded_members, "ask_previous_members", lambda _record, _settings: servers)
     defaults = {name: option.get("default") for name, option in restore.argument_spec()["argument_spec"].items()}
     record = {"members": {server.address: f"http://{server.address}" for server in servers}, "former_ids": ["c1"]}
-    params = {**defaults, "state": "lost", "cluster": "etcd", "succession": {"record": record}}
+    params = {**defaults, "state": state, "cluster": "etcd", "succession": {"record": record}}
     module = mock.Mock(check_mode=False, params=params)
     with pytest.raises(Refused, match=r"at 10\.0\.0\.3:2380\.") as caught:
         restore.act(module)
-    assert [refusal["code"] for refusal in caught.value.details["refusals"]] == ["cluster-lost"]
+    assert [refusal["code"] for refusal in caught.value.details["refusals"]] == [code]
     servers.pop()
     assert not restore.act(module)["changed"]
 

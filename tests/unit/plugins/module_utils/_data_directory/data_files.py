@@ -39,7 +39,11 @@ def begin(member: int = 0x1F, cluster: int = 0xF1) -> bytes:
 
 
 def snapshot(index: int, *, committed: int = 1 << 20) -> bytes:
-    return record(5, b"\x08" + varint(index) + b"\x10\x01") + record(3, b"\x08\x01\x10\x05\x18" + varint(committed))
+    return record(5, b"\x08" + varint(index) + b"\x10\x01") + state(committed)
+
+
+def state(commit_index: int) -> bytes:
+    return record(3, b"\x08\x01\x10\x05\x18" + varint(commit_index))
 
 
 def write(directory: Path, *segments: bytes) -> str:

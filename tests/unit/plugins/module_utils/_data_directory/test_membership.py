@@ -24,12 +24,13 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_direc
     normal,
     snap,
     snapshot,
+    state,
     tree,
     varint,
     write,
 )
 
-ADD, REMOVE, UPDATE = 0, 1, 2
+ADD, REMOVE, UPDATE, ADD_LEARNER = 0, 1, 2, 3
 
 
 def url(number: int) -> str:
@@ -62,6 +63,36 @@ def test_older_changes_are_in_the_snapshot(tmp_path: Path) -> None:
     path = write(tmp_path, begin() + change(4, UPDATE, 0xA, url(9)) + snapshot(10) + change(12, UPDATE, 0xB, url(20)))
     snap(tmp_path, 10, tree(**{"0": tree(members=tree(**{"a": member(1), "000b": member(2)}))}))
     assert peer_urls(path) == {"a": (url(1),), "b": (url(20),)}
+
+
+def founders() -> bytes:
+    return begin() + b"".join(change(number, ADD, 9 + number, url(number)) for number in (1, 2, 3))
+
+
+@pytest.mark.parametrize(("commit_index", "voter_ids"), [(3, "abc"), (4, "abc"), (5, "abcd"), (6, "bcd")])
+def test_only_committed_changes_decide_about_the_voters(tmp_path: Path, commit_index: int, voter_ids: str) -> None:
+    later = [change(4, ADD_LEARNER, 0xD, url(4)), change(5, ADD, 0xD), change(6, REMOVE, 0xA)]
+    path = write(tmp_path, founders() + state(2) + b"".join(later) + state(commit_index))
+    data = _datadir.observe(path, last_index=True)
+    assert (data.commit_index, data.voter_ids, sorted(data.peer_urls)) == (commit_index, tuple(voter_ids), list("bcd"))
+
+
+@pytest.mark.parametrize(
+    "entries", [change(4, REMOVE, 0xA) + normal(4, b""), change(4, ADD, 0xD, url(1))], ids=["overwritten", "rejected"]
+)
+def test_change_without_effect_is_ignored(tmp_path: Path, entries: bytes) -> None:
+    data = _datadir.observe(write(tmp_path, founders() + entries + state(4)), last_index=True)
+    assert data.voter_ids == tuple(data.peer_urls) == tuple("abc")
+
+
+def test_snapshot_tells_learners_from_voters(tmp_path: Path) -> None:
+    def member(number: int, *, is_learner: bool) -> dict[str, t.Any]:
+        attributes = json.dumps({"peerURLs": [url(number)], "isLearner": is_learner})
+        return tree(raftAttributes={"Value": attributes, "Children": None})
+
+    path = write(tmp_path, begin() + snapshot(10))
+    snap(tmp_path, 10, tree(**{"0": tree(members=tree(a=member(1, is_learner=False), b=member(2, is_learner=True)))}))
+    assert _datadir.observe(path, last_index=True).voter_ids == ("a",)
 
 
 def database(path: str, **learners: bool) -> None:

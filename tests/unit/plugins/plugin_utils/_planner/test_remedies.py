@@ -387,6 +387,7 @@ def copied() -> Scene:
     scene = Scene().down(1, 2, 3)
     listed = {scene.ids[1]: (ELSEWHERE,), scene.ids[2]: (peer_url(2),), scene.ids[3]: (peer_url(3),)}
     shows(0, "data", peer_urls=listed)(scene)
+    scene.options = dataclasses.replace(scene.options, old_machines_gone=("etcd",))
     return scene.change(2, data=scene.observed["etcd1"].data)
 
 
@@ -1098,6 +1099,19 @@ CASES: dict[str, Case] = {
         kept_disks.clone_beside_running_cluster,
         {"add the other machines to the inventory": kept_disks.add_running_members},
     ),
+    "old-machines-may-run/unconfirmed": Case(
+        lambda: kept_disks.without_consent(kept_disks.all_reimaged()), {"add `-e etcd_old_machines_gone=etcd`": again}
+    ),
+    "old-machines-may-run/hosts-missing": Case(
+        lambda: kept_disks.all_reimaged().leave_out(3), {"run on all hosts": lambda scene: scene.absent.clear()}
+    ),
+    "data-outdated/majority": Case(
+        kept_disks.two_outdated,
+        {"attach the current disks": lambda scene: kept_disks.end_wals(scene, (50, 49), (50, 49), (49, 48))},
+    ),
+    "data-outdated/removed": Case(
+        kept_disks.disk_of_removed_member, {"remove `etcd4` from the inventory": lambda scene: scene.drop(4)}
+    ),
     "kept-data-differs/version": Case(
         lambda: kept_disks.all_reimaged().set_desired(0, version="3.7.3"),
         {"set `etcd_version` to `3.6`": lambda scene: scene.set_desired(0, version="3.6.16")},
@@ -1683,6 +1697,8 @@ def typed(words: str) -> Options:
     for name, value in re.findall(r"(etcd_\w+)(?:=| to )([\w.,]*\w)", words):
         if name in ("etcd_replace_members", "etcd_remove_members", "etcd_destroy"):
             found[name.split("_")[1]] = tuple(value.split(","))
+        elif name == "etcd_old_machines_gone":
+            found["old_machines_gone"] = tuple(value.split(","))
         elif name.startswith("etcd_allow_") and value == "true":
             found[name[len("etcd_") :]] = True
         elif name == "etcd_restore" and value in ("survivors", "latest"):

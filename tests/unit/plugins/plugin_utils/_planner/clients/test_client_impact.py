@@ -344,7 +344,7 @@ def test_a_replacement_at_the_same_url_has_no_new_endpoints() -> None:
 
 @pytest.mark.parametrize("reimaged", [one_reimaged, all_reimaged])
 def test_a_kept_disk_at_a_new_address_names_the_new_endpoints(reimaged: t.Callable[[], Scene]) -> None:
-    scene = reimaged()
+    scene = reimaged().change(3, "data", last_term=9)  # the newest WAL starts in the first plan
     scene.change(3, "internal", unconfigured_data=UnconfiguredData("3.6.0", scene.desired[2].client_urls))
     assert not list_new_endpoints(scene)
     scene.set_desired(3, client_urls=("http://10.0.1.3:2379",))

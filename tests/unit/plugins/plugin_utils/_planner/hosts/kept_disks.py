@@ -43,10 +43,37 @@ def one_reimaged() -> Scene:
     return reimage(Scene().down(3), 3)
 
 
-def all_reimaged() -> Scene:
-    """Return three new machines, and a controller that has a record of their cluster."""
-    scene = reimage(Scene().down(1, 2, 3), 1, 2, 3)
-    scene.options = dataclasses.replace(scene.options, recorded_ids=(CLUSTER_ID,))
+def all_reimaged(size: int = 3) -> Scene:
+    """Return new machines, a controller that has a record of their cluster, and the user's consent."""
+    numbers = range(1, size + 1)
+    scene = reimage(Scene(size).down(*numbers), *numbers)
+    cluster_id = scene.observed["etcd1"].data.cluster_id
+    scene.options = dataclasses.replace(scene.options, recorded_ids=(cluster_id,), old_machines_gone=("etcd",))
+    return scene
+
+
+def without_consent(scene: Scene) -> Scene:
+    scene.options = dataclasses.replace(scene.options, old_machines_gone=())
+    return scene
+
+
+def end_wals(scene: Scene, *ends: tuple[int, int]) -> Scene:
+    """Give the hosts, in their order, WALs of one term with a last index and a commit index."""
+    for number, (last_index, commit_index) in enumerate(ends, start=1):
+        scene.change(number, "data", last_term=2, last_index=last_index, commit_index=commit_index)
+    return scene
+
+
+def two_outdated() -> Scene:
+    return end_wals(all_reimaged(), (50, 49), (10, 10), (10, 9))
+
+
+def disk_of_removed_member() -> Scene:
+    """Return four new machines, of which the last has the disk of a member that the others have removed."""
+    scene = end_wals(all_reimaged(4), (50, 49), (50, 49), (50, 49), (10, 9))
+    urls = {scene.ids[number]: (peer_url(number),) for number in (1, 2, 3)}
+    for number in (1, 2, 3):
+        scene.change(number, "data", peer_urls=urls, voter_ids=tuple(urls))
     return scene
 
 

@@ -26,6 +26,7 @@ from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.ho
     one_reimaged,
     reimage,
     show,
+    two_outdated,
     with_scheme,
 )
 from ansible_collections.quorum.etcd.tests.unit.plugins.plugin_utils._planner.scene import (
@@ -49,9 +50,8 @@ def test_member_moves_and_starts_while_the_others_keep_running() -> None:
 
 
 def test_configured_members_confirm_the_data_without_a_quorum() -> None:
-    made = reimage(Scene().down(1, 2, 3), 2, 3).plan()
-    assert made.kind == "cold-start"
-    assert sorted(step.host for step in steps_of(made)) == ["etcd1", "etcd2", "etcd3"]
+    made = reimage(Scene().down(1, 2, 3), 2, 3).plan(old_machines_gone=("etcd",))
+    assert (made.kind, len(steps_of(made))) == ("cold-start", 2)
 
 
 def test_record_confirms_the_data_if_all_machines_are_new() -> None:
@@ -118,14 +118,53 @@ def test_clone_of_a_member_that_has_moved_since_is_refused() -> None:
     assert scene.refusal_cases() == {"data-copied/answers"}
 
 
+def reach_third_member(scene: Scene, url: str, *, is_silent: bool = False) -> Scene:
+    """Let the first member connect to the third member's listed URL."""
+    scene.change(1, links=(ObservedLink(scene.ids[3], url),))
+    for number in (1, 2) if is_silent else ():
+        scene.change(number, "local", silent_peers=(scene.ids[3],))
+    return scene
+
+
+def test_voters_reach_an_original_that_the_new_machine_cannot_reach() -> None:
+    assert reach_third_member(one_reimaged(), peer_url(3)).refusal_cases() == {"data-copied/answers"}
+
+
+def test_voters_reach_an_original_with_the_address_of_the_new_machine() -> None:
+    scene = reach_third_member(one_reimaged().set_desired(3), peer_url(3))
+    assert scene.refusal_cases() == {"data-copied/answers"}
+
+
+def test_running_minority_reaches_an_original_despite_the_consent() -> None:
+    scene = reach_third_member(reimage(Scene(5).down(2, 3, 4, 5), 2, 3, 4, 5), peer_url(3))
+    assert scene.refusal(old_machines_gone=("etcd",)) == {"data-copied": ["etcd3"]}
+
+
+def test_only_a_tls_handshake_outweighs_the_silence_of_the_leader() -> None:
+    assert reach_third_member(one_reimaged(), peer_url(3), is_silent=True).plan().turns
+    scene = reach_third_member(one_reimaged(), "https://10.0.0.3:2380", is_silent=True)
+    assert scene.refusal_cases() == {"data-copied/answers"}
+
+
+def test_voters_may_reach_another_cluster_at_the_previous_address() -> None:
+    scene = reach_third_member(one_reimaged(), peer_url(3))
+    assert show(scene, 3, answer(scene, 3, cluster_id="abc")).plan().turns
+
+
+@pytest.mark.parametrize("number", [1, 2, 3])
+def test_any_host_may_find_an_original(number: int) -> None:
+    scene = two_outdated()
+    assert show(scene, number, answer(scene, number)).refusal_cases() == {"data-copied/answers"}
+
+
 def test_clone_beside_a_running_cluster_is_refused() -> None:
     assert clone_beside_running_cluster().refusal_cases() == {"data-copied/cluster-answers"}
 
 
-def test_members_on_absent_hosts_may_answer() -> None:
+def test_members_on_absent_hosts_are_no_sign_of_an_original() -> None:
     scene = all_reimaged()
     show(scene, 3, answer(scene, 1), answer(scene, 2)).set_desired(1).set_desired(2).leave_out(1).leave_out(2)
-    assert actions(scene.plan()) == [{"etcd3": "start"}]
+    assert scene.refusal_cases() == {"old-machines-may-run/hosts-missing"}
 
 
 def test_members_outside_the_inventory_may_answer_with_a_quorum() -> None:
@@ -136,7 +175,7 @@ def test_members_outside_the_inventory_may_answer_with_a_quorum() -> None:
 
 def test_observed_member_without_a_quorum_may_answer() -> None:
     scene = reimage(Scene().down(2, 3), 2, 3)
-    assert show(scene, 3, answer(scene, 1)).plan().kind == "cold-start"
+    assert show(scene, 3, answer(scene, 1)).plan(old_machines_gone=("etcd",)).kind == "cold-start"
 
 
 def test_another_cluster_may_have_the_previous_address() -> None:

@@ -43,7 +43,11 @@ def before_restore(servers: tuple[ServerAtLeftBehindAddress, ...] = answers()) -
 
 def after_failed_restore(servers: tuple[ServerAtLeftBehindAddress, ...] = answers()) -> Scene:
     """Return an inventory with only etcd1, which has restored data and has never started with that data."""
-    scene = Scene(1).down(1).change(1, "data", restored=1000, last_term=1, last_index=1, former_ids=(PREVIOUS_ID,))
+    scene = (
+        Scene(1)
+        .down(1)
+        .change(1, "data", restored=1000, last_term=1, last_index=1, commit_index=1, former_ids=(PREVIOUS_ID,))
+    )
     return scene.change(
         1,
         "internal",

@@ -431,7 +431,7 @@ def test_a_wal_with_one_entry_after_the_initial_entries_is_not_nearly_empty() ->
     for number in (1, 2, 3):
         scene.change(number, "files", bootstrap={"ETCD_INITIAL_CLUSTER_TOKEN": "x"})
         scene.change(number, "data", last_index=6)
-    assert len(scene.plan().turns) == 1
+    assert len(scene.change_all("data", commit_index=5).plan().turns) == 1
 
 
 def test_added_hosts_do_not_make_a_wal_count_as_nearly_empty() -> None:
@@ -491,7 +491,7 @@ def test_a_nearly_empty_wal_does_not_complete_a_quorum_while_a_member_is_unobser
 def test_a_nearly_empty_wal_does_not_complete_a_quorum_in_place_of_a_member_that_has_moved() -> None:
     scene = Scene().down(1, 2, 3).set_desired(1, peer_urls=(ELSEWHERE,))
     scene.change(3, "files", bootstrap={}).change(3, "data", last_index=3)
-    assert {host for turn in actions(scene.plan()) for host in turn} == {"etcd1", "etcd2"}
+    assert {host for turn in actions(scene.plan(old_machines_gone=("etcd",))) for host in turn} == {"etcd1", "etcd2"}
 
 
 @pytest.mark.parametrize("variable", ["remove", "replace"])

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 import pytest
@@ -22,6 +23,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import ot
 def moved(*numbers: int, size: int = 3) -> Scene:
     """Return a cluster whose members are all down, and in which the given members have new addresses."""
     scene = Scene(size).down(*range(1, size + 1))
+    scene.options = dataclasses.replace(scene.options, old_machines_gone=("etcd",))
     for number in numbers:
         scene.set_desired(number, peer_urls=(other_url(number),))
     return scene
@@ -82,6 +84,7 @@ def test_a_reconnection_interrupted_anywhere_can_be_continued() -> None:
     killed = 0
     for effects in range(40):
         scene = Scene()
+        scene.options = dataclasses.replace(scene.options, old_machines_gone=("etcd",))
         assert scene.world.write()
         scene.down(1, 2, 3)
         for number in (1, 2, 3):

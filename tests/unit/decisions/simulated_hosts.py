@@ -77,7 +77,7 @@ class _NoChance(random.Random):
         return b
 
 
-class _WorldWithTls(World):
+class WorldWithTls(World):
     """A world whose servers start with certificates, and publish the client URLs of their settings."""
 
     def __init__(self, size: int, chance: random.Random) -> None:
@@ -134,10 +134,10 @@ class Machine:
 
 
 class SimulatedHosts:
-    """The hosts ``etcd1`` to ``etcd6``, and the users of their cluster."""
+    """The hosts of a world, by default ``etcd1`` to ``etcd6``, and the users of their cluster."""
 
-    def __init__(self) -> None:
-        self.world = _WorldWithTls(6, _NoChance())
+    def __init__(self, world: WorldWithTls | None = None) -> None:
+        self.world = world or WorldWithTls(6, _NoChance())
         self.machines = self.world.machines
         self.users: dict[str, ListedUser] = {}
         self.snapshot_in_repository: Snapshot | None = None

@@ -89,14 +89,14 @@ def _has_new_server_or_proxy(observed: ObservedHost) -> bool:
 
 
 def _describe_signs_of_member(host: str, observed: ObservedHost) -> t.Iterator[str]:
-    is_explained = classify_host(observed) in ("formed", "lost")  # by the refusal for that host
     if observed.data.salvage is not None:
-        yield f"{host} has damaged data" + ("" if is_explained else f" ({observed.data.salvage.fault})")
+        yield f"{host} has {'damaged data' if observed.data.initialised else 'a database without its WAL'}"
     elif observed.data.initialised:
         yield f"{host} has data"
     else:
         signs = ", and ".join(describe_signs_of_data(observed.data))
         if signs:
+            is_explained = classify_host(observed) == "lost"  # by the refusal for that host
             yield f"{host} may still have data" + ("" if is_explained else f" ({signs})")
         if observed.process is not None:
             yield f"{host} runs etcd"

@@ -352,7 +352,7 @@ class SimulatedHosts:
         if state != "started":
             self.world.stop(host)
             if state == "absent":
-                self._remove_instance(host)
+                self._remove_instance(host, keeps_certificates=options["keep_certificates"])
             return {}
         if options["phase"] == "check":
             return {"changed": False}
@@ -370,10 +370,13 @@ class SimulatedHosts:
         assert host.data is not None, f"{host.name} does not start"
         return {"cluster_id": host.data.cluster}
 
-    def _remove_instance(self, host: Host) -> None:
-        releases = self.machines[host.name].releases
+    def _remove_instance(self, host: Host, *, keeps_certificates: bool) -> None:
+        previous = self.machines[host.name]
         self.replace_machine(host.name)
-        self.machines[host.name].releases = releases
+        machine = self.machines[host.name]
+        machine.releases = previous.releases
+        if keeps_certificates:
+            machine.public_keys, machine.tls_files = previous.public_keys, previous.tls_files
 
     def _member(self, host: Host, options: Values) -> Values:
         world, cluster = self.world, self._find_serving_cluster()

@@ -52,21 +52,26 @@ class ClusterRecords:
         """
         return next((each for each in self._list_own() if each.owner is not None and each.owner.has_data), None)
 
-    def list_recorded_ids(self) -> tuple[str, ...]:
+    def list_recorded_ids(self, main_path: str = "") -> tuple[str, ...]:
         """Return the IDs of a cluster that has data, with the current ID first, or nothing if the records disagree.
 
         A cloned disk has the ID in another inventory's record, so that record does not count.
 
+        :param main_path: the directory with the record that runs update.
         :raises InvalidInput: a record is damaged.
         """
-        histories = set()
-        for directory in self._list_own():
+        owners = []
+        for directory in sorted(self._list_own(), key=lambda directory: directory.path != main_path):
             owner, is_separate = directory.owner, os.path.basename(os.path.dirname(directory.path)) == _RECORDS
             cluster = self._identify_in(directory.path) if is_separate else self.cluster
             if owner is None or owner.cluster != cluster.cluster or belongs_to_other_inventory(cluster, directory):
                 continue
             if owner.has_data:
-                histories.add(owner.ids)
+                owners.append(owner)
+        if not owners:
+            return ()
+        main = owners[0]
+        histories = [main.ids, *(each.ids for each in owners if main.shares_id(each) and each.ids[0] not in main.ids)]
         former_ids = {cluster_id for ids in histories for cluster_id in ids[1:]}
         current_ids = {ids[0] for ids in histories} - former_ids
         return (*current_ids, *sorted(former_ids)) if len(current_ids) == 1 else ()

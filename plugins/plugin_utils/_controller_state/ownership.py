@@ -309,6 +309,18 @@ def record_first_start(path: str, name: str, cluster_id: str) -> None:
     change_owner(path, complete)
 
 
+def record_compaction(path: str, cluster_id: str, compaction: dict[str, str] | None) -> None:
+    """Record the compaction of the cluster with this current ID.
+
+    :raises QuorumError: the record is damaged.
+    """
+
+    def change(owner: NamedCluster | None) -> NamedCluster | None:
+        return dataclasses.replace(owner, compaction=compaction) if owner and cluster_id in owner.ids[:1] else owner
+
+    change_owner(path, change)
+
+
 def forget_members(path: str, name: str, outdated: Identity) -> None:
     """Delete member names and addresses from the record of the cluster ``name``.
 

@@ -76,10 +76,12 @@ def with_default_compaction(
     configured = _read_members(specs, observed, version)
     agreed = _find_agreement(specs, configured, version)
     agreeing = [observed[host] for host, own in configured.items() if _is_equivalent(own, agreed, version)]
+    recorded = _validated(recorded, version)
+    is_confirmed_by_record = agreed is not None and _is_equivalent(agreed, recorded, version)
     for_unconfigured = None
     if not configured:
-        for_unconfigured = _validated(recorded, version)
-    elif not has_history or _speak_for_cluster(agreeing, observed.values()):
+        for_unconfigured = recorded
+    elif not has_history or is_confirmed_by_record or _speak_for_cluster(agreeing, observed.values()):
         for_unconfigured = agreed
 
     def choose(host: str) -> Compaction | None:
@@ -136,12 +138,19 @@ def with_described_compaction(desired: Desired, planned: Compaction, described: 
     return dataclasses.replace(desired, environment={**environment(compaction), **kept})
 
 
-def summarize_compaction(specs: Specs) -> Compaction | None:
-    """Return the settings that the members have after the run. Members that differ count as a cluster without any."""
+def summarize_compaction(
+    specs: Specs, observed: ObservedHosts, started_hosts: t.Container[str] = ()
+) -> Compaction | None:
+    """Return the settings that the configured members have. Members that differ count as a cluster without any.
+
+    :param started_hosts: the hosts whose members have started with their specs since the observation.
+    """
     version = _find_version(specs)
     if version is None:
         return None
-    return _find_agreement(specs, {spec.host: _merge_settings(spec) for spec in specs}, version) or {}
+    started = {spec.host: _merge_settings(spec) for spec in specs if spec.host in started_hosts}
+    members = {**_read_members(specs, observed, version), **started}
+    return (_find_agreement(specs, members, version) or {}) if members else None
 
 
 def note_missing_compaction(members: Specs) -> t.Iterator[FindingNote]:

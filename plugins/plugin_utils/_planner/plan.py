@@ -272,7 +272,6 @@ class PlanOptions:
     skip_version_snapshot: bool = False
     remove: tuple[str, ...] = ()
     targets: RemovalTargets = RemovalTargets()
-    finding_notes: tuple[FindingNote, ...] = ()
     replace: tuple[str, ...] = ()
     replace_lost: bool = False
     remove_missing_members: bool = False
@@ -586,6 +585,7 @@ class HostPlan:
     :ivar certificate_names: the names and addresses for which these certificates must be valid.
     :ivar revoked: the serial numbers for the host's new revocation list, or ``None`` if the host needs no new list.
     :ivar outdated_entries: for each turn, the names and addresses that the step deletes from the controller's record.
+    :ivar compactions: for each turn, the compaction that the step records once its server is healthy.
     :ivar lost_members: the recorded members that must not answer before an empty start, or a start on new machines.
     :ivar spec: the host's variables, by the field names of ``MemberSpec``.
     """
@@ -614,6 +614,7 @@ class HostPlan:
     certificate_names: tuple[str, ...] = ()
     revoked: tuple[str, ...] | None = None
     outdated_entries: tuple[Identity, ...] = ()
+    compactions: tuple[dict[str, str] | None, ...] = ()
     lost_members: RecordedMembers = RecordedMembers()
     spec: dict[str, t.Any] = dataclasses.field(default_factory=dict)
 

@@ -55,7 +55,8 @@ def with_compaction(cluster: Cluster) -> Cluster:
         with_default_compaction(step, cluster.observed, recorded, has_history=has_history, default=default)
         for step in (cluster.specs, *cluster.later)
     )
-    return _with_value_to_record(cluster._replace(specs=specs, later=tuple(later)), summarize_compaction(specs))
+    present = summarize_compaction(specs, cluster.observed)
+    return _with_value_to_record(cluster._replace(specs=specs, later=tuple(later)), present)
 
 
 def _read_record(cluster: Cluster) -> NamedCluster:

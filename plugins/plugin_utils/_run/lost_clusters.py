@@ -52,18 +52,18 @@ def with_record(
         description = f"{existing_path(lost.path)}/{OWNER_FILE} records it with the ID {lost.owner.ids[0]}"
         identity = Identity(lost.owner.ids, lost.owner.addresses, lost.owner.members)
         cluster = cluster._replace(lost_cluster=description, lost_identity=identity)
-    if cluster.operation == CONVERGE and _needs_recorded_ids(cluster):
-        cluster = cluster._replace(recorded_ids=records.list_recorded_ids())
     if cluster.name in cluster_values(cluster.specs).old_machines_gone and is_down(cluster):
         cluster = cluster._replace(lost_identity=Identity(records.cluster.ids, records.list_recorded_addresses()))
 
     uses_tls_dir = next_change(cluster.specs, cluster.observed).files and ca_directory.is_kept
-    if uses_tls_dir and cluster.lost_identity.ids:
-        cluster = cluster._replace(own_peer_cas=_read_own_peer_cas(records, ca_directory))
     record_dir = ""
     if not (uses_tls_dir and is_default_directory(tls_dir, cluster.owner)):
         with contextlib.suppress(QuorumError):  # a running cluster does not depend on its record
             record_dir = records.choose_directory(uses_tls_dir=uses_tls_dir)
+    if cluster.operation == CONVERGE and _needs_recorded_ids(cluster):
+        cluster = cluster._replace(recorded_ids=records.list_recorded_ids(record_dir or records.tls_dir))
+    if uses_tls_dir and cluster.lost_identity.ids:
+        cluster = cluster._replace(own_peer_cas=_read_own_peer_cas(records, ca_directory))
     specs = tuple(dataclasses.replace(spec, record_dir=record_dir) for spec in cluster.specs)
     return cluster._replace(specs=specs, records=records)
 

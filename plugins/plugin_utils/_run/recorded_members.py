@@ -17,7 +17,9 @@ from ...module_utils._cluster.quorum import listed_members
 from ...module_utils._core.address import bracketed, is_host
 from ...module_utils._core.identity import Identity, peer_addresses
 from ...module_utils._core.model import Desired
+from ...module_utils._core.settings.compaction import Compaction
 from .._controller_state.ownership_evidence import NamedCluster, with_members, without_members
+from .._desired.compaction import summarize_compaction
 from .._desired.variables import MemberSpec, cluster_identity, list_inventory_peer_urls
 from .._inputs.cluster import Cluster, list_unreached_members
 from .._planner.plan import CONVERGE, RESTORE, Plan, RecordedMembers, Step
@@ -61,6 +63,14 @@ def find_outdated_entries(step: Step | None, cluster: Cluster, desired: t.Iterab
     if listed:
         previous = Identity(addresses=peer_addresses(listed[0].peer_urls), members=(listed[0].name,))
     return without_members(previous, _identify_staying_hosts(cluster, desired, cluster.targets.hosts))
+
+
+def find_compaction_after_turn(cluster: Cluster, plan: Plan, number: int) -> Compaction | None:
+    """Return the members' compaction once the turn ``number`` has succeeded, or ``None`` if that is unknown."""
+    if cluster.operation == RESTORE or not has_observed_all_hosts(cluster, cluster.targets.hosts):
+        return None
+    started_hosts = {step.host for turn in plan.turns[: number + 1] for step in turn.steps if step.starts}
+    return summarize_compaction(cluster.specs, cluster.observed, started_hosts)
 
 
 def find_unobserved_lost_members(cluster: Cluster, plan: Plan, desired: t.Iterable[Desired]) -> RecordedMembers:

@@ -42,7 +42,7 @@ from .._planner.step_options import StartAfterReconnecting
 from .._ports.peer_proof import introduces_url
 from .._tls.cluster import NeededCertificates
 from .._tls.secure import Secured, certificate_files_options
-from .recorded_members import find_outdated_entries, find_unobserved_lost_members
+from .recorded_members import find_compaction_after_turn, find_outdated_entries, find_unobserved_lost_members
 
 _NO_TLS_CHANGES = Secured((), NeededCertificates({}, {}))
 
@@ -113,6 +113,10 @@ def build_host_plan(
         has_proxy=observed.files.proxy,
         outdated_entries=tuple(
             find_outdated_entries(own.step if own else None, cluster, members.desired.values()) for own in steps
+        ),
+        compactions=tuple(
+            find_compaction_after_turn(cluster, cluster_plan, number) if own and own.step.starts else None
+            for number, own in enumerate(steps)
         ),
         lost_members=find_unobserved_lost_members(cluster, cluster_plan, members.desired.values()),
         expected=tuple(

@@ -16,7 +16,7 @@ from ...module_utils._core.errors import QuorumError
 from ...module_utils._core.identity import Identity
 from .._ansible.compat import raw_variables
 from .._ansible.hosts import OBSERVED
-from .._controller_state.ownership import forget_members, record_first_start, record_successor_id
+from .._controller_state.ownership import forget_members, record_compaction, record_first_start, record_successor_id
 from .._desired.compaction import FROM_REPOSITORY, with_described_compaction
 from .._desired.tls import parse_member_lifetime
 from .._planner.plan import CERTIFY, RESTORE, HostPlan, HostStep, Step
@@ -107,6 +107,7 @@ def run_step(request: TurnRequest, variables: t.Mapping[str, t.Any], io: TurnIo)
         warnings += _record_first_start(plan, str(result.get("cluster_id") or ""), io)
     if step.starts and _has_healthy_server(request, result) and not request.check_mode:
         _forget_outdated_entries(plan, request.number, io)
+        _record_compaction(plan, request.number, str(result.get("cluster_id") or plan.member["cluster_id"]), io)
     if warnings:
         result["warnings"] = [*result.get("warnings", ()), *warnings]
     outcome = "\n".join(
@@ -198,6 +199,15 @@ def _forget_outdated_entries(plan: HostPlan, number: int, io: TurnIo) -> None:
         directory = _find_record_directory(plan, io) if outdated.members or outdated.addresses else ""
         if directory:
             forget_members(directory, plan.cluster, outdated)
+
+
+def _record_compaction(plan: HostPlan, number: int, cluster_id: str, io: TurnIo) -> None:
+    """Record the compaction that the members have after the step in the turn ``number``."""
+    compaction = plan.compactions[number] if plan.compactions else None
+    with contextlib.suppress(QuorumError):  # a running cluster does not depend on its record
+        directory = _find_record_directory(plan, io) if compaction is not None else ""
+        if directory:
+            record_compaction(directory, cluster_id, compaction)
 
 
 def _record_first_start(plan: HostPlan, cluster_id: str, io: TurnIo) -> list[str]:

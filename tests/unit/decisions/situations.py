@@ -748,3 +748,35 @@ def refused_cloned_disk(project: Project) -> None:
     """etcd3 is a new machine with a clone of a disk whose member still runs."""
     project.hosts.reimage_machine("etcd3", is_clone=True)
     project.run()
+
+
+# --- The controller's record ---
+
+
+@situation(single_member)
+def kept_disk_after_empty_start_check(project: Project) -> None:
+    """The backup directory has the record of a lost cluster. The machine of its successor has a new image."""
+    project.prepare("backup")
+    erase_data(project, "etcd1")
+    project.prepare(etcd_start_empty=["etcd"])
+    project.hosts.reimage_machine("etcd1")
+    project.run(check=True, etcd_old_machines_gone=["etcd"])
+
+
+@situation(cluster_without_tls)
+def kept_disks_beside_survivor(project: Project) -> None:
+    """Two machines have a new image. The survivor and the record have the same compaction."""
+    for host in ("etcd1", "etcd2"):
+        project.hosts.reimage_machine(host)
+    project.run(etcd_old_machines_gone=["etcd"])
+
+
+@situation(blank_hosts)
+def kept_disk_after_unapplied_retention(project: Project) -> None:
+    """A member does not compact, and a run with a retention only installs etcd. The machine then gets a new image."""
+    project.inventory = {"etcd1": {}}
+    project.variables["etcd_tls"] = False
+    project.prepare(etcd_settings={"auto-compaction-retention": None})
+    project.run(tags="install", etcd_settings={"auto-compaction-retention": "1h"})
+    project.hosts.reimage_machine("etcd1")
+    project.run(etcd_old_machines_gone=["etcd"])

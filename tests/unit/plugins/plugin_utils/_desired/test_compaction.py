@@ -242,11 +242,23 @@ def test_the_repository_overrules_neither_the_inventory_nor_the_members() -> Non
     assert not choose_specs(leader(OFF), restored=restored)[0].compaction_origin
 
 
-def test_the_value_to_record_includes_the_inventory_and_is_off_if_members_differ() -> None:
-    assert summarize_compaction(choose_specs(leader(BY_REVISION), BLANK)) == BY_REVISION
-    assert summarize_compaction(choose_specs(leader(HOURLY), settings={RETENTION: 0})) == {RETENTION: "0"}
-    assert summarize_compaction(choose_specs(leader(HOURLY), settings={RETENTION: None})) == OFF
-    assert summarize_compaction(choose_specs(leader(HOURLY), running(OFF))) == OFF
+@pytest.mark.parametrize(
+    ("hosts", "started_hosts", "expected"),
+    [
+        ((leader(BY_REVISION), BLANK), (), BY_REVISION),
+        ((leader(HOURLY), running(OFF)), (), OFF),
+        ((BLANK, BLANK), (), None),
+        ((leader(HOURLY), running(HOURLY)), (), HOURLY),
+        ((leader(HOURLY), running(HOURLY)), ("etcd1",), OFF),
+        ((leader(HOURLY), running(HOURLY)), ("etcd1", "etcd2"), {RETENTION: "8h"}),
+    ],
+)
+def test_the_value_to_record_is_what_the_members_have_and_is_off_if_they_differ(
+    hosts: tuple[ObservedHost, ...], started_hosts: tuple[str, ...], expected: dict[str, str] | None
+) -> None:
+    specs = choose_specs(*hosts, settings={RETENTION: "8h"})
+    observed = {own.host: host for own, host in zip(specs, hosts, strict=True)}
+    assert summarize_compaction(specs, observed, started_hosts) == expected
 
 
 @pytest.mark.parametrize("second", [running(OFF), running({RETENTION: "0"}), BLANK])

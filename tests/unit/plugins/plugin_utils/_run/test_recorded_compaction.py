@@ -49,4 +49,3 @@ def test_reimaged_hosts_follow_the_record(tmp_path: Path, record: t.Any, expecte
     observed = {f"etcd{number}": reimaged(number) for number in "123"}
     cluster = with_compaction(Cluster("etcd", specs, observed, (), (), later=(specs,)))
     assert [own.compaction for own in (*cluster.specs, *cluster.later[0])] == [expected] * 6
-    assert cluster.owner.compaction == (expected or {})

@@ -25,7 +25,7 @@ from ansible_collections.quorum.etcd.tests.unit.decisions.project import Project
 from ansible_collections.quorum.etcd.tests.unit.decisions.role_player import Values
 from ansible_collections.quorum.etcd.tests.unit.simulations.peer_trust import find_lockouts
 
-KILL, DISCONNECT, FAIL = "kill", "disconnect", "fail"
+KILL, KILL_AFTER, DISCONNECT, FAIL = "kill", "kill after", "disconnect", "fail"
 
 _NEXT_ROUND_FILE = "converge.yml"
 _MODULES_OF_TASKS = {"manage_users": "auth", "schedule_backups": "backup_schedule", MARK_MEMBERS: "access_marker"}
@@ -34,9 +34,10 @@ _MODULES_OF_PHRASES = {"certificates": "certificate_files", "retention": "snapsh
 
 
 class Interruption(t.NamedTuple):
-    """What happens to a run before one of its module calls.
+    """What happens to a run at one of its module calls.
 
-    :ivar kind: whether the run is killed, the call's host becomes unreachable, or the module fails without an effect.
+    :ivar kind: whether the run is killed before or after the call, the call's host becomes unreachable, or the
+        module fails without an effect.
     :ivar call: the number of the call within the round, counted from 0. A round begins with one observation per host.
     """
 
@@ -52,12 +53,14 @@ class _Killed(BaseException):
 class WatchedRun:
     """One run of ``site``, during which a client writes, and the members' trust is checked after each module call.
 
+    :ivar calls: the round and the number of each module call.
     :ivar completed: in how many tasks each module has done its work, by host and module.
     :ivar summary: the run's summary, which a killed run lacks.
     """
 
     def __init__(self, project: Project, interruption: Interruption | None = None) -> None:
         self.is_interrupted = False
+        self.calls: list[tuple[int, int]] = []
         self.lockouts: list[str] = []
         self.failures: list[str] = []
         self.refusal_codes: set[str] = set()
@@ -126,15 +129,19 @@ class WatchedRun:
 
     def run_module(self, host: str, module: str, options: Values) -> Values:
         world, name = self._hosts.world, module.rpartition(".")[2]
+        self.calls.append((self._round, self._call))
         interruption, self._call = self._interruption, self._call + 1
-        if interruption is not None and (interruption.round, interruption.call) == (self._round, self._call - 1):
-            self.is_interrupted = True
-            if interruption.kind == KILL:
-                raise _Killed
-            if interruption.kind == FAIL:
-                return {"failed": True, "msg": "The request timed out.", "remedy": ""}
+        kind = interruption.kind if interruption and (interruption.round, interruption.call) == self.calls[-1] else ""
+        self.is_interrupted |= bool(kind)
+        if kind == KILL:
+            raise _Killed
+        if kind == FAIL:
+            return {"failed": True, "msg": "The request timed out.", "remedy": ""}
+        if kind == DISCONNECT:
             world.host(host).reachable = False
         result = self._hosts.run_module(host, module, json.loads(json.dumps(options)), check_mode=False)
+        if kind == KILL_AFTER:
+            raise _Killed
         if _does_work(name, options):
             self._work_of_task.add((host, "server" if name == "member" else name))
         if result.get("internal", {}).get("has_schedule"):

@@ -130,6 +130,7 @@ class FakeEtcd:
             return 1, "", "Error: expected sha256"
         store = FakeStore(source)
         store.index = 1
+        store.buckets[b"members"].clear()
         mark = (SNAPSHOT, encode_message({1: 1, 2: 1}))
         write_data_dir(Path(data_dir), store, [*wal_header("9f", RESTORED_CLUSTER_ID), mark])
         raft_name, raft_data = raft_snapshot_file(1, 1)

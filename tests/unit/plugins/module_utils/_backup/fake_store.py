@@ -25,8 +25,8 @@ from ansible_collections.quorum.etcd.tests.unit.support.packed_backups import bo
 
 DENIED_USER = "guest"  # etcd rejects all requests of this user
 _PAGE_BYTES = 2048
-_BUCKETS = (b"auth", b"authUsers", b"key", b"members", b"members_removed", b"meta")
-_MEMBERSHIP, _PUT, _DELETE, _COMPACTION, _REVOKE, _HEADER, _ADD_USER = 0, 4, 5, 7, 9, 100, 1100
+_BUCKETS = (b"auth", b"authUsers", b"key", b"lease", b"members", b"members_removed", b"meta")
+_MEMBERSHIP, _PUT, _DELETE, _COMPACTION, _GRANT, _REVOKE, _HEADER, _ADD_USER = 0, 4, 5, 7, 8, 9, 100, 1100
 
 
 class Operation(t.NamedTuple):
@@ -51,6 +51,10 @@ def put(key: str, value: str = "", lease: int = 0) -> Operation:
 
 def delete_prefix(prefix: str) -> Operation:
     return Operation(_DELETE, {1: prefix.encode(), 2: prefix.encode() + b"\xff"})
+
+
+def grant(lease: int, seconds: int) -> Operation:
+    return Operation(_GRANT, {1: seconds, 2: lease})
 
 
 def revoke(lease: int) -> Operation:
@@ -126,7 +130,11 @@ class FakeStore:
             self._write([{1: key, 4: version, 5: content[2], 6: content[3]}])
         elif field == _DELETE:
             self._write([{1: name} for name in sorted(current) if key <= name < bytes_field(content, 2)])
+        elif field == _GRANT:
+            lease = encode_message({1: content[2], 2: content[1]})
+            self.buckets[b"lease"][as_integer(content[2]).to_bytes(8, "big")] = lease
         elif field == _REVOKE:
+            self.buckets[b"lease"].pop(as_integer(content[1]).to_bytes(8, "big"), None)
             self._write([{1: name} for name in sorted(current) if current[name][6] == content[1]])
         elif field == _COMPACTION:
             self.buckets[b"key"] = {

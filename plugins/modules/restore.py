@@ -265,6 +265,13 @@ snapshot:
   returned: if O(state=provided) and the snapshot was built from the WAL archive
   type: dict
   sample: {"revision": 53201, "time": 1797523200.0, "proven": true, "problem": ""}
+users:
+  description: The names of the users in the snapshot.
+  returned: if O(state=prepared) and O(rehearse=true)
+  type: list
+  elements: str
+  sample: [app, root]
+  version_added: 4.0.0
 rejects_login:
   description: Whether the restored cluster will reject the login, because the snapshot has other users or passwords.
   returned: if O(rehearse=true), and the rejection is certain

@@ -6,9 +6,11 @@
 
 from __future__ import annotations
 
+from ...module_utils._cluster.users.changes import ROOT
 from ...module_utils._core.model import dataclass_from_mapping
 from .._desired.datacenters import datacenter_names
 from .._desired.spec_fields import cluster_values
+from .._desired.variables import manages_users
 from .._planner.plan import PlanOptions
 from .cluster import Cluster
 
@@ -24,6 +26,7 @@ def plan_options(cluster: Cluster, others: tuple[str, ...], *, check_mode: bool 
         vars(common),
         cluster=cluster.name,
         users=bool(common.auth_user),
+        listed_users=(ROOT, common.auth_user, *map(str, common.users)) if manages_users(vars(common)) else None,
         size=common.discovery_size if common.bootstrap == "discovery" else 0,
         refuses_logged_password=tuple(
             spec.host for spec in cluster.specs if spec.discovery_user and not spec.discovery_allow_logged_password

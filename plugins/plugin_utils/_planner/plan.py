@@ -239,6 +239,7 @@ class PlanOptions:
     :ivar size: the number of members of a cluster that uses discovery, or 0 for all hosts. Further hosts run proxies.
     :ivar refuses_logged_password: the hosts that log in to the discovery service, but may not log the password.
     :ivar users: whether the cluster requires authentication.
+    :ivar listed_users: the users that the inventory names, present or absent; ``None`` if it does not manage users.
     :ivar again: whether this run has already changed the cluster.
     :ivar elsewhere: the names of other clusters' members, which are also valid in ``remove`` and ``replace``.
     :ivar source: what a restore restores from.
@@ -278,6 +279,7 @@ class PlanOptions:
     size: int = 0
     refuses_logged_password: tuple[str, ...] = ()
     users: bool = False
+    listed_users: tuple[str, ...] | None = None
     again: bool = False
     elsewhere: tuple[str, ...] = ()
     operation: Operation = CONVERGE

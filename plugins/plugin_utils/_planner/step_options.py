@@ -136,6 +136,7 @@ class PrepareOptions:
         snapshot. For a restic repository, ``former_ids`` and ``branches`` are only in that file.
     :ivar left_behind: the members in the record of ``succession`` that the summary warns about.
     :ivar end_leases: whether the host verifies that the snapshot has no short leases.
+    :ivar listed_users: see ``PlanOptions.listed_users``. The summary names the other users in the snapshot.
     """
 
     snapshot: PreparedSnapshot
@@ -153,6 +154,7 @@ class PrepareOptions:
     succession: Succession = dataclasses.field(default_factory=Succession)
     left_behind: tuple[LeftBehindMember, ...] = ()
     end_leases: bool = False
+    listed_users: tuple[str, ...] | None = None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -160,9 +162,11 @@ class RestoreOptions:
     """Replace a member's data with the prepared data, and start its server.
 
     :ivar stop_after: the peer URLs of the members that stop before this member.
+    :ivar publishes_base: whether the host's schedule may get a snapshot of the restored data as its base.
     """
 
     stop_after: tuple[str, ...] = ()
+    publishes_base: bool = False
 
 
 @dataclasses.dataclass(frozen=True)

@@ -182,7 +182,7 @@ def _generate_calls_when_healthy(plan: HostPlan, step: Step) -> Calls:
     """Yield the calls that need the step's server to be part of a quorum."""
     if step.promote:
         yield _make_member_call(plan, peer_urls=list(plan.desired.peer_urls), state="voter")
-    if isinstance(step.options, RestoreOptions):
+    if isinstance(step.options, RestoreOptions) and step.options.publishes_base:
         # Before a quorum, the snapshot of a restore that may never take effect would count as the latest backup.
         yield _make_restore_call(plan, "published", step.options)
 

@@ -59,14 +59,16 @@ def to_module_options(options: StepOptions) -> dict[str, t.Any]:  # noqa: PLR091
             return _encode_restore_keys(options)
         case StartWithoutWaiting():
             return {"phase": "start"}
+        case RestoreOptions(stop_after=peer_urls):
+            return {"stop_after": list(peer_urls)} if peer_urls else {}
         # The fields of the remaining types are named like the options of their modules.
         case SwitchoverOptions() | StartAfterReconnecting():
             return encode(options)
-        case RestoreOptions() | DefragmentOptions() | UsageOptions():
+        case DefragmentOptions() | UsageOptions():
             return _encode_fields_with_values(options)
 
 
-def _encode_fields_with_values(options: RestoreOptions | DefragmentOptions | UsageOptions) -> dict[str, t.Any]:
+def _encode_fields_with_values(options: DefragmentOptions | UsageOptions) -> dict[str, t.Any]:
     """Return the fields that are neither empty nor false."""
     return {name: value for name, value in encode(options).items() if value}
 

@@ -12,14 +12,16 @@ from ...module_utils._core.branches import COPY
 from ...module_utils._core.duration import time_text
 from ...module_utils._core.left_behind_members import LeftBehindMember
 from ...module_utils._core.model import decode, format_size
+from ...module_utils._core.text import escape_unprintable
 from .._planner.plan import BACKUP, DEFRAGMENT, RESTORE_KEYS, USAGE, HostPlan, Step
 from .._planner.snapshots.succession import name_and_advise_on_left_behind
 from .._planner.step_options import PrepareOptions
 from .module_calls import Result
-from .reports import LEFT_OUT_PREFIX
+from .reports import LEFT_OUT_PREFIX, USERS_PREFIX
 
 # How the module ``defragment`` begins the actions that affect the whole cluster.
 _NOSPACE_ACTIONS = ("discard the history", "disarm NOSPACE")
+_MAX_NAMED_USERS = 50
 
 
 def describe_outcome(cluster: str, step: Step, result: Result) -> str:
@@ -60,6 +62,7 @@ def list_reports(step: Step, result: Result, outcome: str, cluster: str) -> list
         lines += str(result.get("progress") or "").splitlines()
     if isinstance(step.options, PrepareOptions) and step.options.rehearse and not result.get("failed"):
         lines += [f"{LEFT_OUT_PREFIX}{text}." for text in _describe_previous_members(step.options, result)]
+        lines += [f"{USERS_PREFIX}{text}" for text in _describe_unlisted_users(step.options, result)]
     if step.action == DEFRAGMENT:
         lines += [action for action in result.get("actions", ()) if str(action).startswith(_NOSPACE_ACTIONS)]
     return [line.removeprefix(f"cluster {cluster}: ").strip() for line in lines]
@@ -89,6 +92,20 @@ def _describe_previous_members(options: PrepareOptions, result: Result) -> t.Ite
             f"{others}, the members in the backup. This restore may be a drill, so the status does not watch them. "
             "After a real loss, disable etcd on these machines or erase their data before they return. A restore "
             "with -e etcd_restore_as=replacement would watch them"
+        )
+
+
+def _describe_unlisted_users(options: PrepareOptions, result: Result) -> t.Iterator[str]:
+    """Name the restored users that no run would change, because they may have been removed after the backup."""
+    if options.listed_users is None:
+        return
+    unlisted = [str(name) for name in result.get("users", ()) if name not in options.listed_users]
+    if unlisted:
+        names = ", ".join(map(escape_unprintable, unlisted[:_MAX_NAMED_USERS]))
+        more = f", and {len(unlisted) - _MAX_NAMED_USERS:,} more" if len(unlisted) > _MAX_NAMED_USERS else ""
+        yield (
+            f"The restored data has users that etcd_users does not list: {names}{more}. They have their previous "
+            "passwords and permissions. To remove a user, list it with `state: absent`, and run quorum.etcd.site."
         )
 
 

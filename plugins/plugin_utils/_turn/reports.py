@@ -11,6 +11,7 @@ import typing as t
 # The variables in which the role registers these results.
 PLANS, RELEASE_RESULT, TURN_RESULT = "__etcd_plans", "__etcd_unpacked", "__etcd_result"
 LEFT_OUT_PREFIX = "left out: "  # marks the reports about previous members, which the summary never shortens
+USERS_PREFIX = "users: "  # marks the report about restored users in the same way
 
 
 def read_run_id(host_variables: t.Mapping[str, t.Any]) -> str:

@@ -61,6 +61,7 @@ def test_a_restore_warns_of_a_login_that_the_backup_rejects(
     result = prepare_data(request, mock.Mock())
     assert result["rejects_login"]
     assert result["warnings"]
+    assert result["users"] == ["root"]
 
     def rejects(snapshot: str = protected, **changes: t.Any) -> bool:
         return login.rejects_login(snapshot, dataclasses.replace(request, **changes))

@@ -141,6 +141,8 @@ class SimulatedHosts:
         self.machines = self.world.machines
         self.users: dict[str, ListedUser] = {}
         self.snapshot_in_repository: Snapshot | None = None
+        self.short_leases: dict[str, int] = {}
+        self.users_in_backup: tuple[str, ...] = ()
         self._is_auth_enabled = False
 
     def run_module(self, name: str, module: str, options: Values, *, check_mode: bool) -> Values:
@@ -437,11 +439,13 @@ class SimulatedHosts:
             described = {"snapshot": dataclasses.asdict(stored)} if stored else {}
             names = ["restore.db", *(["restore.db.ids"] if stored or options.get("end_leases") else [])]
             place = {"copied": names} if options.get("copy_to") else {"kept": "/var/lib/etcd/restore.db"}
-            return {**place, **described}
+            ended = {"ended": self.short_leases} if self.short_leases and options.get("end_leases") else {}
+            return {**place, **described, **ended}
         if options["state"] == "prepared":
             host.prepared = _make_restored_data(options)
             self.world.homes[host.prepared.member] = host.number
-        elif options["state"] == "placed":
+            return {"users": list(self.users_in_backup)} if options["rehearse"] else {}
+        if options["state"] == "placed":
             self.world.stop(host)
             host.data, host.prepared = host.prepared, None
         return {}

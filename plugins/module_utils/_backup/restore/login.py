@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Predict whether a restored cluster will reject the run's login, because a snapshot has its own passwords."""
+"""Read the users that a snapshot brings back, and predict whether the restored cluster will reject the run's login."""
 
 from __future__ import annotations
 
@@ -24,6 +24,12 @@ REJECTED_LOGIN_WARNING = (
     "backup in etcd_auth_password, and the current password in etcd_auth_new_password. If you no longer have the "
     'previous password, see "The backup has another root password" in docs/guides/restore.md.'
 )
+
+
+def read_user_names(snapshot: str) -> list[str]:
+    """Return the names of the users in a snapshot with which etcd has started."""
+    with contextlib.closing(Database(snapshot)) as database:
+        return [user.key.decode(errors="replace") for user in database.entries(b"authUsers")]
 
 
 def rejects_login(snapshot: str, request: RestoreRequest) -> bool:

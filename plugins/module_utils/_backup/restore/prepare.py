@@ -18,7 +18,7 @@ from .base_snapshot import stage_base_snapshot
 from .find_binaries import find_binaries
 from .leases import verify_leases_have_ended
 from .left_behind_members import complete_record, read_listed_members, verify_members_do_not_serve
-from .login import REJECTED_LOGIN_WARNING, rejects_login
+from .login import REJECTED_LOGIN_WARNING, read_user_names, rejects_login
 from .provided_files import ProvidedHistory, history_path, read_history, remove_kept_snapshot
 from .request import RestoreRequest, Result
 from .staging import (
@@ -76,8 +76,8 @@ def prepare_data(
             result[key] = list(map(encode, completed.others))
             result["replaces_cluster"] = completed.replaces_cluster
         content = stage_restored_data(programs, snapshot, member, places, owner, rehearse=request.rehearse)
-        if request.rehearse and rejects_login(snapshot, request):
-            result.update(rejects_login=True, warnings=[REJECTED_LOGIN_WARNING])
+        if request.rehearse:
+            result.update(_describe_users(snapshot, request))
         if not request.check_mode:
             stage_base_snapshot(programs, request.config_dir, places, member)
     except BaseException:
@@ -88,6 +88,14 @@ def prepare_data(
     if request.check_mode:
         discard_staged_data(places)
     return result if content is None else {**result, "revision": content.revision}
+
+
+def _describe_users(snapshot: str, request: RestoreRequest) -> Result:
+    """Return the fields of the module's result about the snapshot's users."""
+    result: Result = {"users": read_user_names(snapshot)}
+    if rejects_login(snapshot, request):
+        result.update(rejects_login=True, warnings=[REJECTED_LOGIN_WARNING])
+    return result
 
 
 def _ensure_owner(request: RestoreRequest, run: RunCommand) -> Owner:

@@ -248,6 +248,7 @@ def _make_prepare_turns(
             succession=with_peer_settings(succession, desired),
             left_behind=left_behind,
             end_leases=source.ends_leases,
+            listed_users=view.options.listed_users,
         )
         steps.append(Step(desired.host, "prepare", "next to the current data", options=options))
     yield Turn(tuple(steps), "the snapshot is tested before any data is replaced")
@@ -272,11 +273,19 @@ def _make_restart_turn(view: ClusterView, new_ids: t.Mapping[str, str]) -> Turn:
             "",
             bootstrap={},
             member_id=new_id,
-            options=RestoreOptions(stop_after=follower_urls if host == leader else ()),
+            options=RestoreOptions(
+                stop_after=follower_urls if host == leader else (),
+                publishes_base=_has_requested_schedule(view.observed[host]),
+            ),
         )
         for host, new_id in new_ids.items()
     )
     return Turn(steps, "all members start together", quorum(len(steps)))
+
+
+def _has_requested_schedule(observed: ObservedHost) -> bool:
+    """Return whether a host has a backup schedule other than the default, which needs no base for a WAL archive."""
+    return observed.schedule is not None and not observed.schedule.default
 
 
 def _compute_revision_bump(view: ClusterView) -> int:

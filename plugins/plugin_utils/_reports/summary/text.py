@@ -16,7 +16,7 @@ from ..._planner.member_options import advise_on_combining
 from ..._planner.plan import BACKUP, CONVERGE, DEFRAGMENT, DESTROY, FAILOVER, RESTORE, STOP, UNADOPT, Operation
 from ..._planner.planned_work import HEALTHY, NOT_HEALTHY, REMOVED, STOPPED, UNKNOWN, PlanRecord, Work
 from ..._planner.titles import list_actions, name_hosts
-from ..._turn.reports import LEFT_OUT_PREFIX
+from ..._turn.reports import LEFT_OUT_PREFIX, USERS_PREFIX
 from .judge import IN_OTHER_CLUSTER, MEMBER_STATES, REMOVED_EARLIER, ClusterState, Failure, Progress
 
 _COLUMNS = 120
@@ -87,7 +87,8 @@ def format_summary(summary: Summary) -> str:
     """Format one summary as a title and labelled paragraphs."""
     progress, failures = summary.progress, summary.failures
     is_complete = bool(progress.done) and not (progress.not_done or progress.unknown or summary.check_mode)
-    reports = [line for line in summary.reports if not line.startswith(LEFT_OUT_PREFIX)]
+    reports = [line for line in summary.reports if not line.startswith((LEFT_OUT_PREFIX, USERS_PREFIX))]
+    users = [line.removeprefix(USERS_PREFIX) for line in summary.reports if line.startswith(USERS_PREFIX)]
     lines = [
         f"summary of {summary.subject}: {_make_title(summary)}",
         *_format_work("would do" if summary.check_mode else "done", progress.done),
@@ -97,6 +98,7 @@ def format_summary(summary: Summary) -> str:
         *_format_work("DNS to do" if summary.check_mode else "DNS done", summary.dns_work),
         *_paragraphs("source", [summary.record.source]),
         *_paragraphs("data" if summary.record.source else "result", reports, _MAX_REPORT_LINES),
+        *_paragraphs("users", users),
         *_paragraphs("last state", [_describe_state(summary, has_changed=is_complete)]),
         *_label("members", [line.strip() for line in summary.record.members if is_complete and not failures]),
         *_paragraphs("cause", _list_causes(failures), _MAX_CAUSE_LINES),

@@ -71,7 +71,7 @@ OPTIONS: list[tuple[str, StepOptions]] = [
     ("prepare", dataclasses.replace(PREPARE, snapshot=KeptSnapshot(), has_history_file=True)),
     ("prepare", dataclasses.replace(PREPARE, snapshot=SnapshotSize(0))),
     ("restore", RestoreOptions()),
-    ("restore", RestoreOptions(stop_after=("http://b:2380",))),
+    ("restore", RestoreOptions(stop_after=("http://b:2380",), publishes_base=True)),
     ("verify", VerifyOptions()),
     ("restore-keys", KEYS),
     ("restore-keys", dataclasses.replace(KEYS, source=SnapshotOnHost("/srv/a.db"))),

@@ -13,6 +13,7 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._cluster.quorum import cluster_id
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import ObservedSchedule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.branches import Position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.lineage import WantedCluster
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import RESTORE, HostPlan, Plan, Source
@@ -272,3 +273,9 @@ def test_a_restore_from_before_the_snapshot_is_not_an_interrupted_restore() -> N
 def test_unmanaged_data_that_was_not_restored_may_be_newer_than_a_snapshot() -> None:
     scene = bare(Scene().down(1).wipe(2, 3), 1)
     assert scene.refusal(operation=RESTORE, source=SNAPSHOT) == {"data-would-be-lost": ["etcd1"]}
+
+
+def test_only_a_schedule_that_the_user_has_asked_for_gets_a_base_snapshot() -> None:
+    scene = Scene().change(1, schedule=ObservedSchedule(default=True)).change(2, schedule=ObservedSchedule())
+    made = scene.plan(operation=RESTORE, source=SNAPSHOT, allow_data_loss=True)
+    assert [each.publishes_base for each in options_of(made.turns[2].steps, RestoreOptions)] == [False, True, False]

@@ -173,6 +173,7 @@ class SimulatedHosts:
         host = self.world.host(name)
         assert host.data is not None
         self.world.stop(host)
+        self.world.shows_silent_peers = True
         certificate = self.machines[name].tls_files.get("peer.crt", "")
         original = ServerAtStoredUrl(
             host.data.member, name, host.data.urls[host.data.member][0], certificate=certificate

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.tests.unit.simulations.simulation import Da
 
 pytestmark = pytest.mark.long
 
-_GATE_HISTORIES, _SOAK_HISTORIES = 3, 150
+_GATE_HISTORIES, _SOAK_HISTORIES = 5, 150
 
 
 def one_member(project: Project) -> None:

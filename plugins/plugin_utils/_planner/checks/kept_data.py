@@ -40,6 +40,8 @@ def check_clone(view: ClusterView, desired: Desired) -> t.Iterator[Problem]:
     servers = _list_unobserved_servers(view, desired)
     own_urls = [server.url for server in servers if server.member_id == data.member_id]
     own_urls += _list_reached_urls(view, desired)
+    if _exchanges_heartbeats(view, data.member_id):
+        own_urls += (url for member in view.known_members if member.id == data.member_id for url in member.peer_urls)
     if own_urls:
         yield make_refusal("data-copied/answers", desired.host, member_id=data.member_id, url=own_urls[0])
         return
@@ -109,6 +111,16 @@ def _list_reached_urls(view: ClusterView, desired: Desired) -> list[str]:
         if not any(_serves_at(host, url) for host in view.observed.values())
         and not _is_other_server(view, desired, url)
     ]
+
+
+def _exchanges_heartbeats(view: ClusterView, member_id: str) -> bool:
+    """Return whether a member leads, or answers the leader. Open connections may outlast a new firewall rule."""
+    for local in (host.local for host in view.observed.values()):
+        if local is not None and local.healthy and local.members and local.status is not None:
+            has_asked_peers = local.status.leader_id == local.status.member_id and not local.silent_peers_unknown
+            if has_asked_peers:
+                return member_id not in local.silent_peers
+    return member_id == view.leader_id()
 
 
 def _is_other_server(view: ClusterView, desired: Desired, url: str) -> bool:

@@ -62,15 +62,13 @@ def draft_cold_start(view: ClusterView) -> Draft:
     new_urls = {view.observed[desired.host].data.member_id: desired.peer_urls for desired in with_data}
     outdated = list(check_outdated_data(view, _without_nearly_empty(view, with_data)))
 
-    starting = with_data
     if any(has_kept_data(view.observed[desired.host]) for desired in with_data):
         size = len(list_voter_ids(view)) or size
         needed = quorum(size)
-        starting, found = _choose_members_with_kept_data(view, with_data, needed)
+        with_data, found = _choose_members_with_kept_data(view, with_data, needed)
         raise_if_refused(view, [*messages, *found])  # the remedy for outdated data would harm a running original
         messages += found
     messages += outdated
-    with_data = starting
 
     moved = find_moved_members(view, with_data)
     staying = [desired for desired in with_data if desired.host not in moved]

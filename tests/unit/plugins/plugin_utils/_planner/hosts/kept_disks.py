@@ -40,7 +40,9 @@ def answer(scene: Scene, number: int, **changes: t.Any) -> ServerAtStoredUrl:
 
 
 def one_reimaged() -> Scene:
-    return reimage(Scene().down(3), 3)
+    scene = Scene()
+    scene.world.shows_silent_peers = True
+    return reimage(scene.down(3), 3)
 
 
 def all_reimaged(size: int = 3) -> Scene:
@@ -91,7 +93,7 @@ def clone_beside_running_cluster() -> Scene:
 
 def add_running_members(scene: Scene) -> None:
     """Add the machines that ``clone_beside_running_cluster`` lacks to the inventory."""
-    running = Scene().down(3)
+    running = one_reimaged()
     scene.desired[:0] = running.desired[:2]
     scene.observed.update({host: running.observed[host] for host in ("etcd1", "etcd2")})
 

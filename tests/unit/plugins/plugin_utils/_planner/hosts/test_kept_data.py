@@ -114,16 +114,30 @@ def test_clone_is_refused_after_an_interrupted_run() -> None:
 def test_clone_of_a_member_that_has_moved_since_is_refused() -> None:
     scene = one_reimaged().relist(3, peer_urls=(ELSEWHERE,))
     assert scene.change(1, links=(ObservedLink(scene.ids[3], ELSEWHERE, CLOSED, "refused"),)).plan().turns
-    scene.change(1, links=(ObservedLink(scene.ids[3], ELSEWHERE, "", ""),))
-    assert scene.refusal_cases() == {"data-copied/answers"}
+    assert reach_third_member(scene, ELSEWHERE).refusal_cases() == {"data-copied/answers"}
 
 
 def reach_third_member(scene: Scene, url: str, *, is_silent: bool = False) -> Scene:
-    """Let the first member connect to the third member's listed URL."""
+    """Let the first member connect to the third member's listed URL. The leader's view is unknown, or silence."""
     scene.change(1, links=(ObservedLink(scene.ids[3], url),))
-    for number in (1, 2) if is_silent else ():
-        scene.change(number, "local", silent_peers=(scene.ids[3],))
+    for number in (1, 2) if scene.observed["etcd2"].local and not is_silent else ():
+        scene.change(number, "local", silent_peers=(), silent_peers_unknown=True)
     return scene
+
+
+def test_original_that_answers_heartbeats_is_found_without_any_new_connection() -> None:
+    scene = one_reimaged().change(1, "local", silent_peers=()).change(2, "local", silent_peers=())
+    assert scene.refusal_cases() == {"data-copied/answers"}
+    for number in (1, 2):
+        scene.change(number, "local", silent_peers_unknown=True)
+    assert scene.plan().turns
+
+
+def test_original_that_leads_is_found_without_any_new_connection() -> None:
+    scene = one_reimaged()
+    for number in (1, 2):
+        scene.set_status(number, leader_id=scene.ids[3])
+    assert scene.refusal_cases() == {"data-copied/answers"}
 
 
 def test_voters_reach_an_original_that_the_new_machine_cannot_reach() -> None:

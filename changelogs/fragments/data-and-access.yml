@@ -11,10 +11,16 @@ breaking_changes:
     access, as it does for any setting, because its open watches kept receiving new values. If the status reports
     ``watches-open`` for such a cluster, the next run of ``quorum.etcd.site`` restarts the member, so choose a time at
     which writes may pause.
+  - >-
+    With ``etcd_destroy_data``, ``quorum.etcd.destroy`` also deletes the cluster's data that restores, replacements and
+    an earlier ``destroy`` have moved aside, and its plan names all other moved data. These directories had all keys.
+    To keep such a directory, add a suffix to its name first, such as ``.keep``.
 security_fixes:
   - >-
     A revocation ends the access of the certificate's key. A renewal keeps the key, so a leaked key still worked with
     the application's other certificates.
+minor_changes:
+  - server_info - the option ``moved_data`` lets the collection observe the data that was moved aside.
 bugfixes:
   - >-
     ``quorum.etcd.backup`` no longer deletes backups that the installed schedule keeps, on the hosts or in the restic

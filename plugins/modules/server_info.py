@@ -66,6 +66,13 @@ options:
     type: bool
     default: false
     version_added: 1.5.0
+  moved_data:
+    description:
+      - Whether to find and identify the data that was moved aside. The collection needs the result to destroy a
+        cluster, and it is part of RV(server.internal).
+    type: bool
+    default: false
+    version_added: 4.0.0
   wal_dir:
     description:
       - The desired WAL directory. If this option or O(data_dir) differs from the current directory,
@@ -1978,6 +1985,7 @@ def act(module: AnsibleModule) -> dict[str, t.Any]:
         tls_files=params["tls_files"] or {},
         last_entry=params["last_entry"],
         stored_members=params["stored_members"],
+        moved_data=params["moved_data"],
         ports=params["ports"],
         verify_ports=params["verify_ports"],
         verify_stored_peers=params["check_start"],
@@ -2061,6 +2069,7 @@ def main() -> None:
         "tls_files": {"type": "dict", "default": {}},
         "last_entry": {"type": "bool", "default": False},
         "stored_members": {"type": "bool", "default": False},
+        "moved_data": {"type": "bool", "default": False},
         "wal_dir": {"type": "path"},
         "backup_dir": {"type": "path"},
         "cluster": {"type": "str", "default": "etcd"},

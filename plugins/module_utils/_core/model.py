@@ -25,6 +25,7 @@ from .comparison import Comparison
 from .firewall_rules import FirewallRule
 from .identity import Identity
 from .links import HostsEntry, ObservedLink, ObservedNameserver
+from .moved_data import MovedData
 from .settings.data_directories import DataDirectories
 from .settings.numbers import read_quota_bytes
 from .unconfigured_data import UnconfiguredData
@@ -759,6 +760,7 @@ class InternalObservations:
     other_instances: t.Tuple[OtherInstance, ...] = ()  # only observed while the service runs no server
     unconfigured_data: t.Optional[UnconfiguredData] = None  # only for data that nothing on the host runs or names
     stored_members: t.Tuple[StoredMember, ...] = ()  # only observed for a restore
+    moved_data: t.Tuple[MovedData, ...] = ()  # only observed for a cluster's destruction
     revocation_list: t.Optional[ObservedRevocationList] = None
     revocations_in_proxy: t.Optional[t.Tuple[str, ...]] = None  # the serial numbers that the proxy has started with
     rejected_clients: t.Tuple[str, ...] = ()  # addresses; only observed shortly after a change of the CAs for clients

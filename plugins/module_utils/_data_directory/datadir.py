@@ -21,7 +21,14 @@ from .._core.errors import DataError
 from .._core.left_behind_members import combine_members
 from .._core.model import Member, ObservedData
 from .._core.settings.data_directories import ASIDE, STAGING_SUFFIX, DataDirectories
-from .._machine.files import list_directory_strict, remove_path, reporting_os_errors, sync, write_atomically
+from .._machine.files import (
+    list_directory,
+    list_directory_strict,
+    remove_path,
+    reporting_os_errors,
+    sync,
+    write_atomically,
+)
 from .._machine.pinned_paths import open_pinned, pinned_directory, read_pinned
 from .._machine.service_user import refuse_non_root_link
 from .bolt import Database
@@ -451,12 +458,13 @@ def _classify_directory(path: str, wal: str) -> str:
     return "incomplete" if _list_own_content(path) else "empty"
 
 
-def delete(path: str) -> None:
+def delete(path: str, *, keeps_moved: bool = False) -> None:
     """Delete a directory with its content, if the directory exists.
 
     If ``path`` is a mount point or a symbolic link, only the content is deleted, except for ``lost+found`` and data
     that was moved aside or staged there. Other files next to a member's data stay, too.
 
+    :param keeps_moved: whether data that was moved aside or staged also stays in any other directory.
     :raises DataError: the directory cannot be deleted, or root was given a link that another user owns.
     """
     path = path.rstrip("/") or "/"
@@ -464,7 +472,7 @@ def delete(path: str) -> None:
         return
     with reporting_os_errors(path, "deleted", DataError):
         refuse_non_root_link(path)
-        keeps_directory = _must_stay(path)
+        keeps_directory = _must_stay(path) or (keeps_moved and any(ASIDE in name for name in list_directory(path)))
         if keeps_directory and not os.path.isdir(path):
             return
         with pinned_directory(path if keeps_directory else os.path.dirname(path)) as directory:

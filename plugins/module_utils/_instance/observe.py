@@ -63,6 +63,7 @@ from .._core.model import (
     StoredMember,
     server_version,
 )
+from .._core.moved_data import MovedData
 from .._core.settings import environment as _environment
 from .._core.settings.data_directories import DataDirectories
 from .._core.settings.exposure import list_open_client_urls
@@ -149,6 +150,7 @@ class Query(t.NamedTuple):
     :ivar last_entry: read the last WAL entry even if the server is healthy, for a restore from the members' data.
         Without data, the staging directory of an interrupted restore is observed instead.
     :ivar stored_members: read the members that the data lists, and ask whether they serve, for a restore.
+    :ivar moved_data: find the data that was moved aside.
     :ivar backup: the backups to observe, if any.
     :ivar ports: the TCP ports that the firewall must allow. Without ports, the firewall is not observed.
     :ivar wal_dir: the desired WAL directory. If it is empty, no move of the data is planned.
@@ -163,6 +165,7 @@ class Query(t.NamedTuple):
     tls_files: t.Mapping[str, str] = {}
     last_entry: bool = False
     stored_members: bool = False
+    moved_data: bool = False
     backup: BackupQuery | None = None
     ports: t.Sequence[int] = ()
     wal_dir: str = ""
@@ -427,6 +430,7 @@ def _observe_internal_facts(
         other_instances=_observe_other_instances(instance, run) if process is None else (),
         unconfigured_data=network.unconfigured_data,
         stored_members=network.stored_members,
+        moved_data=_observe_moved_data(instance, query, server) if query.moved_data else (),
         revocation_list=observe_revocation_list(instance.config_dir),
         revocations_in_proxy=observe_loaded_revocations(f"{instance.service}-proxy") if files.proxy else None,
         rejected_clients=list_rejected_clients(server.service, process, instance.config_dir) if process else (),
@@ -443,6 +447,14 @@ def _observe_internal_facts(
             _find_missing_hosts_entries(process, run) if query.verify_ports and engine and process else ()
         ),
     )
+
+
+def _observe_moved_data(instance: Instance, query: Query, server: _Server) -> tuple[MovedData, ...]:
+    """Observe the data that was moved aside from the server's directories, or from the desired directories."""
+    from .._data_directory.moved_data import observe_moved_data
+
+    present = find_data_directories(instance, server.service, server.files.environment, server.process)
+    return observe_moved_data([present, DataDirectories.of(instance.data_dir, query.wal_dir)])
 
 
 def _look_up_package_version(query: Query, run: RunCommand) -> str:

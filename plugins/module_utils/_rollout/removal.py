@@ -7,15 +7,18 @@
 from __future__ import annotations
 
 import dataclasses
+import functools
 import os
 import typing as t
 
 from .._backup.schedule import Schedule
 from .._backup.unrequested import UnrequestedSnapshots
-from .._core.errors import Refused
+from .._core.errors import Refused, refusals_as_failures
 from .._core.model import ObservedData, RunCommand, dataclass_from_mapping, decode
+from .._core.moved_data import MovedData
 from .._core.unrequested_snapshots import SnapshotOwner
 from .._data_directory import datadir
+from .._data_directory.moved_data import delete_moved_data
 from .._instance.instance import Instance, decommission, find_data_directories, stop
 from .._machine.mounts import is_below
 from .._machine.service_user import Owner
@@ -29,6 +32,8 @@ class RemovalRequest:
     ``member_id``, ``last_index`` and ``unused`` describe the data as the plan has seen it.
 
     :ivar snapshots: the snapshots to delete with the data. Only the plan that destroys a cluster names any.
+    :ivar moved_data: the moved data to delete too. Unless it is ``None``, all other moved data stays.
+    :ivar only_moved_data: whether the plan has seen no server, so that nothing else may be removed.
     """
 
     member_id: str = ""
@@ -37,16 +42,23 @@ class RemovalRequest:
     keep_certificates: bool = False
     delete_data: bool = False
     snapshots: UnrequestedSnapshots | None = None
+    moved_data: tuple[MovedData, ...] | None = None
+    only_moved_data: bool = False
 
     @classmethod
     def from_options(cls, options: t.Mapping[str, t.Any]) -> RemovalRequest:
         """Build a request from the options of the module ``server``."""
-        planned = options["internal"].get("snapshots")
+        internal = options["internal"]
+        request = dataclass_from_mapping(cls, options, only_moved_data=bool(internal.get("only_moved_data")))
+        if "moved_data" in internal:
+            moved_data = tuple(decode(MovedData, moved) for moved in internal["moved_data"])
+            request = dataclasses.replace(request, moved_data=moved_data)
+        planned = internal.get("snapshots")
         if not planned:
-            return dataclass_from_mapping(cls, options)
+            return request
         directory = os.path.expanduser(os.path.expandvars(planned["directory"]))  # like an option of the type ``path``
         owners = [decode(SnapshotOwner, owner) for owner in planned["owners"]]
-        return dataclass_from_mapping(cls, options, snapshots=UnrequestedSnapshots(directory, owners, options["owner"]))
+        return dataclasses.replace(request, snapshots=UnrequestedSnapshots(directory, owners, options["owner"]))
 
 
 def remove_server(
@@ -57,6 +69,9 @@ def remove_server(
     :raises Refused: the data has changed since the plan was made, or a directory belongs to another user. Nothing has
         been changed in that case.
     """
+    delete_moved_data(request.moved_data or (), check_mode=True)  # refuses before any change
+    if request.only_moved_data:
+        return UpdateResult(actions=_delete_verified_moved_data(request, check_mode=check_mode))
     process, written = context.observe(context.service.observed().main_pid), context.files.observed().environment
     data = context.data(*find_data_directories(instance, context.service, written, process))
     has_grown = request.last_index is not None and (data.last_index or 0) > request.last_index
@@ -77,6 +92,8 @@ def remove_server(
         # The snapshots go before the data, which tells a repeated run whose snapshots they are.
         actions += [] if check_mode else stop(context.service, check_mode=False)
         actions += request.snapshots.delete_all(check_mode=check_mode)
+    actions += _delete_verified_moved_data(request, check_mode=check_mode)
+    delete = functools.partial(datadir.delete, keeps_moved=request.moved_data is not None)
     actions += decommission(
         context.service,
         context.files,
@@ -84,12 +101,17 @@ def remove_server(
         context.move_aside,
         check_mode=check_mode,
         keep_certificates=request.keep_certificates,
-        delete=datadir.delete if request.delete_data else None,
+        delete=delete if request.delete_data else None,
     )
     # A host that keeps its certificates gets a new server, which starts the dependents again.
     if context.dependents is not None and not (check_mode or request.keep_certificates):
         context.dependents.forget()
     return UpdateResult(actions=actions, member_id=data.member_id)
+
+
+def _delete_verified_moved_data(request: RemovalRequest, *, check_mode: bool) -> list[str]:
+    with refusals_as_failures(lambda: not check_mode):
+        return delete_moved_data(request.moved_data or (), check_mode=check_mode)
 
 
 def _is_other_data(request: RemovalRequest, data: ObservedData) -> bool:

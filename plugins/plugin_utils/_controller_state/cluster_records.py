@@ -52,7 +52,7 @@ class ClusterRecords:
         """
         return next((each for each in self._list_own() if each.owner is not None and each.owner.has_data), None)
 
-    def list_recorded_ids(self, main_path: str = "") -> tuple[str, ...]:
+    def list_recorded_ids(self, main_path: str = "", *, even_if_destroyed: bool = False) -> tuple[str, ...]:
         """Return the IDs of a cluster that has data, with the current ID first, or nothing if the records disagree.
 
         A cloned disk has the ID in another inventory's record, so that record does not count.
@@ -66,7 +66,7 @@ class ClusterRecords:
             cluster = self._identify_in(directory.path) if is_separate else self.cluster
             if owner is None or owner.cluster != cluster.cluster or belongs_to_other_inventory(cluster, directory):
                 continue
-            if owner.has_data:
+            if owner.has_data or (even_if_destroyed and owner.ids):
                 owners.append(owner)
         if not owners:
             return ()

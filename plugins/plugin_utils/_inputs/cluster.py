@@ -53,7 +53,7 @@ class Cluster(t.NamedTuple):
     :ivar lost_cluster: which record says that the cluster has had data, although its hosts have none; otherwise empty.
     :ivar lost_identity: the IDs and the members in that record, or the recorded members whose machines should be gone.
     :ivar own_peer_cas: the PEM bundle of the peer CAs that no other cluster uses, if hosts may look for members.
-    :ivar recorded_ids: the IDs in the cluster's record, if a host has data without a configuration.
+    :ivar recorded_ids: the IDs in the cluster's record, if a host has data without a configuration, or moved data.
     """
 
     name: str

@@ -19,6 +19,7 @@ from .._ansible.task_variables import TaskVariables, evaluate_spec_fields
 from .._desired.member import current_member_version
 from .._desired.packages import choose_packages
 from .._desired.releases.etcd_releases import DEFAULT_VERSION
+from .._planner.plan import DESTROY
 from .module_options import OBSERVATION_FIELDS, server_info_options, with_secrets
 from .observer import Observer
 from .request import ObservationRequest
@@ -95,6 +96,7 @@ def _build_options(request: ObservationRequest, known: t.Mapping[str, t.Any], *,
         **({"verify_backup": True, "performance": True, "check_start": True} if request.for_status else {}),
         # Only the main entry point installs the client, and only that entry point reports findings.
         **({"check_start_files": True} if request.installs_client else {}),
+        **({"moved_data": True} if request.operation == DESTROY else {}),
         **request.module_options,
     }
     return with_secrets(options, known, request.restic)

@@ -257,7 +257,7 @@ class PlanOptions:
     :ivar backup_keeps: the value of etcd_backup_keep, by host.
     :ivar lost_cluster: a clause that says how the controller knows that the cluster has had data; otherwise empty.
     :ivar recorded_ids: the cluster's IDs in the controller's record, with the current ID first. They are only read if
-        a host has data without a configuration.
+        a host has data without a configuration, or moved data.
     :ivar peer_cas: the collection's CAs for peers in PEM format; empty if it does not manage the certificates.
     :ivar start_empty: the names of the lost clusters that an empty cluster may replace.
     :ivar old_machines_gone: the names of the clusters whose members may start on new machines without a quorum.

@@ -10,6 +10,7 @@ import dataclasses
 
 from ...module_utils._core.left_behind_members import LeftBehindMember, Succession
 from ...module_utils._core.lineage import Restore, WantedCluster
+from ...module_utils._core.moved_data import MovedData
 from ...module_utils._core.unrequested_snapshots import Origin, SnapshotOwner
 
 # --- Where a step finds a snapshot ---
@@ -241,11 +242,15 @@ class DestroyOptions:
     """Remove the server and the proxy. The data is moved aside, unless ``delete_data`` is set.
 
     :ivar snapshot_owners: the clusters whose unrequested snapshots are deleted from ``backup_dir``.
+    :ivar moved_data: the data that was moved aside earlier, and is deleted in this order.
+    :ivar only_moved_data: whether the host has no server, so that all other files are left alone.
     """
 
     delete_data: bool = False
     backup_dir: str = ""
     snapshot_owners: tuple[SnapshotOwner, ...] = ()
+    moved_data: tuple[MovedData, ...] = ()
+    only_moved_data: bool = False
 
 
 # --- The start of a cluster whose members have new addresses ---

@@ -21,7 +21,7 @@ from .plan import (
     Step,
     StepAction,
 )
-from .step_options import ProvideOptions
+from .step_options import DestroyOptions, ProvideOptions
 
 _MAX_NAMED_HOSTS = 5
 _PHRASES: dict[StepAction, str] = {
@@ -66,7 +66,8 @@ def step_phrase(step: Step) -> str:
         return "promote {}" if step.only_promotes else _PROMOTION_PHRASES[step.action]
     if isinstance(step.options, ProvideOptions) and step.options.kind == "data":
         return "read the surviving data on {}"
-    return _PHRASES[step.action]
+    is_cleanup = isinstance(step.options, DestroyOptions) and step.options.only_moved_data
+    return "delete the moved data on {}" if is_cleanup else _PHRASES[step.action]
 
 
 def join_phrases(work: t.Iterable[tuple[str, str]]) -> str:

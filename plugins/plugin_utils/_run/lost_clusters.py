@@ -68,6 +68,17 @@ def with_record(
     return cluster._replace(specs=specs, records=records)
 
 
+def with_ids_for_destruction(
+    cluster: Cluster, hosts: t.Sequence[PlayHost], variables: t.Mapping[str, t.Any]
+) -> Cluster:
+    """Return the cluster with its recorded IDs, which identify its moved data after an earlier destruction."""
+    if not _is_exempt(cluster.specs) and any(host.internal.moved_data for host in cluster.observed.values()):
+        with contextlib.suppress(QuorumError):  # without a record, the plan only names the moved data
+            records = _open_records(cluster.name, cluster.specs, hosts, variables)
+            return cluster._replace(recorded_ids=records.list_recorded_ids(records.tls_dir, even_if_destroyed=True))
+    return cluster
+
+
 def update_record(cluster: Cluster, leaving_hosts: t.Container[str]) -> None:
     """Write the separate record of a cluster whose plan was accepted, if the cluster has such a record."""
     record_dir = cluster.specs[0].record_dir

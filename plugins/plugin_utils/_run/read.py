@@ -61,7 +61,7 @@ from .._tls.directory_content import DirectoryContent
 from .._tls.own_directory import with_own_ca_directory, with_tls_mode_of_restore
 from .compaction import with_compaction
 from .decision import ClusterInput
-from .lost_clusters import with_record
+from .lost_clusters import with_ids_for_destruction, with_record
 
 
 class Run(t.NamedTuple):
@@ -142,10 +142,16 @@ def read_input(cluster: Cluster, run: Run, *, cas_copied_to: str = "") -> Cluste
         check_mode=run.check_mode,
         find_hosts_by_address=functools.partial(find_hosts_by_address, run.variables),
     )
+    if cluster.operation == DESTROY:
+        return dataclasses.replace(
+            given,
+            cluster=with_ids_for_destruction(cluster, run.hosts, run.variables),
+            invalid=tuple(_check_destroyed_names(cluster, run.hosts)),
+            notes=tuple(note_remaining_copies(cluster)),
+        )
     restores_keys = cluster.operation == RESTORE and cluster_values(cluster.specs).restore_keys is not None
-    if cluster.operation in (BACKUP, DEFRAGMENT, USAGE, DESTROY) or (restores_keys and not cluster.fails_over):
-        invalid = _check_destroyed_names(cluster, run.hosts) if cluster.operation == DESTROY else ()
-        return dataclasses.replace(given, invalid=tuple(invalid), notes=tuple(note_remaining_copies(cluster)))
+    if cluster.operation in (BACKUP, DEFRAGMENT, USAGE) or (restores_keys and not cluster.fails_over):
+        return given
     if cluster.round and run.operation == FAILOVER:
         run = run._replace(hosts=tuple(map(without_lost_datacenter, run.hosts)))
     open_directory = functools.partial(run.open_directory, next(iter(cluster.observed)))

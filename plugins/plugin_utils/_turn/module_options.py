@@ -94,9 +94,15 @@ def _encode_retention(options: RetentionOptions) -> dict[str, t.Any]:
 
 def _encode_destroy(options: DestroyOptions) -> dict[str, t.Any]:
     """Return the options for the state ``absent`` of the module ``server``."""
-    snapshots = {"directory": options.backup_dir, "owners": list(map(encode, options.snapshot_owners))}
-    internal = {"internal": {"snapshots": snapshots}} if options.snapshot_owners else {}
-    return {"delete_data": options.delete_data, **internal}
+    if not options.delete_data:
+        return {"delete_data": False}
+    internal: dict[str, t.Any] = {
+        "moved_data": list(map(encode, options.moved_data)),
+        "only_moved_data": options.only_moved_data,
+    }
+    if options.snapshot_owners:
+        internal["snapshots"] = {"directory": options.backup_dir, "owners": list(map(encode, options.snapshot_owners))}
+    return {"delete_data": True, "internal": internal}
 
 
 def _encode_provide(options: ProvideOptions) -> dict[str, t.Any]:

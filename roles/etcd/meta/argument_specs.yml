@@ -705,8 +705,9 @@ argument_specs:
         default: []
       etcd_destroy_data:
         description:
-          - Whether the data of destroyed clusters is deleted instead of moved aside, together with their snapshots of
-            the default schedule and of version changes on the hosts.
+          - Whether the data of destroyed clusters is deleted instead of moved aside, together with their data that
+            earlier runs have moved aside, and their snapshots of the default schedule and of version changes on the
+            hosts.
         type: bool
         default: false
       etcd_backup_every:

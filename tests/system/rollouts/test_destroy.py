@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from ansible_collections.quorum.etcd.tests.system.harness import Cluster, MakeCluster
 
 DESTROY = "quorum.etcd.destroy"
@@ -37,3 +39,32 @@ def test_a_cluster_is_only_destroyed_by_name_and_its_data_is_moved_aside(make_cl
     assert not cluster.play(DESTROY, etcd_destroy="etcd").changes
     cluster.site()
     assert {one.healthy for one in cluster.state().values()} == {True}
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("settings", [{}, {"wal-dir": "/var/lib/etcd-wal/wal"}], ids=["default", "separate WAL"])
+def test_a_second_run_deletes_the_moved_data_of_the_cluster_and_its_past(
+    make_cluster: MakeCluster, settings: dict[str, str]
+) -> None:
+    cluster = make_cluster(members=1, rolled_out=False, etcd_settings=settings)
+    cluster.variables["etcd_backup_fetch_dir"] = str(cluster.directory / "backups")
+    host = cluster.host("etcd1")
+    cluster.site()
+    cluster.etcdctl("put /secret swordfish")
+    cluster.play("quorum.etcd.backup")
+    cluster.play("quorum.etcd.restore", etcd_restore="latest", etcd_allow_data_loss=True)
+    cluster.play(DESTROY, etcd_destroy="etcd")
+    for inventory in cluster.directory.glob("run*/inventory.json"):
+        inventory.unlink()  # each run has its own file, and the record of another existing inventory does not count
+    host.run("cp -a $(ls -d /var/lib/etcd.aside-* | head -1) /var/lib/etcd.aside-member.keep")
+
+    def list_directories_with_keys() -> set[str]:
+        return {path.partition("/member/")[0] for path in host.run("grep -rl swordfish /var/lib/etcd*").split()}
+
+    before = list_directories_with_keys()
+    assert "[destroy-unconfirmed]" in cluster.play(DESTROY, fails=True, etcd_destroy_data=True).messages
+    cluster.play(DESTROY, "--check", etcd_destroy="etcd", etcd_destroy_data=True)
+    assert list_directories_with_keys() == before
+    assert "aside-member.keep" in cluster.play(DESTROY, etcd_destroy="etcd", etcd_destroy_data=True).output
+    assert list_directories_with_keys() == {"/var/lib/etcd.aside-member.keep"}
+    assert not cluster.play(DESTROY, etcd_destroy="etcd", etcd_destroy_data=True).changes

@@ -28,6 +28,7 @@ NOT_FOR_OBSERVATION = (
     "_backup",
     "_cluster",
     "_data_directory.assessment",
+    "_data_directory.moved_data",
     "_data_directory.wal_scan",
     "_deployment.proxy",
     "_deployment.releases",

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Plan the removal of all servers of a cluster, and of the snapshots that go with their data."""
+"""Plan the removal of all servers of a cluster, and of the snapshots and moved data that go with their data."""
 
 from __future__ import annotations
 
@@ -30,6 +30,7 @@ from ..snapshots.own_snapshots import (
 )
 from ..step_options import DestroyOptions
 from ..view import ClusterView
+from .moved_data import MovedByHost, find_own_moved_data, name_remaining_moved_data, with_recorded_id
 
 _NO_SNAPSHOTS = OwnSnapshots((), {})
 
@@ -37,30 +38,44 @@ _NO_SNAPSHOTS = OwnSnapshots((), {})
 def draft_destruction(view: ClusterView) -> Draft:
     """Draft the removal of all servers at the same time. Their data is moved aside, or deleted with ``delete_data``.
 
-    ``delete_data`` includes the cluster's snapshots that nobody has asked for.
+    ``delete_data`` includes the cluster's moved data, and its snapshots that nobody has asked for.
 
     :raises PlanRefused: etcd_destroy is empty, hosts are absent, or the hosts are in several clusters.
     """
     if view.options.destroy and view.options.cluster not in view.options.destroy:
         return Draft(view, "nothing", messages=[PlanNote("is not in etcd_destroy, and stays")])
     delete_data = view.options.delete_data
-    steps = []
-    for desired in view.desired:
-        reason = _describe_removal(view.observed[desired.host], delete_data=delete_data)
-        if reason:
-            steps.append(Step(desired.host, DESTROY, reason, decommission=True, options=DestroyOptions(delete_data)))
-    if not steps:
-        return Draft(view, "nothing", messages=list(_name_remaining_backups(view, _NO_SNAPSHOTS)))
     view = choose_cluster_by_data(view)
+    view = with_recorded_id(view) if delete_data else view
+    moved = find_own_moved_data(view) if delete_data else {}
+    steps = [step for desired in view.desired for step in _list_host_steps(view, desired.host, moved)]
+    remaining_data = [*name_remaining_moved_data(view, moved), *_name_data_without_server(view)] if delete_data else []
+    if not steps:
+        return Draft(view, "nothing", messages=[*remaining_data, *_name_remaining_backups(view, _NO_SNAPSHOTS)])
     raise_if_refused(view, _check_destruction(view, steps))
     deleted = find_own_snapshots(view) if delete_data else _NO_SNAPSHOTS
-    steps = [_with_snapshot_deletion(view, step, deleted) for step in steps]
+    without_server = tuple(step for step in steps if not _describe_removal(view.observed[step.host], delete_data=True))
+    with_server = tuple(_with_snapshot_deletion(view, step, deleted) for step in steps if step not in without_server)
     turns = [
         *_list_turns_for_hosts_without_data(view, deleted),
-        Turn(tuple(steps), "the cluster is permanently shut down"),
+        *([Turn(without_server, "only moved data is left there")] if without_server else []),
+        *([Turn(with_server, "the cluster is permanently shut down")] if with_server else []),
     ]
-    messages = [*_warn_of_leftovers(view), *_warn_of_open_ports(view), *_name_remaining_backups(view, deleted)]
-    return Draft(view, DESTROY, turns, messages)
+    messages = [*_warn_of_leftovers(view), *_warn_of_open_ports(view), *remaining_data]
+    return Draft(view, DESTROY, turns, [*messages, *_name_remaining_backups(view, deleted)])
+
+
+def _list_host_steps(view: ClusterView, host: str, moved: MovedByHost) -> list[Step]:
+    """Return a list with the host's step, or an empty list if the host has nothing to remove."""
+    reasons = [_describe_removal(view.observed[host], delete_data=view.options.delete_data)]
+    options = DestroyOptions(
+        view.options.delete_data, moved_data=tuple(moved.get(host, ())), only_moved_data=not any(reasons)
+    )
+    if options.moved_data:
+        paths = escape_unprintable(", ".join(sorted(each.path for each in options.moved_data)))
+        reasons.append(f"the cluster's moved data in {paths} is deleted")
+    reason = "; ".join(filter(None, reasons))
+    return [Step(host, DESTROY, reason, decommission=True, options=options)] if reason else []
 
 
 def _has_data_of_cluster(view: ClusterView, host: str) -> bool:
@@ -72,7 +87,11 @@ def _with_snapshot_deletion(view: ClusterView, step: Step, deleted: OwnSnapshots
     snapshots = deleted.by_host.get(step.host)
     if snapshots is None or not (snapshots or _has_data_of_cluster(view, step.host)):
         return step
-    options = DestroyOptions(view.options.delete_data, view.options.backup_dirs[step.host], deleted.owners)
+    options = dataclasses.replace(
+        t.cast("DestroyOptions", step.options),
+        backup_dir=view.options.backup_dirs[step.host],
+        snapshot_owners=deleted.owners,
+    )
     return dataclasses.replace(step, reason=f"{step.reason}; {_describe_deletion(view, step.host)}", options=options)
 
 
@@ -86,12 +105,19 @@ def _list_turns_for_hosts_without_data(view: ClusterView, deleted: OwnSnapshots)
         for host, snapshots in deleted.by_host.items()
         if snapshots and not _has_data_of_cluster(view, host)
     )
-    return [Turn(steps, "only the data of other hosts identifies these snapshots")] if steps else []
+    return [Turn(steps, "only the cluster's data identifies these snapshots")] if steps else []
 
 
 def _describe_deletion(view: ClusterView, host: str) -> str:
     directory = view.options.backup_dirs[host]
     return f"the cluster's snapshots of the default schedule and of version changes in {directory} are deleted"
+
+
+def _name_data_without_server(view: ClusterView) -> t.Iterator[Message]:
+    """Name the data directories that stay, because neither a WAL nor a configuration shows whose files they have."""
+    for host, observed in view.observed.items():
+        if observed.data.state == "incomplete" and not _describe_removal(observed, delete_data=True):
+            yield PlanWarning(escape_unprintable(f"{observed.data.path} on {host} remains, because it has no WAL"))
 
 
 def _name_remaining_backups(view: ClusterView, deleted: OwnSnapshots) -> t.Iterator[Message]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._backup.spans import backup_trace
+from ....module_utils._core.branches import parse_branches
 from ....module_utils._core.identity import Identity
 from ....module_utils._core.lineage import History, Trace
 from ....module_utils._core.model import ObservedHost
@@ -33,9 +34,8 @@ class OwnSnapshots(t.NamedTuple):
 
 
 def find_own_snapshots(view: ClusterView) -> OwnSnapshots:
-    """Return the unrequested snapshots of the cluster with ``view.cluster_id``.
+    """Return the unrequested snapshots of the cluster with ``view.cluster_id``, and of its past.
 
-    The past consists of the clusters that this cluster has certainly replaced, which excludes the original of a copy.
     Another name counts as an earlier name if a member had the same peer URL, because a clone has other addresses.
     """
     if not view.cluster_id:
@@ -45,7 +45,6 @@ def find_own_snapshots(view: ClusterView) -> OwnSnapshots:
         for desired in view.desired
         if view.options.backup_dirs.get(desired.host) and not find_directory_problem(view.observed[desired.host])
     }
-    history = History(trace for observed in view.observed.values() for trace in _list_traces(observed))
     peer_urls = {url for desired in view.desired for url in desired.peer_urls}
     candidates = {
         snapshot.owner
@@ -53,15 +52,26 @@ def find_own_snapshots(view: ClusterView) -> OwnSnapshots:
         for snapshot in snapshots
         if snapshot.owner.cluster == view.options.cluster or not peer_urls.isdisjoint(snapshot.peer_urls)
     }
-    owners = {SnapshotOwner(view.cluster_id, view.options.cluster)} | {
-        owner
-        for owner in candidates
-        if owner.cluster_id == view.cluster_id or history.follow_replacements(owner.cluster_id) == {view.cluster_id}
-    }
+    own_ids = select_own_ids(view, {owner.cluster_id for owner in candidates})
+    owners = {SnapshotOwner(view.cluster_id, view.options.cluster)}
+    owners |= {owner for owner in candidates if owner.cluster_id in own_ids}
     return OwnSnapshots(
         tuple(sorted(owners, key=lambda owner: (owner.cluster_id, owner.cluster))),
         {host: [each for each in snapshots if each.owner in owners] for host, snapshots in present.items()},
     )
+
+
+def select_own_ids(view: ClusterView, cluster_ids: t.Iterable[str]) -> set[str]:
+    """Return the IDs among these that are ``view.cluster_id``, or that belong to the cluster's past.
+
+    The past consists of the clusters that this cluster has certainly replaced, which excludes the original of a copy.
+    """
+    history = History(trace for observed in view.observed.values() for trace in _list_traces(observed, view.cluster_id))
+    return {
+        each
+        for each in filter(None, cluster_ids)
+        if each == view.cluster_id or history.follow_replacements(each) == {view.cluster_id}
+    }
 
 
 def find_directory_problem(observed: ObservedHost) -> str:
@@ -69,10 +79,14 @@ def find_directory_problem(observed: ObservedHost) -> str:
     return observed.backup.problem if observed.backup is not None else ""
 
 
-def _list_traces(observed: ObservedHost) -> t.Iterator[Trace]:
+def _list_traces(observed: ObservedHost, cluster_id: str) -> t.Iterator[Trace]:
     data = observed.data
     if data.cluster_id:
         yield Trace(Identity(data.ids), data.branches, data.restored)
+    for moved in observed.internal.moved_data:
+        # Moved data of another cluster may be from a restore that claims to replace this cluster, but was abandoned.
+        if any(branch.cluster_id == cluster_id for branch in parse_branches(moved.branches[:1])):
+            yield Trace(Identity((cluster_id, *moved.former_ids)), moved.branches, moved.restored)
     own = observed.backup_parts or filter(None, [observed.backup])
     yield from (backup_trace(backup) for backup in (*own, *observed.other_backups) if backup.time or backup.moments)
 

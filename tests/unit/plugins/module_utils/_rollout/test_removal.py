@@ -16,6 +16,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.unrequested import UnrequestedSnapshots
 from ansible_collections.quorum.etcd.plugins.module_utils._core.errors import DataError, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import ObservedData
+from ansible_collections.quorum.etcd.plugins.module_utils._core.moved_data import MovedData
 from ansible_collections.quorum.etcd.plugins.module_utils._core.unrequested_snapshots import SnapshotOwner
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
 from ansible_collections.quorum.etcd.plugins.module_utils._deployment.files import Files
@@ -24,6 +25,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user 
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout import removal
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.context import UpdateResult
 from ansible_collections.quorum.etcd.plugins.module_utils._rollout.removal import RemovalRequest, remove_server
+from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._data_directory.data_files import begin, write
 from ansible_collections.quorum.etcd.tests.unit.plugins.module_utils._rollout.fake_host import (
     ME,
     Host,
@@ -75,7 +77,7 @@ class Installation:
 def installation(formed: Host, monkeypatch: pytest.MonkeyPatch) -> Installation:
     installation = Installation(formed)
     monkeypatch.setattr(removal, "Schedule", lambda *_arguments: mock.Mock(remove=lambda **_options: ["unschedule"]))
-    monkeypatch.setattr(datadir, "delete", installation.deleted.append)
+    monkeypatch.setattr(datadir, "delete", lambda path, **_options: installation.deleted.append(path))
     return installation
 
 
@@ -200,3 +202,17 @@ def test_only_a_plan_adds_snapshots_to_the_data(monkeypatch: pytest.MonkeyPatch)
     planned = {"directory": "~/backups", "owners": [{"cluster_id": "c1", "cluster": "etcd"}]}
     request = RemovalRequest.from_options({**options, "internal": {"snapshots": planned}})
     assert request.snapshots == UnrequestedSnapshots("/home/app/backups", [SnapshotOwner("c1", "etcd")], "etcd")
+
+
+@pytest.mark.parametrize("only_moved_data", [False, True])
+@pytest.mark.parametrize("planned_id", ["f1", "f2"])
+def test_moved_data_is_verified_before_anything_is_removed(
+    installation: Installation, planned_id: str, only_moved_data: bool
+) -> None:
+    path, is_refused = installation.host.root / "data.aside-20270101T000000Z", planned_id != "f1"
+    planned = (MovedData(write(path, begin()), "1f", planned_id),)
+    with pytest.raises(Refused) if is_refused else contextlib.nullcontext():
+        installation.remove(delete_data=True, moved_data=planned, only_moved_data=only_moved_data)
+    keeps_server = is_refused or only_moved_data
+    assert path.exists() == is_refused
+    assert (installation.host.process is not None, not installation.deleted) == (keeps_server, keeps_server)

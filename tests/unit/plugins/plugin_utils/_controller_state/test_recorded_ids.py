@@ -37,3 +37,8 @@ def test_clone_in_another_inventory_has_no_record(tmp_path: Path) -> None:
 def test_destroyed_cluster_has_no_current_id(tmp_path: Path) -> None:
     record_production(tmp_path, "a").mark_destroyed()
     assert open_records(tmp_path, "production.yml", "10.0.1.1", "a").list_recorded_ids() == ()
+
+
+def test_a_second_destruction_finds_the_id(tmp_path: Path) -> None:
+    record_production(tmp_path, "b", "a").mark_destroyed()
+    assert open_records(tmp_path, "production.yml", "10.0.0.1").list_recorded_ids(even_if_destroyed=True) == ("b", "a")

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     ObservedProcess,
     ObservedZone,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.moved_data import MovedData
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.hosts.decommissioned import as_decommissioned
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.plan import DESTROY, RETENTION, Plan
 from ansible_collections.quorum.etcd.plugins.plugin_utils._planner.step_options import DestroyOptions, RetentionOptions
@@ -114,9 +115,9 @@ def test_a_url_without_a_port_has_no_firewall_rule() -> None:
 # Snapshots
 
 
-def plan_destruction(scene: Scene, *, delete_data: bool = True) -> Plan:
+def plan_destruction(scene: Scene, *, delete_data: bool = True, **options: t.Any) -> Plan:
     directories = dict.fromkeys(scene.observed, "/srv/backups")
-    return scene.plan(operation=DESTROY, destroy=("etcd",), delete_data=delete_data, backup_dirs=directories)
+    return scene.plan(operation=DESTROY, destroy=("etcd",), delete_data=delete_data, backup_dirs=directories, **options)
 
 
 def list_snapshot_owners(made: Plan, host: str = "etcd1") -> set[tuple[str, str]]:
@@ -192,3 +193,116 @@ def test_the_repository_and_the_previous_directory_are_named() -> None:
     schedule = ObservedSchedule(directory="/srv/previous", variables={"RESTIC_REPOSITORY": "s3:bucket"})
     made = plan_destruction(Scene().change_all(schedule=schedule))
     assert (len(warnings_with(made, "/srv/previous")), len(warnings_with(made, "s3:bucket"))) == (3, 1)
+
+
+# Moved data
+
+EARLIER_ID, OTHER_ID = "cdf818194e3a8c32", "0dd"
+
+
+def list_deleted_paths(made: Plan) -> list[str]:
+    options = (step.options for turn in made.turns for step in turn.steps)
+    return [moved.path for each in options if isinstance(each, DestroyOptions) for moved in each.moved_data]
+
+
+def destroy_plainly(scene: Scene, *others: MovedData, **note: t.Any) -> str:
+    """Move the data of all hosts to ``/last``, give etcd1 further moved data, and return the cluster's ID."""
+    cluster_id = scene.observed["etcd1"].data.cluster_id
+    for number, (host, observed) in enumerate(list(scene.observed.items()), 1):
+        last = MovedData("/last", observed.data.member_id, cluster_id, **note)
+        scene.observed[host] = as_decommissioned(observed)
+        scene.change(number, "internal", moved_data=(last, *(others if number == 1 else ())))
+    return cluster_id
+
+
+@pytest.mark.parametrize("delete_data", [False, True])
+def test_own_moved_data_is_listed_and_other_moved_data_is_named(delete_data: bool) -> None:
+    scene = Scene()
+    own = MovedData("/own", "1f", scene.observed["etcd1"].data.cluster_id)
+    others = (MovedData("/other", "1f", OTHER_ID), MovedData("/unknown"), MovedData("/link", obstacle="is a link"))
+    made = plan_destruction(scene.change(1, "internal", moved_data=(own, *others)), delete_data=delete_data)
+    assert list_deleted_paths(made) == (["/own"] if delete_data else [])
+    assert ("/own" in made.turns[0].steps[0].reason, "/own" in warned(made)) == (delete_data, False)
+    assert {moved.path in warned(made) for moved in others} == {delete_data}
+
+
+@pytest.mark.parametrize("is_destroyed", [False, True])
+@pytest.mark.parametrize(("kind", "is_own"), [(REPLACEMENT, True), (COPY, False), (UNKNOWN, False)])
+def test_only_the_moved_data_of_a_replaced_cluster_counts_as_the_past(
+    kind: str, is_own: bool, is_destroyed: bool
+) -> None:
+    scene, earlier = Scene(), MovedData("/earlier", "1f", EARLIER_ID)
+    cluster_id = scene.observed["etcd1"].data.cluster_id
+    branch = str(Branch(cluster_id, EARLIER_ID, kind, 1000.0))
+    note: dict[str, t.Any] = {"former_ids": (EARLIER_ID,), "branches": (branch,), "restored": 1000}
+    if is_destroyed:
+        destroy_plainly(scene, earlier, **note)
+    else:
+        scene.change_all("data", **note).change(1, "internal", moved_data=(earlier,))
+    made = plan_destruction(scene, recorded_ids=(cluster_id, EARLIER_ID))
+    assert list_deleted_paths(made) == ["/earlier"] * is_own + ["/last"] * 3 * is_destroyed
+    assert ("/earlier" in warned(made)) != is_own
+
+
+def test_an_abandoned_restore_is_named_and_does_not_hide_the_past() -> None:
+    scene = Scene()
+    cluster_id = scene.observed["etcd1"].data.cluster_id
+    scene.change_all("data", branches=(str(Branch(cluster_id, EARLIER_ID, REPLACEMENT, 1000.0)),))
+    abandoned = MovedData("/abandoned", "2f", "ab", branches=(str(Branch("ab", cluster_id, REPLACEMENT, 2000.0)),))
+    made = plan_destruction(
+        scene.change(1, "internal", moved_data=(MovedData("/earlier", "1f", EARLIER_ID), abandoned))
+    )
+    assert (list_deleted_paths(made), "/abandoned" in warned(made)) == (["/earlier"], True)
+
+
+@pytest.mark.parametrize(
+    ("known", "is_disputed", "is_own"), [(3, False, True), (2, False, True), (1, False, False), (3, True, False)]
+)
+def test_a_database_without_a_wal_is_identified_by_its_members(known: int, is_disputed: bool, is_own: bool) -> None:
+    scene = Scene()
+    member_ids = [observed.data.member_id for observed in scene.observed.values()]
+    database = MovedData("/database", listed_member_ids=(*member_ids[:known], *("e1", "e2")[: 3 - known]))
+    disputing = [MovedData("/other", member_ids[0], OTHER_ID)] * is_disputed
+    made = plan_destruction(scene.change(1, "internal", moved_data=(database, *disputing)))
+    assert (list_deleted_paths(made), "/database" in warned(made)) == (["/database"] * is_own, not is_own)
+
+
+def test_a_second_run_deletes_the_moved_data_and_the_snapshots_with_the_same_consent() -> None:
+    scene = Scene()
+    cluster_id = destroy_plainly(scene)
+    add_snapshot(scene, 1, "-default", cluster_id=cluster_id)
+    made = plan_destruction(scene, recorded_ids=(cluster_id,))
+    assert (actions(made), made.warnings) == ([{"etcd1": RETENTION}, dict.fromkeys(scene.observed, DESTROY)], ())
+    options: dict[str, t.Any] = {"operation": DESTROY, "delete_data": True, "recorded_ids": (cluster_id,)}
+    assert list(scene.refusal(**options)) == ["destroy-unconfirmed"]
+    assert plan_destruction(scene, delete_data=False, recorded_ids=(cluster_id,)).kind == "nothing"
+    assert list(scene.leave_out(2).refusal(destroy=("etcd",), **options)) == ["hosts-missing"]
+
+
+@pytest.mark.parametrize("recorded_ids", [(), (OTHER_ID,)], ids=["no record", "the record of another cluster"])
+def test_nothing_is_deleted_unless_the_record_fits_the_moved_data(recorded_ids: tuple[str, ...]) -> None:
+    scene = Scene()
+    destroy_plainly(scene)
+    add_snapshot(scene, 1, "-default", cluster_id=OTHER_ID)
+    made = plan_destruction(scene, recorded_ids=recorded_ids)
+    assert (made.kind, len(warnings_with(made, "/last"))) == ("nothing", 3)
+
+
+def test_live_data_overrules_the_record() -> None:
+    scene = Scene().change(1, "internal", moved_data=(MovedData("/other", "1f", OTHER_ID),))
+    assert not list_deleted_paths(plan_destruction(scene, recorded_ids=(OTHER_ID,)))
+
+
+def test_a_host_without_a_server_loses_its_moved_data_first() -> None:
+    scene = Scene()
+    moved = MovedData("/own", "1f", scene.observed["etcd1"].data.cluster_id)
+    scene.observed["etcd1"] = as_decommissioned(scene.observed["etcd1"])
+    made = plan_destruction(scene.change(1, "internal", moved_data=(moved,)))
+    assert actions(made) == [{"etcd1": DESTROY}, {"etcd2": DESTROY, "etcd3": DESTROY}]
+    assert [getattr(turn.steps[0].options, "only_moved_data", None) for turn in made.turns] == [True, False]
+
+
+def test_data_that_a_run_cannot_identify_or_see_is_named() -> None:
+    scene = Scene(formed=False).change(1, "data", state="incomplete").change(2, "data", missing_mounts=("/data",))
+    made = plan_destruction(scene)
+    assert (made.kind, sorted(warned_hosts(made))) == ("nothing", [["etcd1"], ["etcd2"]])

@@ -34,10 +34,10 @@ class ActionModule(Action):
         options["users"] = [user for user in list_users(arguments["users"]) if user["name"] in planned]
         options["internal"] = {"ends_watches": True}
         result = self.call("auth", options, variables)
-        if result.get("changed") and result.get("enabled"):
+        if result.get("changed") and result.get("enabled") and result.get("was_enabled"):
             observed = read_observations(plan["members"], variables["hostvars"])
             names = functools.partial(find_hosts_by_address, variables)
-            warnings = warn_of_changed_users(observed, names, enables_authentication=not result.get("was_enabled"))
+            warnings = warn_of_changed_users(observed, names)
             if warnings:
                 result["warnings"] = [*result.get("warnings", ()), *warnings]
         return result

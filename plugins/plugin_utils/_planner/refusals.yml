@@ -1549,6 +1549,8 @@ TLS:
       * A member stops accepting clients without TLS, for example at an `http` URL on loopback. Only the step from
         `etcd_tls: optional` to `true` needs no consent.
       * Client certificates become mandatory, and the playbook cannot see which clients have a certificate.
+      * One run would create the first users, at least one of them with a password, and turn authentication on while
+        clients are connected, instead of [in steps](../guides/authentication.md#enable-authentication).
       * An adoption replaces a container that
         [other containers connect to](../guides/takeover.md#members-in-containers).
     mode:
@@ -1564,6 +1566,14 @@ TLS:
     certificate:
       reason: the clients of {subject} currently need no certificate, and would be cut off if they have none
       remedy: Give each application a certificate first. Then run again with -e etcd_allow_downtime=true.
+    login:
+      reason: >-
+        authentication would be turned on before any user of etcd_users exists, which would cut off the connected
+        clients: {clients}
+      remedy: >-
+        First set etcd_auth: false and run, which creates the users. Then give the clients their credentials. Then set
+        etcd_auth: true and run again. If the clients already have their credentials, or may be cut off, add
+        -e etcd_allow_downtime=true.
     containers:
       reason: >-
         {containers} on {subject} would be cut off, because they reach etcd through the network of its container, which

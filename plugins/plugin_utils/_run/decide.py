@@ -59,6 +59,7 @@ from .._tls.prepare_tls import (
 )
 from .._tls.secure import Secured, with_connections
 from .._tls.trust_changes import DesiredCas
+from .._users.client_logins import check_client_logins
 from .._users.open_access import check_open_access
 from .decision import ClusterInput, Decision, Writes
 from .installations import list_bootstrap_installations
@@ -173,6 +174,8 @@ def _plan_turns(given: ClusterInput, directory: Directory) -> _SecuredPlan:
     refuse(cluster, describe_faults(tls.faults) if cluster_plan.kind == "bootstrap" else ())
     refuse(cluster, check_tls_stays_on(tls.cluster, cluster_plan, desired))
     refuse(cluster, check_open_access(tls.cluster, cluster_plan, desired))
+    if not given.install_only:
+        refuse(cluster, check_client_logins(tls.cluster, cluster_plan, given.find_hosts_by_address))
     specs, desired = _with_kept_names(secured.specs, desired, cluster_plan.names)
     cluster = cluster._replace(specs=specs, targets=cluster_plan.targets)
     refuse(cluster, check_proxies(specs, cluster_plan.proxies, cluster.observed))

@@ -31,6 +31,7 @@ from .._planner.snapshots.v2_keys import describe_omitted_v2_keys
 from .._ports.firewall import note_hosts_without_address
 from .._tls.client_ca import ClientCaChange
 from .._tls.secure import Secured
+from .._users.client_logins import note_client_logins
 from .._users.end_watches import note_unreached_watches
 from .._users.open_access import note_unenforced_permissions
 from .._users.plan_users import note_restored_password, note_unread_users
@@ -63,6 +64,7 @@ def list_notes(given: ClusterInput, planned: PlannedCluster, secured: Secured) -
         *note_hosts_without_address(cluster.discovery_sources),
         *note_unenforced_permissions(cluster, plan),
         *note_restored_password(cluster, plan),
+        *note_client_logins(cluster, plan, given.find_hosts_by_address),
         *list_client_notes(cluster, plan, desired, given.find_hosts_by_address, secured.client_ca),
     ]
     if given.run_operation == FAILOVER and cluster.round and cluster.absent:

@@ -607,6 +607,7 @@ argument_specs:
         description:
           - Whether to restart, reboot or defragment a member even if the cluster loses its quorum meanwhile. This
             applies to a two-member cluster, for example.
+          - Also permits a change of TLS or authentication that would cut off clients.
         type: bool
         default: false
       etcd_skip_start_checks:

@@ -16,7 +16,15 @@ from ....module_utils._core.model import Desired, ObservedHost
 from ....module_utils._core.settings.listen_addresses import listen_addresses
 from ....module_utils._core.settings.server_settings import CLIENT_SIDE, ServerSettings
 from ..plan import CONVERGE, DESTROY, RESTORE, SWITCHOVER, Plan, Step
-from .connected import Client, NameAddresses, count_unlisted, describe_clients, list_clients, name_no_addresses
+from .connected import (
+    Client,
+    NameAddresses,
+    count_unlisted,
+    describe_all_clients,
+    describe_clients,
+    list_clients,
+    name_no_addresses,
+)
 
 _LISTEN = "ETCD_LISTEN_CLIENT_URLS"
 _TOKEN = "ETCD_AUTH_TOKEN"
@@ -45,6 +53,13 @@ class _Effect(t.NamedTuple):
     need: str
 
 
+# A replica only asks the servers in the key /sync before it promotes itself, and no lease ends that key.
+_RESTORED_PATRONI_KEYS = _Effect(
+    "the restore also takes back Patroni's configuration, its pause and its list of synchronous standbys",
+    "With synchronous_mode, stop Patroni on the replicas before the restore, until the primary has the leader key",
+)
+
+
 def warn_of_affected_clients(
     plan: Plan,
     desired: t.Sequence[Desired],
@@ -70,6 +85,8 @@ def warn_of_affected_clients(
     for client in list_clients(observed):
         host = client.member_host
         effects = list(cluster_effects)
+        if plan.kind == RESTORE and "patroni" in client.application.lower():
+            effects.append(_RESTORED_PATRONI_KEYS)
         if host in leaving and plan.kind != DESTROY:
             effects.append(_Effect(f"the member on {host} stops serving", _describe_needed_urls(urls)))
         elif host in restarting and host in members:
@@ -242,16 +259,12 @@ def warn_of_dead_urls(desired: t.Iterable[Desired], observed: t.Mapping[str, Obs
                 )
 
 
-def warn_of_changed_users(
-    observed: t.Mapping[str, ObservedHost], name_addresses: NameAddresses, *, enables_authentication: bool
-) -> list[str]:
+def warn_of_changed_users(observed: t.Mapping[str, ObservedHost], name_addresses: NameAddresses) -> list[str]:
     """Return a list with the one warning for a change of users, roles or permissions, or an empty list.
 
     Every such change invalidates all JWTs, including the tokens of other users. Simple tokens stay valid.
     """
-    names = describe_clients(list_clients(observed), name_addresses, unlisted=count_unlisted(observed.values()))
-    if names and enables_authentication:
-        return [f"Authentication is enabled. Connected clients: {names}. They need a user with permissions."]
+    names = describe_all_clients(observed, name_addresses)
     if names and any(uses_web_tokens(each.running) for each in observed.values()):
         warning = (
             f"A change of users or roles invalidates every JWT. Connected clients: {names}. They have to log in again. "

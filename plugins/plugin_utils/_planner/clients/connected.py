@@ -133,6 +133,11 @@ def describe_clients(clients: t.Iterable[Client], name_addresses: NameAddresses,
     return "; ".join([*names[:_MAX_NAMED], *more])
 
 
+def describe_all_clients(observed: t.Mapping[str, ObservedHost], name_addresses: NameAddresses) -> str:
+    """Name the clients of all observed members, or return an empty string if no client is connected."""
+    return describe_clients(list_clients(observed), name_addresses, unlisted=count_unlisted(observed.values()))
+
+
 def _join_hosts(hosts: t.Sequence[str]) -> str:
     """Return the sorted hosts, separated by commas, or only their number if there are more than three."""
     return ", ".join(sorted(hosts)) if len(hosts) <= _MAX_HOSTS_PER_NAME else f"{len(hosts)} hosts"

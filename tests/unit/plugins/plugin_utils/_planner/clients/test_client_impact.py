@@ -116,13 +116,12 @@ def test_a_restart_that_invalidates_tokens_gets_a_warning(
 
 
 def test_a_change_of_users_affects_only_jwts() -> None:
-    def warn_of_users(settings: dict[str, str], *, enables: bool = False) -> str:
+    def warn_of_users(settings: dict[str, str]) -> str:
         observed = make_scene(settings, LOCAL, REMOTE).observed
-        return "".join(warn_of_changed_users(observed, name_no_addresses, enables_authentication=enables))
+        return "".join(warn_of_changed_users(observed, name_no_addresses))
 
     assert clients_in(warn_of_users(JWT)) == BOTH
     assert "JWT" in warn_of_users(JWT)
-    assert clients_in(warn_of_users(PLAIN, enables=True)) == BOTH
     assert warn_of_users(PLAIN) == ""
 
 
@@ -136,6 +135,18 @@ def test_an_operation_on_the_cluster_affects_the_clients_of_every_member(
     (warning,) = warn(make_scene(PLAIN, LOCAL, REMOTE), Step("etcd2", kind, "", options=options), kind)
     assert clients_in(warning) == BOTH
     assert ("http://10.0.0.3:2379" in warning) == (kind == SWITCHOVER)
+
+
+@pytest.mark.parametrize(
+    "process", [{"unit": "patroni.service"}, {"unit": "patroni@17-main.service"}, {"command": "patroni"}], ids=str
+)
+def test_a_restore_gives_only_patroni_the_advice_for_synchronous_mode(process: dict[str, t.Any]) -> None:
+    scene = make_scene(PLAIN, LOCAL, REMOTE, dataclasses.replace(LOCAL, **{"unit": "", **process}))
+    warnings = warn(scene, Step("etcd2", RESTORE, "", options=RestoreOptions()), RESTORE)
+    (advice,) = (warning for warning in warnings if "synchronous_mode" in warning)
+    assert all(f"{name} on etcd1" in advice for name in process.values())
+    assert clients_in(advice) == []
+    assert warn(scene.set_desired(1, settings=PLAIN)) == [], "a restart needs no advice"
 
 
 def test_a_new_or_dropped_ca_affects_all_clients() -> None:
@@ -273,9 +284,8 @@ def test_an_advertised_url_that_may_reach_the_server_gets_no_warning(url: str, l
     assert list(warn_of_dead_urls(scene.desired[:1], scene.observed)) == []
 
 
-@pytest.mark.parametrize("enables", [False, True])
-def test_a_change_of_users_gets_no_warning_without_clients(enables: bool) -> None:
-    assert warn_of_changed_users(make_scene(JWT).observed, name_no_addresses, enables_authentication=enables) == []
+def test_a_change_of_users_gets_no_warning_without_clients() -> None:
+    assert warn_of_changed_users(make_scene(JWT).observed, name_no_addresses) == []
 
 
 def test_a_process_that_connects_from_two_addresses_is_counted_once() -> None:

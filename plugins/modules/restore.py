@@ -216,7 +216,7 @@ options:
     description: The C(initial-cluster-token) of the restored cluster. No cluster may have used this token before.
     type: str
   bump:
-    description: The amount by which the revision of the restored cluster is increased.
+    description: The amount by which the revision and the raft index of the restored cluster are increased.
     type: int
     default: 0
   rehearse:

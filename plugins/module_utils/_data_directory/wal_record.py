@@ -40,6 +40,15 @@ def encode_frame(kind: int, data: bytes, before: int) -> bytes:
     return length.to_bytes(8, "little") + record + bytes(padding)
 
 
+def encode_frames(records: t.Iterable[tuple[int, bytes]]) -> t.Iterator[bytes]:
+    """Yield the frames of a WAL's first records, which are given as their type and their data."""
+    checksum = 0
+    for kind, data in records:
+        frame = encode_frame(kind, data, checksum)
+        checksum = as_integer(decode_fields(frame[8:24]).get(2))
+        yield frame
+
+
 def encode_message(message: t.Mapping[int, int | bytes]) -> bytes:
     """Encode a protobuf message from its varints and byte strings by field number."""
     parts = []

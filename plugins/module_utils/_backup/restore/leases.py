@@ -5,7 +5,7 @@
 """End the short leases in a copy of a snapshot, so that a restore gives no lock back to a former holder.
 
 A short lease is a sign of life, for which a backup cannot vouch. One host ends the leases, and all members restore its
-copy, so their data is identical before any client connects. Only etcd's own tools write to the database.
+copy, so their data is identical before any client connects. Only etcd itself changes the keys.
 """
 
 from __future__ import annotations
@@ -26,6 +26,7 @@ from ..snapshot.database import measure_database
 from ..snapshot.files import SnapshotError, pack_snapshot, verify
 from ..snapshot.unprivileged import scratch_directory
 from ..wal_archive.replay import apply_requests
+from .raft_index import raise_raft_index, read_highest_index
 
 _REVOKE_FIELD, _ALARM_FIELD, _HEADER_FIELD = 9, 10, 100  # in etcd's message InternalRaftRequest
 _DEACTIVATE, _CORRUPT = 2, 2  # the action and the type of an alarm
@@ -61,6 +62,7 @@ def end_leases(programs: Binaries, snapshot: str, leases: t.Sequence[int], file:
         require_restore_room(temporary, count_replay_bytes(size), count_restore_bytes(size), "ending the leases")
         data_dir = os.path.join(temporary, "data")
         programs.restore(snapshot, data_dir)
+        raise_raft_index(data_dir, read_highest_index(snapshot))  # the members count on from the copy's index
         database_path = DataDirectories.of(data_dir).database
         with contextlib.closing(Database(database_path)) as database:
             revision = database.read_index_and_revision()[1]

@@ -32,13 +32,14 @@ from ..restore_room import require_restore_room
 from ..snapshot.binaries import Binaries
 from ..snapshot.server import Hash
 from ..snapshot.verification import hash_snapshot
+from .raft_index import raise_raft_index, read_highest_index
 
 
 @dataclasses.dataclass(frozen=True)
 class NewMember:
     """A member of the restored cluster.
 
-    ``bump`` is added to the revision, so that clients which remember earlier revisions notice the restore.
+    ``bump`` is added to the revision and the raft index, so that clients which remember these notice the restore.
     ``former_ids``, ``former_end`` and ``branches`` go into the restore note, see ``_data_directory.restore_note``.
     """
 
@@ -91,6 +92,8 @@ def stage_restored_data(
     with create_private_directory(staged.data) as staging:
         restored = os.path.join(staging, "data")
         programs.restore(snapshot, restored, *member.options)
+        if member.bump:
+            raise_raft_index(restored, read_highest_index(snapshot) + member.bump)
         os.rename(os.path.join(restored, "member"), os.path.join(staging, "member"))
         os.rmdir(restored)
         restored_wal = DataDirectories.of(staging).log

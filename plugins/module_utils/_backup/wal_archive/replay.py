@@ -33,6 +33,7 @@ from ..._data_directory.wal_record import (
     crc32c,
     decode_fields,
     encode_frame,
+    encode_frames,
     encode_message,
     filler_frame,
     is_whole_raft_snapshot,
@@ -227,24 +228,18 @@ def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
     (path,) = wal.segments(directory)
     snapshot = bytes_field(list(wal.read_records(path, SNAPSHOT))[-1], 3)
     index = as_integer(decode_fields(snapshot).get(1))
-    checksum = 0
+    records = [
+        (CHECKSUM, b""),
+        (METADATA, encode_message({1: _UNKNOWN_MEMBER_ID, 2: _UNKNOWN_MEMBER_ID})),
+        (SNAPSHOT, snapshot),
+    ]
+    # etcd takes a raft snapshot only every second entry, so an empty entry follows the last request.
+    for request in itertools.chain(requests, [b""]):
+        index += 1
+        records.append((ENTRY, encode_message({1: 0, 2: _FIRST_LEADER_TERM, 3: index, 4: request})))
+    records.append((STATE, encode_message({1: _FIRST_LEADER_TERM, 2: 0, 3: index})))
     with open(path, "wb") as stream:
-
-        def write(kind: int, data: bytes) -> None:
-            """Append a record that continues the checksum."""
-            nonlocal checksum
-            encoded = encode_frame(kind, data, checksum)
-            stream.write(encoded)
-            checksum = as_integer(decode_fields(encoded[8:24]).get(2))
-
-        write(CHECKSUM, b"")
-        write(METADATA, encode_message({1: _UNKNOWN_MEMBER_ID, 2: _UNKNOWN_MEMBER_ID}))
-        write(SNAPSHOT, snapshot)
-        # etcd takes a raft snapshot only every second entry, so an empty entry follows the last request.
-        for request in itertools.chain(requests, [b""]):
-            index += 1
-            write(ENTRY, encode_message({1: 0, 2: _FIRST_LEADER_TERM, 3: index, 4: request}))
-        write(STATE, encode_message({1: _FIRST_LEADER_TERM, 2: 0, 3: index}))
+        stream.writelines(encode_frames(records))
         stream.write(bytes(8))  # zeros mark the end of the WAL
     return index - 1
 

@@ -10,12 +10,13 @@ etcd:
     db3: {ansible_host: 192.0.2.13}
   vars:
     etcd_version: 3.6.18
-    # The filter quorum.etcd.endpoints needs these two variables in runs that skip the members.
+    # The filter quorum.etcd.endpoints needs these two variables while a machine is down, and with --limit.
     etcd_address: "{{ ansible_host }}"
     etcd_tls: true
     etcd_auth: true
     etcd_users:
       patroni: {password: "{{ patroni_etcd_password }}", readwrite: [/service/*]}
+    etcd_reboot_tasks: "{{ inventory_dir }}/switchover.yml"
 
 postgresql:
   hosts:

@@ -11,7 +11,7 @@
   vars:
     postgresql_version: "{{ {'12': 15, '13': 17}[ansible_facts.distribution_major_version] }}"
     # The versions in Debian 12 and 13 demote the primary when etcd rejects their token.
-    patroni_version: 4.1.5
+    patroni_version: 5.0.0
     patroni:
       scope: main
       name: "{{ inventory_hostname }}"
@@ -28,9 +28,6 @@
         connect_address: "{{ ansible_host }}:8008"
       bootstrap:
         dcs:
-          ttl: 30
-          loop_wait: 10
-          retry_timeout: 10
           # The primary keeps running without etcd as long as it reaches all replicas.
           failsafe_mode: true
         initdb:

@@ -106,7 +106,9 @@ class HostCommandError(Exception):
     """A command on a host failed. The message includes the command's output."""
 
 
-def eventually(what: t.Callable[[], T], why: str, within: float = STATE_TIMEOUT_SECONDS) -> T:
+def eventually(
+    what: t.Callable[[], T], why: str, within: float = STATE_TIMEOUT_SECONDS, pause_seconds: float = 0.1
+) -> T:
     """Call ``what`` until it returns a true value, and return that value.
 
     :raises TimeoutError: the value was still false after ``within`` seconds.
@@ -118,7 +120,7 @@ def eventually(what: t.Callable[[], T], why: str, within: float = STATE_TIMEOUT_
             return answer
         if time.monotonic() > deadline:
             raise TimeoutError(f"{why}: not within {within:g} s")
-        time.sleep(0.1)
+        time.sleep(pause_seconds)
 
 
 # Hosts

@@ -37,6 +37,7 @@ _LONG_SYSTEM_TESTS = (
     "tests/system/life_cycle/test_life_cycle.py",
     "tests/system/mistakes/test_mistakes.py",
     "tests/system/controllers/test_ansible.py",
+    "tests/system/clients/test_patroni_operations.py",
     "tests/system/rollouts/test_upgrade.py",
     "tests/system/adoption/test_adopt_manual_setup.py",
     "tests/system/guides/test_default_cluster.py",

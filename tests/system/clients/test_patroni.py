@@ -6,17 +6,12 @@
 
 from __future__ import annotations
 
-import json
 import re
 import subprocess
-import sys
-import time
 import typing as t
 import uuid
-from pathlib import Path
 
 import pytest
-import yaml
 
 from ansible_collections.quorum.etcd.tests.system.applications import (
     install_docker,
@@ -24,15 +19,20 @@ from ansible_collections.quorum.etcd.tests.system.applications import (
     start_watcher,
     wait_for_units,
 )
-from ansible_collections.quorum.etcd.tests.system.harness import KEY, Cluster, Run, eventually, lab, ssh_options
+from ansible_collections.quorum.etcd.tests.system.clients.patroni import (
+    CERTIFICATE,
+    Database,
+    prepare_hosts,
+    read_example_plays,
+    read_example_variables,
+)
+from ansible_collections.quorum.etcd.tests.system.harness import Cluster, Run, eventually, lab
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ETCD_3_5, ETCD_3_6
 
 pytestmark = pytest.mark.soak
 
-EXAMPLE = Path(__file__).resolve().parents[3] / "examples" / "patroni"
 JWT = "jwt,pub-key=/etc/ssl/etcd/key.pub,priv-key=/etc/ssl/etcd/key.pem,sign-method=RS256,ttl=1h"
 APPLICATION_USER = {"password": "for the application", "readwrite": ["/app/*"]}
-CERTIFICATE = "--cacert=/etc/patroni/etcd/ca.crt --cert=/etc/patroni/etcd/client.crt --key=/etc/patroni/etcd/client.key"
 
 # Turns a member into a server that was set up by hand, with its data in a directory that an adoption moves.
 UNMANAGE = """set -e
@@ -54,15 +54,13 @@ class Applications:
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
         self.host = cluster.hosts["etcd1"]
-        text = (EXAMPLE / "site.yml").read_text()
-        self.plays: list[t.Any] = yaml.safe_load(
-            text.replace("{{ inventory_dir }}/.etcd/pki/etcd", cluster.variables["etcd_tls_dir"])
-        )
+        self.plays = read_example_plays()
+        self.database = Database(cluster)
         self._postgresql: list[str] = []
 
     def start(self) -> None:
         """Start the applications on a cluster that the collection does not manage yet."""
-        self._provide_patroni()
+        prepare_hosts(self.cluster)
         self.cluster.site()
         for host in self.cluster.hosts.values():
             host.run(UNMANAGE)
@@ -72,20 +70,9 @@ class Applications:
         install_units(self.host, f"exec /opt/by-hand/etcdctl {options} watch /app/ping")
         install_docker(self.cluster, self.host)
         start_watcher(self.host, "shop", "--volume=/etc/patroni/etcd:/etc/patroni/etcd:ro", options)
-        eventually(lambda: "".join(self._query_all("select count(*) from pg_stat_replication")).count("2"), "replicas")
+        self.database.start()
         self._postgresql = self._describe_postgresql()
         self.check()
-
-    def _provide_patroni(self) -> None:
-        """Give the hosts Patroni's wheel, because they cannot reach PyPI."""
-        wheels = self.cluster.directory / "wheels"
-        requirement = f"patroni=={self.plays[1]['vars']['patroni_version']}"
-        subprocess.run([sys.executable, "-m", "pip", "download", "--no-deps", "-qd", wheels, requirement], check=True)
-        for host in self.cluster.hosts.values():
-            subprocess.run(
-                ["scp", *ssh_options(host.lab), f"-i{KEY}", "-r", wheels, f"root@{host.address}:/"], check=True
-            )
-            host.write("/etc/pip.conf", "[global]\nno-index = true\nfind-links = /wheels\n")
 
     def change(self, **variables: t.Any) -> Run:
         """Change the inventory, run ``quorum.etcd.site``, and verify that all applications work."""
@@ -96,15 +83,8 @@ class Applications:
 
     def check(self) -> None:
         """Verify that each application uses etcd, and that no PostgreSQL server has restarted or changed its role."""
-        since = time.time()
-
-        def patroni_has_seen_etcd() -> bool:
-            answers = [host.run(f"curl -s {host.address}:8008/patroni") for host in self.cluster.hosts.values()]
-            return all(json.loads(answer).get("dcs_last_seen", 0) > since for answer in answers)
-
-        eventually(patroni_has_seen_etcd, "each Patroni has read from etcd", within=90)
+        self.database.check()
         assert self._describe_postgresql() == self._postgresql
-        assert "CREATE TABLE\n" in self._query_all(f"create table t{uuid.uuid4().hex} (i int)")
         wait_for_units(self.host)
         value = uuid.uuid4().hex
 
@@ -118,21 +98,18 @@ class Applications:
         return f"--endpoints={self.cluster.client_url('etcd1')} {CERTIFICATE} --user='{self.cluster.user}'"
 
     def _describe_postgresql(self) -> list[str]:
-        return self._query_all("select pg_is_in_recovery(), pg_postmaster_start_time()")
-
-    def _query_all(self, sql: str) -> list[str]:
-        return [host.run(f"su postgres -c 'psql -Atc \"{sql}\"'", check=False) for host in self.cluster.hosts.values()]
+        return [self.database.query(name, "select pg_postmaster_start_time()") for name in self.database.servers]
 
 
 @pytest.fixture(scope="module", params=["latest", "trixie"], ids=["Debian 12", "Debian 13"])
 def applications(tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest) -> t.Iterator[Applications]:
-    example = yaml.safe_load((EXAMPLE / "inventory.yml").read_text())
-    passwords = {name: f"secret-{number}" for number, name in enumerate(example["all"]["vars"])}
-    variables = {**passwords, **example["etcd"]["vars"], "etcd_version": ETCD_3_5, "etcd_tls": True}
+    variables = {**read_example_variables(), "etcd_version": ETCD_3_5}
     variables["etcd_users"]["app"] = APPLICATION_USER
     key = subprocess.run(["openssl", "genrsa", "2048"], capture_output=True, text=True, check=True).stdout
     with lab(["etcd1", "etcd2", "etcd3"], request.param) as hosts:
         cluster = Cluster(hosts, len(hosts), tmp_path_factory.mktemp("patroni"), variables)
+        cluster.inventory_file = cluster.directory / "inventory.yml"
+        cluster.variables["etcd_tls_dir"] = str(cluster.directory / ".etcd" / "pki" / "etcd")
         cluster.inventory["postgresql"] = {"hosts": {host: {} for host in hosts}}
         for host in hosts.values():
             host.write("/etc/ssl/etcd/key.pem", key)

@@ -20,6 +20,7 @@ VALUES_STEP = 1
 _ASSIGNMENT = re.compile(r"^(\w+)=(\S+)", re.MULTILINE)
 _BASH_BLOCK = re.compile(r"^```bash\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 _PROMPTED_COMMAND = re.compile(r"^ *\$ (.+)$", re.MULTILINE)
+_ROOT_COMMAND = re.compile(r"^ *# (.+)$", re.MULTILINE)
 _FAILING_COMMAND = re.compile(r"^(.+?) +# fails\b.*$", re.MULTILINE)
 _WRITTEN_FILE = re.compile(r"^cat > (\S+) <<EOF\n(.*?)^EOF$", re.MULTILINE | re.DOTALL)
 
@@ -38,6 +39,11 @@ def read_sections(name: str) -> dict[str, list[str]]:
 def read_commands(name: str) -> dict[str, list[str]]:
     """Return the commands of a guide without their prompts, by heading."""
     return _find_by_heading(GUIDES / name, _PROMPTED_COMMAND)
+
+
+def read_root_commands(name: str) -> dict[str, list[str]]:
+    """Return the commands that a guide runs as root on a host, without their prompts, by heading."""
+    return _find_by_heading(GUIDES / name, _ROOT_COMMAND)
 
 
 def read_readme_commands() -> dict[str, list[str]]:

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.raft_index import raise_raft_index
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.salvage import Salvaged, salvage_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.database import open_database
@@ -113,12 +114,14 @@ def test_a_database_ahead_of_an_intact_wal_may_be_lagging_since_etcd_3_6(member:
     assert salvage.may_be_lagging == (not member.version.startswith(("3.4.", "3.5.")))
 
 
-def test_restored_data_loses_nothing_before_its_first_start(member: Member, tmp_path: Path) -> None:
+@pytest.mark.parametrize("raft_index", [0, 10**9], ids=["by etcdutl", "with a raised index"])
+def test_restored_data_loses_nothing_before_its_first_start(member: Member, tmp_path: Path, raft_index: int) -> None:
     member.salvage(member.damaged(tmp_path))
     restored = tmp_path / "restored" / "data"
     restored.parent.mkdir()
     binaries = Binaries(str(release(member.version)))
     binaries.restore(str(tmp_path / "snapshot.db"), str(restored), "--initial-cluster-token=another")
+    raise_raft_index(str(restored), raft_index)
     salvaged, keys = member.salvage(restored)
     assert (keys, salvaged.loss) == (KEYS, "")
 

@@ -7,25 +7,17 @@
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import json
-import subprocess
-import typing as t
 import urllib.request
 from pathlib import Path
-from unittest import mock
 
 import pytest
 
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.place import place_data
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.prepare import prepare_data
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.provide import provide_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.provided_files import read_history
-from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.request import RestoreRequest, Result
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.verify import verify_restored_cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
-from ansible_collections.quorum.etcd.plugins.module_utils._machine.service_user import Owner
-from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, release
+from ansible_collections.quorum.etcd.tests.integration.backups.restoring import etcdctl, restore
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_4, ETCD_3_5, ETCD_3_6
 from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
@@ -45,11 +37,6 @@ ENDED = {"leases": 4, "keys": 4}
 STAYING_KEYS = [b"/app/config", b"/app/detached", b"/app/event"]
 
 
-def etcdctl(server: Server, *arguments: str) -> None:
-    command = [str(release(server.version) / "etcdctl"), f"--endpoints={server.client_url}", *arguments]
-    subprocess.run(command, check=True, capture_output=True)
-
-
 def post(server: Server, path: str, **request: object) -> None:
     """Send a request that etcdctl has no option for."""
     urllib.request.urlopen(f"{server.client_url}/v3/{path}", json.dumps(request).encode()).close()
@@ -65,38 +52,6 @@ def start_with_leases(cluster: Cluster) -> Server:
     for key in ("/app/detached", "/app/config"):
         etcdctl(server, "put", key, "value")
     return server
-
-
-def restore(target: Cluster, size: int, **source: t.Any) -> Result:
-    """Restore and start a cluster as the role does, and return the result of the host that provides the snapshot."""
-    servers = [target.add_server(f"n{number}") for number in range(1, size + 1)]
-    passing = target.directory / "passing"
-    passing.mkdir()
-    requests = [
-        RestoreRequest(
-            Owner.current(),
-            service="etcd",
-            config_dir=str(server.directory),
-            data_dir=str(server.data),
-            release=str(release(target.version)),
-            end_leases=True,
-            name=server.name,
-            peer_urls=(server.peer_url,),
-            initial_cluster=target.initial_cluster(),
-            token="restored",
-            bump=1000,
-        )
-        for server in servers
-    ]
-    reader = dataclasses.replace(requests[0], keep=True, **source)
-    provided = provide_snapshot(dataclasses.replace(reader, copy_to=str(passing)), mock.Mock())
-    prepare_data(dataclasses.replace(reader, rehearse=True), mock.Mock())
-    for request in requests[1:]:
-        prepare_data(dataclasses.replace(request, snapshot=str(passing / "restore.db")), mock.Mock())
-    for server, request in zip(servers, requests):
-        place_data(request, find_running_peers=list, stop_server=list)
-        server.start()
-    return provided
 
 
 def assert_only_long_lease_is_left(restored: Cluster) -> None:

@@ -18,13 +18,14 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.verify import verify_restored_cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._data_directory import datadir
-from ansible_collections.quorum.etcd.tests.integration.backups.test_restored_leases import PASSWORD, etcdctl, restore
+from ansible_collections.quorum.etcd.tests.integration.backups.restoring import etcdctl, restore
 from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_6
 from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
 pytestmark = pytest.mark.modules
 
+PASSWORD = "sesame"
 TIMEOUT_SECONDS = 30
 # More entries than the revision and the bump of the restore together.
 ENTRIES_WITHOUT_REVISION = 1100

@@ -34,6 +34,8 @@ def plan_schedule(
         return {}
     if not takes_backups(spec, observed):
         return {**options, "every": ""} if installed is not None else {}
+    if any(directory.option == "backup_dir" for directory in observed.internal.nested_directories):
+        return {}  # site refuses this directory, whereas a restore must finish
     is_current = installed is not None and installed.differences == ()
     return {} if is_current and not is_replaced else options
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+from pathlib import Path
 
 import pytest
 
@@ -39,7 +40,7 @@ def test_the_configuration_is_taken_over_without_a_restart(cluster: Cluster) -> 
 
 @pytest.mark.soak
 def test_only_site_refuses_a_backup_directory_inside_the_data_directory(cluster: Cluster) -> None:
-    nested: dict[str, t.Any] = {"etcd_backup_dir": "/var/lib/etcd/backups"}
+    nested: dict[str, t.Any] = {"etcd_backup_dir": "/var/lib/etcd/backups", "etcd_backup_every": "1h"}
     refused = cluster.site(fails=True, **nested)
     assert "[path-untrusted]" in refused.messages
     assert "etcd_backup_dir" in refused.messages
@@ -47,9 +48,11 @@ def test_only_site_refuses_a_backup_directory_inside_the_data_directory(cluster:
     assert not refused.changes
 
     cluster.etcdctl("put kept 1")
-    cluster.site(etcd_backup_every="off")
+    copies = str(cluster.directory / "copies")
+    cluster.play("quorum.etcd.backup", etcd_backup_fetch_dir=copies)
     cluster.play("quorum.etcd.status", **nested)
-    cluster.play("quorum.etcd.restore", etcd_restore="survivors", etcd_allow_data_loss=True, **nested)
+    (snapshot,) = Path(copies).rglob("*.db")
+    cluster.play("quorum.etcd.restore", etcd_restore=str(snapshot), etcd_allow_data_loss=True, **nested)
     assert cluster.etcdctl("get kept")[0]["count"] == 1
     cluster.play("quorum.etcd.destroy", etcd_destroy="etcd", etcd_destroy_data=True, **nested)
     assert "[path-untrusted]" in cluster.site(fails=True, **nested).messages

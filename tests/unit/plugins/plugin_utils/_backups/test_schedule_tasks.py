@@ -14,6 +14,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup_schedule import ObservedSchedule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.model import (
     InternalObservations,
+    NestedDirectory,
     ObservedBackup,
     ObservedHost,
 )
@@ -89,3 +90,8 @@ def test_variables_that_the_schedule_would_ignore_are_errors(
 ) -> None:
     errors = check_schedules([by_default(**fields)], {"etcd1": observed_with(**observed)})
     assert [error.subject for error in errors] == subjects
+
+
+def test_no_schedule_is_written_for_a_backup_directory_inside_the_data_directory() -> None:
+    nested = InternalObservations(nested_directories=(NestedDirectory("backup_dir", "/data/backups", "/data"),))
+    assert plan_schedule(by_default(backup_every="1h"), observed_with(internal=nested), ()) == {}

@@ -17,7 +17,8 @@ minor_changes:
 bugfixes:
   - >-
     The fencing watcher no longer reads a whole WAL file every ten seconds. The check before a start and each
-    observation of a host save the same read.
+    observation of a host save the same read. The watcher also no longer parses its certificates for each check, and an
+    idle WAL archiver no longer reads the whole last record twenty times a second.
   - >-
     No remedy advises giving a directory to root that etcd or another service may need. Following that advice for the
     data directory made the member exit. A run also no longer gives the data directory of another server to root.

@@ -133,16 +133,20 @@ def find_start_position(log: str, index: int) -> tuple[Position, bytes]:
 def is_valid_position(log: str, position: Position) -> bool:
     """Return whether the WAL in the directory ``log`` still has the record at ``position``, with the same checksum.
 
-    A crash of the machine can shorten the WAL.
+    A crash of the machine can shorten the WAL. Only the record's head is read, because an idle archiver asks about the
+    same record many times a second.
     """
     try:
-        with open_file(os.path.join(log, position.segment)) as stream:
-            stream.seek(position.start)
-            block = stream.read(position.end - position.start)
+        with open_file(os.path.join(log, position.segment), buffering=0) as stream:
+            head = os.pread(stream.fileno(), _LENGTH.size + _RECORD_HEAD_BYTES, position.start)
+            file_bytes = os.fstat(stream.fileno()).st_size
     except FileNotFoundError:
         return False
-    last = [(frame.end, frame.checksum) for frame in _frames(block)]
-    return not position.end or last == [(position.end - position.start, position.checksum)]
+    if not position.end:
+        return True
+    size, padding = decode_frame_length(int.from_bytes(head[: _LENGTH.size], "little"))
+    is_whole = position.start + _LENGTH.size + size + padding == position.end <= file_bytes
+    return is_whole and as_integer(decode_fields(head[_LENGTH.size :][:size]).get(2)) == position.checksum
 
 
 def read_new_records(

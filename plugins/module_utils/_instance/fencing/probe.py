@@ -22,6 +22,7 @@ from ..._client.transport import Connection
 from ..._cluster.fencing_rules import Answer, LocalMember, Peer, is_suspicious
 from ..._core.address import parse_url
 from ..._core.branches import CLUSTER_ID
+from ..._machine.files import read_bytes
 from ..._machine.waiting import call_with_timeout, start_in_thread
 
 _MEMBERS_PATH = "/members"
@@ -47,10 +48,21 @@ class _UnknownRequestError(ValueError):
 def build_context(connection: Connection) -> ssl.SSLContext:
     """Build a TLS context that verifies peers as etcd does, except for the validity period of their certificates.
 
-    A machine that returns after a long outage often has a wrong clock.
+    A machine that returns after a long outage often has a wrong clock. The context is shared until a file changes,
+    because the watcher needs it every few seconds, and parsing certificates is slow.
 
     :raises InvalidInput: a file cannot be read.
     """
+    paths = (connection.ca_path, connection.client_cert, connection.client_key)
+    try:
+        contents = tuple(map(read_bytes, filter(None, paths)))
+    except OSError:  # tls_context explains the error
+        return _load_context.__wrapped__(connection, ())
+    return _load_context(connection, contents)
+
+
+@functools.lru_cache(maxsize=1)
+def _load_context(connection: Connection, _contents: tuple[bytes, ...]) -> ssl.SSLContext:
     context = tls_context(connection)
     context.verify_flags |= X509_V_FLAG_NO_CHECK_TIME
     return context

@@ -153,6 +153,8 @@ def test_files_that_were_deleted_or_exchanged_are_noticed(tmp_path: Path) -> Non
     write(tmp_path, 2, segment([entry(2)], before ^ 1)[0])
     with pytest.raises(Gap, match="does not continue"):
         read_new_records(str(tmp_path), position, 1, 0)
+    path.write_bytes(text[: position.end - 1])
+    assert not is_valid_position(str(tmp_path), position)
     path.write_bytes(text[:-24] + bytes(64))
     assert not is_valid_position(str(tmp_path), position)
     path.unlink()

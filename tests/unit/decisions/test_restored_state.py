@@ -12,7 +12,14 @@ import typing as t
 import pytest
 
 from ansible_collections.quorum.etcd.tests.unit.decisions.project import OpenProject, Project, cache_projects
-from ansible_collections.quorum.etcd.tests.unit.decisions.situations import BACKUP_AGE_SECONDS, RESTIC, single_member
+from ansible_collections.quorum.etcd.tests.unit.decisions.situations import (
+    BACKUP_AGE_SECONDS,
+    RESTIC,
+    cluster_without_tls,
+    single_member,
+    switch_off,
+    two_datacenters,
+)
 
 pytestmark = pytest.mark.long
 
@@ -70,3 +77,20 @@ def test_the_summary_names_the_restored_users_that_the_inventory_does_not_list(
     summary = restore_and_summarize(project)
     assert "succeeded" in summary
     assert {name for name in project.hosts.users_in_backup if name in summary} == named
+
+
+@pytest.mark.parametrize(("choice", "ends_leases"), [("", False), ("end", True)])
+def test_a_failover_only_ends_the_leases_on_request(open_project: OpenProject, choice: str, ends_leases: bool) -> None:
+    project = open_project(two_datacenters)
+    switch_off(project, "etcd1")
+    project.run("failover", etcd_failover_to="ams", etcd_restore_leases=choice)
+    record = "\n".join(project.record)
+    assert ("end_leases=true" in record, "-e etcd_restore_leases=end" in record) == (ends_leases, not ends_leases)
+
+
+def test_a_leaving_host_with_the_backup_gets_the_release_that_ends_the_leases(open_project: OpenProject) -> None:
+    project = open_project(cluster_without_tls)
+    project.hosts.add_backup("etcd3", BACKUP_AGE_SECONDS)
+    project.variables["etcd_version"] = "3.6.17"
+    restore_and_summarize(project, etcd_remove_members="etcd3")
+    assert "/opt/etcd/3.6.17" in project.hosts.machines["etcd3"].releases

@@ -15,9 +15,13 @@ import pytest
 
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.provided_files import read_history
 from ansible_collections.quorum.etcd.plugins.module_utils._backup.restore.verify import verify_restored_cluster
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.binaries import Binaries
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.snapshot.files import pack_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._backup.wal_archive.replay import apply_requests
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._data_directory.wal_record import encode_message
 from ansible_collections.quorum.etcd.tests.integration.backups.restoring import etcdctl, restore
-from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually
+from ansible_collections.quorum.etcd.tests.integration.support import Cluster, Server, eventually, release
 from ansible_collections.quorum.etcd.tests.tools.etcd_versions import ALL_VERSIONS, ETCD_3_4, ETCD_3_5, ETCD_3_6
 from ansible_collections.quorum.etcd.tests.tools.soak_cases import soak_except
 
@@ -34,6 +38,8 @@ LEASES = (
     (LONG_LEASE, 901, ("/app/event",)),
 )
 ENDED = {"leases": 4, "keys": 4}
+MANY_LEASES = range(100, 5200)
+GRANT_FIELD = 8  # in etcd's message InternalRaftRequest
 STAYING_KEYS = [b"/app/config", b"/app/detached", b"/app/event"]
 
 
@@ -110,4 +116,21 @@ def test_the_leases_in_a_snapshot_of_another_version_end(tmp_path: Path, written
 
     with contextlib.closing(Cluster(tmp_path / "restored", restored_by)) as restored:
         assert restore(restored, 1, source="convert", snapshot=backup)["ended"] == ENDED
+        assert_only_long_lease_is_left(restored)
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("version", ALL_VERSIONS)
+def test_more_leases_end_than_etcd_accepts_as_a_backlog(tmp_path: Path, version: str) -> None:
+    backup, filled = str(tmp_path / "backup.db"), str(tmp_path / "filled")
+    with contextlib.closing(Cluster(tmp_path / "original", version)) as original:
+        etcdctl(start_with_leases(original), "snapshot", "save", backup)
+    programs = Binaries(str(release(version)))
+    programs.restore(backup, filled)
+    grants = (encode_message({1: lease, GRANT_FIELD: encode_message({1: 600, 2: lease})}) for lease in MANY_LEASES)
+    apply_requests(programs, filled, grants)
+    pack_snapshot(filled, backup)
+
+    with contextlib.closing(Cluster(tmp_path / "restored", version)) as restored:
+        assert restore(restored, 1, snapshot=backup)["ended"] == {**ENDED, "leases": len(MANY_LEASES) + ENDED["leases"]}
         assert_only_long_lease_is_left(restored)

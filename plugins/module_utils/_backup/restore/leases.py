@@ -25,7 +25,7 @@ from ..snapshot.binaries import Binaries
 from ..snapshot.database import measure_database
 from ..snapshot.files import SnapshotError, pack_snapshot, verify
 from ..snapshot.unprivileged import scratch_directory
-from ..wal_archive.replay import apply_requests
+from ..wal_archive.replay import apply_revocations
 from .raft_index import raise_raft_index, read_highest_index
 
 _REVOKE_FIELD, _ALARM_FIELD, _HEADER_FIELD = 9, 10, 100  # in etcd's message InternalRaftRequest
@@ -67,7 +67,7 @@ def end_leases(programs: Binaries, snapshot: str, leases: t.Sequence[int], file:
         with contextlib.closing(Database(database_path)) as database:
             revision = database.read_index_and_revision()[1]
             requests = [*_make_disarm_requests(database), *map(_make_revoke_request, leases)]
-        apply_requests(programs, data_dir, requests)
+        apply_revocations(programs, data_dir, requests)
         verify_leases_have_ended(database_path)
         with contextlib.closing(Database(database_path)) as database:
             deleted_keys = sum(each.deleted for each in revisions(database, since=revision + 1))

@@ -54,6 +54,10 @@ PORTION_BYTES = 32 << 20  # a portion ends after this many bytes of records; etc
 _FILE = f"{0:016x}-{0:016x}.wal"
 _UNKNOWN_MEMBER_ID = 1  # a member ID that no cluster has
 _FIRST_LEADER_TERM = 2  # restored data has the raft term 1
+_REQUEST_ENTRY, _MEMBERSHIP_ENTRY = 0, 1  # the types of raft entries
+_MAX_BACKLOG_ENTRIES = 5000  # etcd rejects requests while more committed entries wait to be applied
+_BATCH_BYTES = 1 << 20  # etcd commits entries in batches of this size
+_MAX_ELECTION_SECONDS = 50
 # etcd may need these settings to start with a member's data. They have no other effect on the replay.
 _TOLERANT_SETTINGS: dict[str, t.Any] = {
     "ETCD_MAX_LEARNERS": str(1 << 20),
@@ -215,15 +219,40 @@ def apply_requests(programs: Binaries, data_dir: str, requests: t.Iterable[bytes
     :raises SnapshotError: etcd does not start with this data, or does not apply the requests.
     :raises Refused: the disk fills up, or the server is killed.
     """
-    index = _replace_wal(DataDirectories.of(data_dir).log, requests)
-    with apply_wal(programs, data_dir, index):
+    _apply_entries(programs, data_dir, ((_REQUEST_ENTRY, request) for request in requests))
+
+
+def apply_revocations(programs: Binaries, data_dir: str, requests: t.Sequence[bytes]) -> None:
+    """Run ``apply_requests`` for requests that grant no lease, in less CPU time if there are many requests.
+
+    A starting server asks to publish its URLs. With a large backlog, etcd rejects that request, and the server repeats
+    it in a busy loop. After a short first batch, the request instead waits for a leader, for two election timeouts.
+    Such a timeout would prolong the leases that the server grants.
+    """
+    entries = [(_REQUEST_ENTRY, request) for request in requests]
+    if len(entries) <= _MAX_BACKLOG_ENTRIES:
+        _apply_entries(programs, data_dir, entries)
+        return
+    # etcd applies a batch with a membership change before it commits the next batch. Neither entry has an effect.
+    update_unknown_member = encode_message({2: 2, 3: _UNKNOWN_MEMBER_ID, 4: b"{}"})
+    read_long_key = encode_message({1: 1, 3: encode_message({1: bytes(_BATCH_BYTES)})})
+    first_batch = _MAX_BACKLOG_ENTRIES // 2
+    entries[first_batch:first_batch] = [(_MEMBERSHIP_ENTRY, update_unknown_member), (_REQUEST_ENTRY, read_long_key)]
+    _apply_entries(programs, data_dir, entries, leaderless=_MAX_ELECTION_SECONDS)
+
+
+def _apply_entries(
+    programs: Binaries, data_dir: str, entries: t.Iterable[tuple[int, bytes]], **settings: t.Any
+) -> None:
+    index = _replace_wal(DataDirectories.of(data_dir).log, entries)
+    with apply_wal(programs, data_dir, index, **settings):
         pass
 
 
-def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
-    """Replace the WAL of restored data with a WAL of committed requests. Return the raft index of the last request.
+def _replace_wal(directory: str, entries: t.Iterable[tuple[int, bytes]]) -> int:
+    """Replace the WAL of restored data with committed entries, given by type and data. Return the last raft index.
 
-    The requests get new raft indexes, which follow the raft snapshot of the restored data.
+    The entries get new raft indexes, which follow the raft snapshot of the restored data.
     """
     (path,) = wal.segments(directory)
     snapshot = bytes_field(list(wal.read_records(path, SNAPSHOT))[-1], 3)
@@ -233,10 +262,10 @@ def _replace_wal(directory: str, requests: t.Iterable[bytes]) -> int:
         (METADATA, encode_message({1: _UNKNOWN_MEMBER_ID, 2: _UNKNOWN_MEMBER_ID})),
         (SNAPSHOT, snapshot),
     ]
-    # etcd takes a raft snapshot only every second entry, so an empty entry follows the last request.
-    for request in itertools.chain(requests, [b""]):
+    # etcd takes a raft snapshot only every second entry, so an empty entry follows the last entry.
+    for entry_type, data in itertools.chain(entries, [(_REQUEST_ENTRY, b"")]):
         index += 1
-        records.append((ENTRY, encode_message({1: 0, 2: _FIRST_LEADER_TERM, 3: index, 4: request})))
+        records.append((ENTRY, encode_message({1: entry_type, 2: _FIRST_LEADER_TERM, 3: index, 4: data})))
     records.append((STATE, encode_message({1: _FIRST_LEADER_TERM, 2: 0, 3: index})))
     with open(path, "wb") as stream:
         stream.writelines(encode_frames(records))

@@ -207,7 +207,7 @@ def test_check_mode_ends_the_leases_and_leaves_nothing(reader: RestoreRequest) -
 def test_leases_that_etcd_does_not_end_stop_the_restore(
     reader: RestoreRequest, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(leases, "apply_requests", mock.Mock())
+    monkeypatch.setattr(leases, "apply_revocations", mock.Mock())
     tried(
         lambda: provide_snapshot(reader, RUN),
         lambda: provide_snapshot(dataclasses.replace(reader, end_leases=False), RUN),
